@@ -223,3 +223,47 @@ fn infer_states_the_spacing_or_nothing() {
         assert_eq!(folder.run(&["check", "--require", "schemes"]).status, 0, "{text}");
     }
 }
+
+#[test]
+fn a_loop_variable_may_be_a_factor() {
+    let body = "d(i) = -i*(q(i+1) - q(i))/dx";
+    assert_outputs(&[
+        ["", "-i*diff(dim=1, at=1/2)/dx :: q", body, HOLDS],
+        ["", "-diff(dim=1, at=1/2)/dx :: q", body, HOLDS],
+        ["", "i*diff(dim=1, at=1/2)/dx :: q", body, "S030"],
+        ["", "-j*diff(dim=1, at=1/2)/dx :: q", body, "S030"],
+        ["", "-i**2*diff(dim=1, at=1/2)/dx :: q", body, "S030"],
+    ]);
+}
+
+#[test]
+fn an_associate_name_of_a_variable_is_that_variable() {
+    let verdict = |associations: &str, divisor: &str| {
+        let code =
+            procedure(&format!("associate ({associations})"), SLOPE, &format!("d(i) = (q(i+1) - q(i))/{divisor}"));
+        checked(&[("a.f90", &code.replace("end do\nend\n", "end do\nend associate\nend\n"))])
+    };
+    assert!(verdict("b => dx", "b").contains(HOLDS));
+    assert!(verdict("dx => dy", "dx").contains(HOLDS));
+    assert!(verdict("b => 1*dx, dx => dy", "b").contains("S018"));
+    assert!(verdict("b => dy", "b").contains("S030"));
+    assert!(verdict("dx => dy, dy => dx", "dy").contains("S030"));
+}
+
+#[test]
+fn a_factor_that_changes_under_another_name_is_not_checked() {
+    for (before, factor) in [
+        ("t = 1/b; b = 2*b", "dx"),
+        ("t = 1/dx; b = 2*b", "dx"),
+        ("t = 1/b; dx = 2*dx", "b"),
+        ("t = 1/b; b = 2*b", "b"),
+    ] {
+        let operator = format!("diff(dim=1, at=1/2)/{factor} :: q");
+        let code = procedure(&format!("associate (b => dx)\n{before}"), &operator, "d(i) = t*(q(i+1) - q(i))");
+        let output = checked(&[("a.f90", &code.replace("end do\nend\n", "end do\nend associate\nend\n"))]);
+        assert!(output.contains("S018"), "{before}: {output}");
+    }
+    let carried = "subroutine s(n, q, d)\nreal :: q(n), d(n)\nt = 0\ndo i = 2, n - 2\n\
+                   != stencil i*diff(dim=1, at=1/2) :: q\nd(i) = t\nt = i*(q(i+2) - q(i+1))\nend do\nend\n";
+    assert!(checked(&[("a.f90", carried)]).contains("S018"));
+}

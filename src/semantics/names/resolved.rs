@@ -412,22 +412,26 @@ impl Resolved {
     /// Returns whether IMPLICIT NONE applies at a statement and a name is certainly undeclared there. The name need not
     /// occur in any statement. `names` must be the tree's name table or an extension of it.
     pub fn is_undeclared(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
-        let scopes = || std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
-        let mut rules = scopes().map(|scope| &self.scopes.get(scope).implicit);
+        let scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
+        let mut rules = scopes.map(|scope| &self.scopes.get(scope).implicit);
         let is_declared =
             |symbol: &Symbol| symbol.declaration_span.is_some() || symbol.use_associated || symbol.type_.is_some();
         let nearest_rules = rules.find(|rules| rules.has_implicit_none || !rules.letter_ranges.is_empty());
         nearest_rules.is_some_and(|rules| rules.has_implicit_none)
             && !self.symbol_at(statement, name).is_some_and(|symbol| is_declared(self.symbol(symbol)))
-            && scopes().all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
+            && self.is_in_no_module(statement, name, names)
     }
 
     /// Returns whether a name certainly denotes nothing at a statement: no statement of its scopes mentions it, and no
     /// module supplies it. `names` must be the tree's name table or an extension of it.
     pub fn is_absent(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
+        self.symbol_at(statement, name).is_none() && self.is_in_no_module(statement, name, names)
+    }
+
+    /// Returns whether it is certain that no module supplies a name to the scopes of a statement.
+    fn is_in_no_module(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
         let mut scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
-        self.symbol_at(statement, name).is_none()
-            && scopes.all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
+        scopes.all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
     }
 
     /// Looks a name up in the modules that a scope uses.

@@ -248,6 +248,15 @@ impl Lowering<'_, '_> {
         let Some(symbol) = symbol.filter(|_| reference.parts.iter().all(|part| part.lists.is_empty())) else {
             return self.lower_unsummarised(whole, reference, alignments);
         };
+        if let SymbolKind::AssociateName { whole_variable: Some(variable), .. } = resolved.symbol(symbol).kind
+            && reference.as_name().is_some()
+            && resolved.symbol_at(statement, resolved.symbol(variable).name) == Some(variable)
+        {
+            let name = Operation::Symbol(tree.names.text(resolved.symbol(variable).name).into());
+            let node = Node::new(name, span, self.is_integer(reference));
+            let value = self.push_scalar(node, (canonical_symbol(resolved, symbol), Vec::new()));
+            return self.alias(&self.name_of(reference), value, span);
+        }
         // This is a component, a name from a missing module, or a named constant.
         self.lower_scalar(
             reference,
@@ -262,6 +271,13 @@ impl Lowering<'_, '_> {
         let ExpressionContext { resolved, statement, .. } = self.context();
         let symbol = reference.as_name().and_then(|name| resolved.symbol_at(statement, name.name));
         symbol.is_some_and(|symbol| resolved.symbol(symbol).is_scalar_variable())
+    }
+
+    /// Adds a use of an associate name, which an operator may state as a factor in place of its value.
+    fn alias(&mut self, name: &str, value: NodeId, span: Span) -> NodeId {
+        let id = self.combine(Operation::Named(name.into(), value), span);
+        self.arithmetic.nodes[id].is_alias = true;
+        id
     }
 
     fn lower_scalar(&mut self, reference: &Reference, scalar: (SymbolId, Vec<Name>), span: Span) -> NodeId {
@@ -313,10 +329,7 @@ impl Lowering<'_, '_> {
         let (statement, selector) = selector_of(context.tree, context.resolved, symbol).filter(|_| lists.is_empty())?;
         let value =
             self.inline_selector(statement, span, |lowering| lowering.lower_expression(selector, alignments))?;
-        // An operator may state the associate name as a factor.
-        let id = self.combine(Operation::Named(context.tree.names.text(name.name).into(), value), span);
-        self.arithmetic.nodes[id].is_alias = true;
-        Some(id)
+        Some(self.alias(context.tree.names.text(name.name), value, span))
     }
 
     /// Runs `lower` on the selector in `statement`, and attributes its reads to the associate name at `span`. Returns

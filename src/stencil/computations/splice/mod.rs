@@ -256,9 +256,12 @@ impl<'a, 't> Splice<'a, 't> {
         let mut scalars = statement.scalars.iter().peekable();
         for (id, original) in statement.nodes.iter_enumerated() {
             let mut node = original.with_operands(|operand| copies[operand]);
+            let scalar = scalars.next_if(|(scalar, _)| *scalar == id);
+            // A scalar in the selector of an associate name is read at the ASSOCIATE statement.
+            let own_position = scalar.map_or(position, |(_, scalar)| scalar.position);
             node.is_outdated |= (!self.is_in_table || self.reader != self.root)
-                && node.name().is_some_and(|name| self.is_hidden(name, position));
-            copies.push(match (&original.operation, scalars.next_if(|(scalar, _)| *scalar == id)) {
+                && node.name().is_some_and(|name| self.is_hidden(name, own_position));
+            copies.push(match (&original.operation, scalar) {
                 (Operation::Symbol(name), Some(&(_, scalar))) => self.scalar(node, name, scalar, distance),
                 (&Operation::Element(read), _) => {
                     match self.element_in_loop(&node, statement, &statement.reads[read]) {
@@ -378,6 +381,7 @@ impl<'a, 't> Splice<'a, 't> {
     /// share their definition.
     fn copied(&mut self, mut node: Node) -> Option<NodeId> {
         if let Operation::Named(name, value) = &mut node.operation {
+            node.is_outdated |= node.is_alias && self.nodes[*value].is_outdated;
             let hash = FxBuildHasher.hash_one((&name, self.facts[*value].hash));
             *value = *self.copied_definitions.entry(hash).or_insert(*value);
         }
@@ -440,12 +444,14 @@ impl<'a, 't> Splice<'a, 't> {
             FxBuildHasher.hash_one((symbol, version, varies.then_some(distance)))
         };
         if values.is_loop_counter(position, symbol) {
-            // Formulas are compared regardless of the names and the order of their loops.
-            return self.push(Node {
-                operation: Operation::Symbol(LOOP_VARIABLE.into()),
-                identity: identity(),
-                ..node
-            });
+            // Formulas are compared regardless of the names and the order of their loops, but an operator may name one.
+            let counter = Node { operation: Operation::Symbol(LOOP_VARIABLE.into()), identity: identity(), ..node };
+            if values.is_comparing {
+                return self.push(counter);
+            }
+            let value = self.push(Node { coefficient: Rational::ONE, is_term: false, ..counter })?;
+            let is_outdated = node.is_outdated || !distance.is_empty();
+            return self.named_value(Node { is_alias: true, is_outdated, ..node }, name, value);
         }
         let node = Node { is_outdated: node.is_outdated || self.is_outdated(symbol, name, position, distance), ..node };
         let use_index = variable.and_then(|variable| values.use_index(position, variable));

@@ -1,7 +1,7 @@
 //! Finds the names in a formula that mean something else at the statement that uses it. A name in an operator
 //! has its meaning at that statement.
 
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::SymbolId;
 use camfort_source::{Span, contains_word, words};
 use camfort_syntax::Part;
@@ -68,7 +68,7 @@ pub(in crate::computations) fn has_other_subscripts(
         && words(context.text(span).as_bytes()).filter_map(symbol).any(has_changed)
 }
 
-/// Returns the statements that name a variable, and may change it after one position and before another is reached.
+/// Returns the statements that name a variable or its alias, and may change it between two positions.
 fn changes_between(
     values: &ValueContext<'_>,
     symbol: SymbolId,
@@ -88,7 +88,12 @@ fn changes_between(
     };
     let is_named = move |&at: &FlowPosition| {
         let text = tree.source.texts.bytes(tree.statements[flow.statements[at]].span);
-        contains_word(text, tree.names.text(resolved.symbol(symbol).name).as_bytes())
+        let is_alias = |word: &[u8]| {
+            let name = tree.names.get(&String::from_utf8_lossy(word).to_ascii_lowercase());
+            let own = name.and_then(|name| resolved.symbol_at(flow.statements[at], name));
+            own.is_some_and(|own| canonical_symbol(resolved, own) == symbol)
+        };
+        contains_word(text, tree.names.text(resolved.symbol(symbol).name).as_bytes()) || words(text).any(is_alias)
     };
     changes.filter(is_between).filter(is_named)
 }
