@@ -211,7 +211,7 @@ end subroutine
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn among_many_that_are_alike_the_one_that_stayed_is_found() {
     let _limit = crate::timeout::time_limit();
-    let count = 12_000;
+    let count = 20_000;
     let statements = ("  t(1,2) = 0\n".repeat(count), 3);
     let terms = (format!("  x = 0{}\n", " &\n    + t(1,2)".repeat(count)), 4);
     for (uses, first_line) in [statements, terms] {

@@ -91,7 +91,8 @@ fn loop_index<'u>(
 
 /// Rewrites the sections of an old use as the indices that the guide's new loops give them.
 fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
-    let (axes, loops) = (section_axes(pair).filter(|_| !pair.is_bounds())?, &pair.loop_change.added_loops);
+    let loops = &pair.loop_change.added_loops;
+    let axes = section_axes(pair).filter(|axes| !axes.is_empty() && !loops.is_empty() && !pair.is_bounds())?;
     let operands = statement.iter().filter(|operand| operand.old.operands.number == pair.old.operands.number);
     let operands = operands.filter_map(|&operand| Some((operand, section_axes(operand)?)));
     let operands = Vec::from_iter(operands.filter(|(_, own_axes)| own_axes.len() == axes.len()));
@@ -153,7 +154,7 @@ fn as_section(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedU
         };
         Vec::from_iter(dimensions.filter_map(sweep))
     };
-    let dimensions = swept_dimensions(&pair);
+    let dimensions = Some(swept_dimensions(&pair)).filter(|dimensions| !dimensions.is_empty())?;
     let operands = statement.iter().filter(|operand| operand.new.operands.number == pair.new.operands.number);
     let guide = operands.map(swept_dimensions).find(|guide| !guide.is_empty())?;
     if !dimensions.iter().map(|own| &own.2).eq(guide.iter().map(|own| &own.2)) {
