@@ -218,6 +218,11 @@ impl Finding {
         self.notes.push(Note::Remark(text.into()));
     }
 
+    /// Adds a table, whose columns are aligned with blanks.
+    pub fn add_table(&mut self, rows: Vec<String>) {
+        self.notes.extend(rows.into_iter().map(Note::TableRow));
+    }
+
     /// Adds machine-readable data under `name`, unless that name is already used.
     pub fn add_record(&mut self, name: &'static str, value: &impl Serialize) {
         if self.records.iter().all(|record| record.name != name)
@@ -228,16 +233,13 @@ impl Finding {
     }
 
     pub fn remarks(&self) -> impl Iterator<Item = &str> {
-        self.notes.iter().filter_map(|note| match note {
-            Note::Remark(text) => Some(text.as_str()),
-            Note::Inferred(_) => None,
-        })
+        self.notes.iter().filter_map(Note::remark)
     }
 
     pub fn inferred_specifications(&self) -> impl Iterator<Item = &str> {
         self.notes.iter().filter_map(|note| match note {
             Note::Inferred(text) => Some(text.as_str()),
-            Note::Remark(_) => None,
+            Note::Remark(_) | Note::TableRow(_) => None,
         })
     }
 
@@ -287,8 +289,20 @@ pub struct Mark {
 pub enum Note {
     /// An explanatory sentence.
     Remark(String),
+    /// A row of a table, whose columns are aligned with blanks.
+    TableRow(String),
     /// A specification inferred from the code, in the syntax of a comment.
     Inferred(String),
+}
+
+impl Note {
+    /// Returns the text of a sentence or of a row of a table.
+    pub(crate) fn remark(&self) -> Option<&str> {
+        match self {
+            Note::Remark(text) | Note::TableRow(text) => Some(text),
+            Note::Inferred(_) => None,
+        }
+    }
 }
 
 impl From<String> for Note {

@@ -75,7 +75,7 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
     let mut rows = Vec::from_iter((!terms.is_empty()).then_some(("specified", specified)));
     rows.extend(labels.iter().zip(groups).map(|(label, group)| (label.as_str(), &group.weights)));
     rows.extend(groups.is_empty().then_some(("code", actual)));
-    weight_table(&rows).into_iter().for_each(|row| finding.add_remark(row));
+    finding.add_table(weight_table(&rows));
     if groups.len() > MAX_GROUPS {
         finding.add_remark(format!("The table shows {MAX_GROUPS} of the code's {} terms", groups.len()));
     }

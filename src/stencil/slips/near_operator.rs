@@ -55,9 +55,7 @@ impl Stencil<'_> {
         let finding = |change: &str, operator: &OperatorSum, repaired: &Weights| {
             let message = format!("The weights of '{}' are one {change} away from {operator}", self.access.spelling);
             let mut finding = self.finding(&rules::NEAR_OPERATOR, message);
-            weight_table(&[("code", weights), ("operator", repaired)])
-                .into_iter()
-                .for_each(|row| finding.add_remark(row));
+            finding.add_table(weight_table(&[("code", weights), ("operator", repaired)]));
             finding
         };
         for (index, dimension, offset) in self.moves(group) {

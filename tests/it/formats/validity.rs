@@ -48,7 +48,7 @@ fn html_errors(text: &str) -> Vec<String> {
     for tag in body.split('<').skip(1).filter_map(|rest| rest.split([' ', '>']).next()) {
         match tag.strip_prefix('/') {
             Some(name) if open.pop() == Some(name) => {}
-            None if ["article", "h3", "p", "a", "b", "i", "code", "pre", "mark", "span"].contains(&tag) => {
+            None if ["article", "h3", "p", "a", "b", "i", "code", "pre", "div", "mark", "span"].contains(&tag) => {
                 open.push(tag)
             }
             _ => errors.push(format!("unexpected <{tag}>")),
@@ -130,7 +130,7 @@ fn the_validators_reject_invalid_documents() {
         (Format::Sarif, document_in(Format::Sarif).replace("src/step%201.f90", "src/step 1.f90")),
         (Format::Gitlab, document_in(Format::Gitlab).replace("\"major\"", "\"grave\"")),
         (Format::Junit, document_in(Format::Junit).replace("</testsuite>", "")),
-        (Format::Html, document_in(Format::Html).replace("</pre>", "<img>")),
+        (Format::Html, document_in(Format::Html).replace("</code>", "<img>")),
     ];
     for (format, text) in broken {
         assert!(!errors(format, &text).is_empty(), "{format:?}:\n{text}");

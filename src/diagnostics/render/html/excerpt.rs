@@ -15,6 +15,8 @@ const CONTEXT_LINES: u32 = 2;
 const MAX_MARKED_LINES: u32 = 12;
 /// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
 const MAX_LINE_LENGTH: usize = 400;
+/// The last column at which a label runs to the right. A later label runs to the left, where it has more room.
+const LAST_LEFT_COLUMN: u32 = 48;
 /// The maximum number of merged findings whose source is shown.
 const MAX_REPEATS_SHOWN: usize = 10;
 
@@ -32,8 +34,18 @@ struct ExcerptLine {
     /// Whether source lines are omitted directly before this line.
     follows_gap: bool,
     segments: Vec<StyledText>,
-    /// The labels of the marks that start in this line, indented to their columns.
-    labels: Vec<StyledText>,
+    /// The labels of the marks that start in this line.
+    labels: Vec<Label>,
+}
+
+#[derive(Serialize)]
+struct Label {
+    text: String,
+    class: &'static str,
+    /// The column at which the mark starts, from 1.
+    column: u32,
+    /// Whether the label ends at its column, and does not begin there.
+    runs_left: bool,
 }
 
 #[derive(Serialize)]
@@ -94,8 +106,8 @@ fn excerpt_line(text: &SourceText, number: u32, follows_gap: bool, marks: &[&Mar
         }
     }
     let label = |mark: &&Mark| {
-        let indentation = (mark.location.start.column.saturating_sub(1) as usize).min(MAX_LINE_LENGTH);
-        StyledText { text: format!("{:indentation$}└ {}", "", printable(&mark.label)), class: css_class(mark) }
+        let (text, column) = (printable(&mark.label).into_owned(), mark.location.start.column);
+        Label { text, class: css_class(mark), column, runs_left: column > LAST_LEFT_COLUMN }
     };
     let labelled_marks = marks.iter().filter(|mark| mark.location.start.line == number && !mark.label.is_empty());
     ExcerptLine { number, follows_gap, segments, labels: labelled_marks.map(label).collect() }

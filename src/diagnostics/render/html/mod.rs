@@ -15,6 +15,7 @@ use minijinja::{Environment, Value, context};
 
 use super::piece::Piece;
 use super::quotation::printable;
+use crate::Note;
 use crate::picture::Picture;
 use crate::{ComparisonSide, Finding, Rule, StatementComparison, paths};
 
@@ -85,10 +86,20 @@ fn finding_context(root: &Path, texts: Option<&SourceTexts>, finding: &Finding) 
         message => sanitise(&finding.message),
         excerpts => Serde(texts.map(|texts| excerpt::excerpts(root, texts, finding)).unwrap_or_default()),
         comparison => finding.comparison.as_deref().map(comparison_context),
-        remarks => finding.remarks().map(sanitise).collect::<Vec<_>>(),
+        remarks => remark_contexts(finding),
         inferred => finding.inferred_specifications().map(sanitise).collect::<Vec<_>>(),
         help => finding.help.as_deref().map(sanitise),
     }
+}
+
+/// Returns the remarks of a finding, with the rows of each table joined into one text.
+fn remark_contexts(finding: &Finding) -> Vec<Value> {
+    let is_row = |note: &Note| matches!(note, Note::TableRow(_));
+    let remark = |notes: &[Note]| {
+        let lines = Vec::from_iter(notes.iter().filter_map(Note::remark).map(printable));
+        (!lines.is_empty()).then(|| context! { text => lines.join("\n"), is_table => is_row(&notes[0]) })
+    };
+    finding.notes.chunk_by(|previous, next| is_row(previous) && is_row(next)).filter_map(remark).collect()
 }
 
 fn comparison_context(comparison: &StatementComparison) -> Value {
