@@ -343,7 +343,7 @@ impl<'v> UnitAnalysis<'v> {
         let Some(&first) = self.context.calls.procedures.statements(unit).first() else { return UnitShapes::default() };
         let undecided = UndecidedStatement {
             line: tree.source.texts.locate(tree.statements[first].span).1.line,
-            obligations: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this unit".to_owned())],
+            obligations: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this procedure".to_owned())],
             reason: reason.to_string(),
         };
         let counts = VerdictCounts { obligations: 1, undecided: 1, ..VerdictCounts::default() };

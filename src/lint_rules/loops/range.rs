@@ -211,8 +211,7 @@ fn single_iteration(unit: &LoopUnit<'_, '_>, do_loop: &CountedLoop<'_>) -> Optio
     if let Some(twin) = twin {
         file.add_evidence(&mut finding, range_span(twin), "the same formula for another array has this range");
     } else if leaves_rest_unset {
-        finding
-            .add_remark("The loop fills only part of an array, and nothing else in this program unit assigns the rest");
+        finding.add_remark("The loop fills only part of an array, and nothing else in this procedure assigns the rest");
     }
     Some(finding)
 }

@@ -258,7 +258,7 @@ pub(crate) static SWAPPED_ARGUMENTS: Rule = Rule {
     explanation: "\
 **What it does.** Reports two actual arguments of the same type whose names suggest that they are swapped, as when
 `f(width, height)` is called as `f(height, width)`. It does not report recursive calls, symmetric procedures, calls
-that the same unit also makes in the declared order, or an exchange that a file makes three times or more. The finding
+that the same procedure also makes in the declared order, or an exchange that a file makes three times or more. The finding
 is a note where the names suggest a deliberate transposition, such as `nx` and `ny`. Three or more arguments that take
 each other's places are reported too. The procedure must be in the project or have an interface.
 

@@ -1,6 +1,8 @@
 //! P001: assesses and reports a write that several threads or iterations perform on the same storage.
 
+use camfort_diagnostics::Finding;
 use camfort_semantics::names::Symbol;
+use camfort_semantics::procedures::Sharing;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess};
 use camfort_syntax::directives::DirectiveApi;
 use camfort_syntax::{StatementId, StatementKind};
@@ -9,6 +11,7 @@ use super::clauses::{AdvisedFinding, ClauseAdvice, NewClause};
 use super::conflict::ElementConflict;
 use super::effects::{CertainAccess, NestEffects};
 use super::invariance::Invariance;
+use super::nest::SharingClause;
 use super::private::read_after;
 use super::reasons::{ParallelReason, first_reason};
 use super::reduction::common_operator;
@@ -183,11 +186,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
             finding.set_help(format!("make '{name}' an ordinary local variable, or THREADPRIVATE"));
             return finding.into();
         }
-        let mut ancestors = nest.ancestors(Some(self.construct_index));
-        match ancestors.find_map(|index| nest.constructs[index].listed_sharing(write.variable.symbol)) {
-            Some(attribute) => finding.cite(file.location(attribute.span), "the iterations share this variable"),
-            None => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
-        }
+        self.cite_sharing(&mut finding, &name);
         finding.set_help(if construct.loops.is_empty() {
             "divide the work with a DO directive, or enclose it in SINGLE"
         } else {
@@ -196,6 +195,27 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let (construct_index, symbol) = (self.construct_index, write.variable.symbol);
         let advice = self.missing_clause().map(|clause| ClauseAdvice { construct_index, symbol, name, clause });
         AdvisedFinding { finding, advice }
+    }
+
+    /// Marks the clause or the directive that leaves the variable shared.
+    fn cite_sharing(&self, finding: &mut Finding, name: &str) {
+        let (nest, file) = (self.effects.nest, self.effects.nest.file);
+        let construct = &nest.constructs[self.construct_index];
+        let mut ancestors = nest.ancestors(Some(self.construct_index));
+        let clause = ancestors.find_map(|index| nest.constructs[index].listed_sharing(self.write.data.variable.symbol));
+        match (clause, construct.directive) {
+            (Some(SharingClause { sharing: Sharing::Shared, span, .. }), _) => {
+                finding.cite(file.location(span), "the iterations share this variable");
+            }
+            (Some(outer_clause), Some(directive)) => {
+                let directive = directive.name().to_ascii_uppercase();
+                let label = format!("no clause of this {directive} directive names '{name}'");
+                finding.cite(file.location(construct.span), label);
+                let label = format!("this clause does not apply to the inner {directive} directive");
+                finding.cite(file.location(outer_clause.span), label);
+            }
+            _ => finding.cite(file.location(construct.span), format!("no clause names '{name}'")),
+        }
     }
 
     /// Returns the clause that probably removes the race.

@@ -244,14 +244,14 @@ fn finding(context: &TwinContext<'_, '_>, axes: [Name; 2], earlier: &Assignment,
     let message = if is_own_twin {
         format!("The formula reads the same neighbours along '{first}' and '{second}', but combines them differently")
     } else {
-        format!("The formula differs from its twin by more than the exchange of '{first}' and '{second}'")
+        format!("The formula differs from a similar one by more than the exchange of '{first}' and '{second}'")
     };
     let statement = context.location(context.tree.statements[later.statement].span);
     let mut finding = Finding::new(&TWIN_FORMULA_DIFFERS, statement, message);
     finding.blame(context.location(later.value_span), "not symmetric");
     if !is_own_twin {
-        finding.cite(context.location(earlier.value_span), "the twin for the other direction");
-        finding.add_remark("The code does not show which of the two twins is wrong");
+        finding.cite(context.location(earlier.value_span), "the formula for the other direction");
+        finding.add_remark("The code does not show which of the two is wrong");
     }
     finding
 }

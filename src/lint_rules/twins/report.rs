@@ -44,7 +44,7 @@ pub(super) fn finding(
     evidence(context, suspicion).into_iter().for_each(|remark| finding.add_remark(remark));
     accusation.reasons.iter().for_each(|reason| finding.lower_severity(reason.clone()));
     if accusation.is_undecided {
-        finding.add_remark("The code does not show which of the two twins is wrong");
+        finding.add_remark("The code does not show which of the two is wrong");
     } else if let Some(replacement) = corrected_text(context, suspicion) {
         if blamed_sites.len() == 1 && is_replaceable(context, accusation) {
             finding.propose_replacement(context.location(suspect.span), replacement);
@@ -61,17 +61,27 @@ fn wording(context: &TwinContext<'_, '_>, suspicions: &FileSuspicions, suspicion
     if suspicion.expected.is_none() {
         words(&ODD_ONE_OUT, "is repeated, although it varies in similar statements", "repeated", "the same here")
     } else if suspicion.corrects_bound(context) {
-        words(&TWIN_RANGE_DIFFERS, "does not follow the range of its twin", "has an unexpected bound", "the twin")
+        words(
+            &TWIN_RANGE_DIFFERS,
+            "does not follow the range in similar code",
+            "has an unexpected bound",
+            "the similar code",
+        )
     } else if suspicion.support.get(PredictionSource::Transposition) > 0 {
-        words(&TWIN_OFFSET_DIFFERS, "does not mirror its twin", "not transposed", "the twin for the other direction")
+        words(
+            &TWIN_OFFSET_DIFFERS,
+            "does not mirror the code for the other direction",
+            "not transposed",
+            "the other direction",
+        )
     } else if suspicions.is_in_series(suspicion) || suspect.kind == SiteKind::Number {
         words(&ODD_ONE_OUT, "breaks the pattern of similar code", "the odd one", "follows the pattern")
     } else if suspect.kind == SiteKind::Indices {
-        let fault = "does not follow the subscripts of its twin";
-        words(&TWIN_OFFSET_DIFFERS, fault, "has an unexpected subscript", "the twin")
+        let fault = "does not follow the subscripts in similar code";
+        words(&TWIN_OFFSET_DIFFERS, fault, "has an unexpected subscript", "the similar code")
     } else {
-        let fault = "does not follow the renaming between two twins";
-        words(&TWIN_NAME_NOT_RENAMED, fault, "has an unexpected name", "the twin")
+        let fault = "does not follow the renaming between two near copies";
+        words(&TWIN_NAME_NOT_RENAMED, fault, "has an unexpected name", "the similar code")
     }
 }
 
@@ -127,16 +137,17 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
     let descriptions: Vec<String> =
         changes.filter(|[_, copy]| *copy != suspicion.suspect).filter_map(describe).take(MAX_LISTED_CHANGES).collect();
     if !descriptions.is_empty() {
-        remarks.push(format!("Between the two marked twins, {}", descriptions.join(", ")));
+        remarks.push(format!("Between the two marked places, {}", descriptions.join(", ")));
     }
     let precedent_count =
         support.get(PredictionSource::SitePrecedent).max(support.get(PredictionSource::PartPrecedent));
     if precedent_count > 0 {
-        remarks.push(format!("The expected value is used in {} like this one", counted(precedent_count, "other twin")));
+        remarks
+            .push(format!("The expected value is used in {} like this one", counted(precedent_count, "other place")));
     } else if !support.is_direct()
         && support.get(PredictionSource::BlockRepetition) + support.get(PredictionSource::BlockPart) > 0
     {
-        remarks.push("The statements around the two twins make the change that is missing here".to_owned());
+        remarks.push("The statements around the two places make the change that is missing here".to_owned());
     }
     remarks
 }

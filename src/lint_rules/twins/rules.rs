@@ -121,7 +121,7 @@ subroutine create(m, n, u, v, u_old, v_old, u_new, v_new, u_mean, v_mean)
 end subroutine
 ",
     ),
-    fix: Some("Use the bounds that the other pairs of twins have"),
+    fix: Some("Use the bounds that the other pairs of similar loops or declarations have"),
     ..TWIN_RULE
 };
 

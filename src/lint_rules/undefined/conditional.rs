@@ -10,6 +10,7 @@ use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAcces
 use camfort_source::limits;
 use camfort_syntax::StatementId;
 
+use super::reasons::UndefinedReason;
 use super::rules::CONDITIONALLY_DEFINED;
 use super::variable::TrackedVariable;
 
@@ -102,6 +103,27 @@ fn is_independent(unit: &UnitAccesses, test: &Condition, write: &DataAccess, rea
         && !unit.possible_stops.iter().any(may_stop)
 }
 
+/// Returns a reason to doubt that the read ever makes a result wrong. There is none if a switch from outside the
+/// procedure decides whether a local variable is set, and every call computes with that variable.
+fn doubt(variable: &TrackedVariable<'_>, test: &Condition, read: &DataAccess) -> Option<UndefinedReason> {
+    let unit = variable.unit;
+    let is_switch = |key: &ArrayKey| {
+        let symbol = variable.resolved.symbol(key.symbol);
+        let is_external =
+            symbol.is_dummy || symbol.in_common || variable.symbol.scope != symbol.scope || symbol.use_associated;
+        let mut accesses = unit.accesses.iter().filter(|access| access.variable == *key);
+        is_external && accesses.all(|access| access.subscripts.is_empty() && access.kind != AccessKind::Write)
+    };
+    let is_copied = unit.assignment_of(variable.tree, read).is_some_and(|(_, value)| value.span == read.span);
+    if read.guard != Condition::True || !operands_of(unit, test).into_iter().all(is_switch) {
+        Some(UndefinedReason::TestMayHold)
+    } else if variable.symbol.is_dummy {
+        Some(UndefinedReason::EarlierCall)
+    } else {
+        (is_copied || read.is_by_callee).then_some(UndefinedReason::OnlyPassedOn)
+    }
+}
+
 fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, read: &DataAccess) -> Finding {
     let (unit, name) = (variable.unit, variable.name(read));
     let full_name = |key: &ArrayKey| {
@@ -114,6 +136,9 @@ fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, 
     let mut finding = variable.finding(&CONDITIONALLY_DEFINED, read, message, "may have no value here");
     tested_names.iter().for_each(|name| finding.add_subject(name));
     finding.cite(variable.location(write.span), "defined here");
+    if let Some(reason) = doubt(variable, test, read) {
+        finding.lower_severity(reason);
+    }
     finding.set_help(format!("give '{name}' a value before the test, or read it under the same test"));
     finding
 }

@@ -62,7 +62,7 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
             let message = format!("'{}' is read, but nothing in its module defines it", variable.name(read));
             let mut finding = variable.finding(&NEVER_DEFINED, read, message, "has no value here");
             finding.lower_severity(UndefinedReason::ModuleVariable);
-            variable.cite_declaration(&mut finding, "private, so no other program unit can define it");
+            variable.cite_declaration(&mut finding, "private, so only this module can define it");
             findings.push(finding);
         }
     }

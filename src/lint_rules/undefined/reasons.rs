@@ -28,6 +28,11 @@ camfort_diagnostics::reasons! {
         OnlyCopied => Note: "The undefined elements are only copied to a local variable, whose users may skip them",
         FilledAsVector => Note: "The definition may run beyond its first column, and fill the array as one long vector",
 
+        // U003
+        TestMayHold => Note: "The test may hold whenever the read is executed",
+        EarlierCall => Note: "Most compilers leave the caller's value in an INTENT(OUT) argument",
+        OnlyPassedOn => Note: "The value is only copied or passed to a procedure, and may never be used",
+
         // U004
         Placeholder => Note: "The variable is only passed to procedures, which may not use this argument",
 

@@ -16,7 +16,7 @@ although no path from the entry defines any part of it first. A sum that was nev
 finding is a warning if a called procedure performs the read, if a mask may make the value irrelevant, if an external
 procedure or main program neither declares nor assigns the name, or if the variable is private module data that its
 module never defines. It is a note if the variable is only passed to a procedure that may read it, or if an undeclared
-name may be a macro or a variable of a host unit in another file.
+name may be a macro or a variable of a host procedure in another file.
 
 The rule also reports a local variable in the bounds of a declaration, and one that every call reads although only an
 inactive `#if` sets it.
@@ -104,11 +104,12 @@ end subroutine
 pub(super) static CONDITIONALLY_DEFINED: Rule = Rule {
     code: "U003",
     name: "conditionally-defined",
-    level: Level::Note,
+    level: Level::Warning,
     explanation: "\
 **What it does.** Reports a variable that is assigned only when a certain condition holds, but is read whether or not
 it holds. It does not report a chain of tests without a final ELSE, a search loop, a read under a condition that the
-procedure computes itself, or a test whose other branch may stop the program.
+procedure computes itself, or a test whose other branch may stop the program. The finding is a warning if the test is of
+an argument or a shared switch, and every call computes with the local variable. Otherwise it is a note.
 
 **Why it matters.** The code works for the usual options and data. For others it silently uses an arbitrary value, or
 the value of the previous iteration.",
