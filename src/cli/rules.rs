@@ -44,7 +44,7 @@ mod tests {
         let codes: Vec<&str> = RULES.rules().map(|rule| rule.code).collect();
         assert!(codes.chunk_by(|previous, next| previous[..1] == next[..1]).all(|family| family.is_sorted()));
         for rule in RULES.rules() {
-            let texts = [rule.code, rule.name, rule.explanation, &rule.bad_example.text(), &rule.good_example.text()];
+            let texts = [rule.code, rule.name, rule.explanation];
             assert!(texts.iter().all(|text| !text.is_empty()), "{}", rule.code);
             assert!(!rule.commands.is_empty(), "{}", rule.code);
         }

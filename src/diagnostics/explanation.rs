@@ -1,24 +1,59 @@
 //! The rule pages, as Markdown that is also readable as plain text.
 
+use similar::{Algorithm, DiffOp, capture_diff_slices, group_diff_ops};
+
 use super::{Example, Registry, RetiredRule, Rule};
 
 /// The width at which paragraphs are wrapped.
 const WIDTH: usize = 88;
 
-/// Returns the page of one rule: its explanation, an example and the corrected example.
+/// Returns the page of one rule: its explanation, an example and its correction.
 pub fn rule_page(rule: &Rule) -> String {
-    let code_block = |example: Example| format!("```{}\n{}```", example.language(), example.text());
     format!(
-        "## {} `{}` ({})\n\n{}\n**Example.**\n\n{}\n\n**Corrected.**\n\n{}\n{}{}",
+        "## {} `{}` ({})\n\n{}\n**Example.**\n\n{}\n\n**Correction.**\n\n{}\n{}{}",
         rule.code,
         rule.name,
         rule.default_level().name(),
         wrapped_page(rule.explanation),
         code_block(rule.bad_example),
-        code_block(rule.good_example),
+        correction(rule),
         fix_paragraph(rule),
         aliases_paragraph(rule),
     )
+}
+
+fn code_block(example: Example) -> String {
+    match example {
+        Example::File(text) => format!("```fortran\n{text}```"),
+        Example::Versions { before, after } => format!("```diff\n{}```", diff(before, after, after.lines().count())),
+        Example::CommandLine(text) | Example::Sketch(text) => format!("```console\n{text}```"),
+    }
+}
+
+/// Returns the lines that turn a rule's bad example into its good one, or the whole good one if that is shorter.
+fn correction(rule: &Rule) -> String {
+    let change = match (rule.bad_example, rule.good_example) {
+        (Example::File(bad), Example::File(good)) => Some(diff(bad, good, 1)),
+        (Example::Versions { before, after: bad }, Example::Versions { before: own, after: good }) if before == own => {
+            Some(diff(bad, good, 1))
+        }
+        _ => None,
+    };
+    let whole = code_block(rule.good_example);
+    change.map(|lines| format!("```diff\n{lines}```")).filter(|block| block.len() < whole.len()).unwrap_or(whole)
+}
+
+/// Returns the changed lines of a text, each with `context` lines before and after it.
+fn diff(old: &str, new: &str, context: usize) -> String {
+    let [old, new] = [old, new].map(|text| Vec::from_iter(text.lines()));
+    let hunk = |operations: Vec<DiffOp>| {
+        let changes = operations.iter().flat_map(|operation| operation.iter_changes(&old, &new));
+        String::from_iter(
+            changes.map(|change| format!("{}{}", change.tag(), change.value()).trim_end().to_owned() + "\n"),
+        )
+    };
+    let hunks = group_diff_ops(capture_diff_slices(Algorithm::Myers, &old, &new), context);
+    Vec::from_iter(hunks.into_iter().map(hunk)).join(" ...\n")
 }
 
 /// Returns the paragraph that lists the former names of a rule, or an empty string.

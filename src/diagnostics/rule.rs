@@ -85,24 +85,6 @@ pub enum Example {
     Sketch(&'static str),
 }
 
-impl Example {
-    /// Returns the language tag of the example's Markdown code block.
-    pub fn language(self) -> &'static str {
-        match self {
-            Example::File(_) | Example::Versions { .. } => "fortran",
-            Example::CommandLine(_) | Example::Sketch(_) => "console",
-        }
-    }
-
-    /// Returns the text of the example, with a final line end.
-    pub fn text(self) -> String {
-        match self {
-            Example::File(text) | Example::CommandLine(text) | Example::Sketch(text) => text.to_owned(),
-            Example::Versions { before, after } => format!("! before\n{before}\n! now\n{after}"),
-        }
-    }
-}
-
 /// A kind of finding.
 #[derive(Debug)]
 pub struct Rule {

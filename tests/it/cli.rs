@@ -429,13 +429,9 @@ fn the_examples_of_the_rules_break_and_keep_them() {
             let outcome = Folder::with(&files).run(&[&arguments, rule.options, &["--format", "jsonl"]].concat());
             let is_reported = outcome.output.contains(&format!("\"code\":\"{}\"", rule.code));
             assert_eq!(
-                is_reported,
-                breaks_rule,
-                "{} with\n{}\n{}{}",
-                rule.code,
-                example.text(),
-                outcome.output,
-                outcome.notes
+                is_reported, breaks_rule,
+                "{} with\n{example:?}\n{}{}",
+                rule.code, outcome.output, outcome.notes
             );
         }
     }
