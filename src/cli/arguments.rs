@@ -120,7 +120,7 @@ pub(super) struct SourceArguments {
 #[command(next_help_heading = "Output")]
 pub(super) struct OutputArguments {
     /// Set the output format [default: full]
-    #[arg(long, value_parser = Format::parser(), value_name = "FORMAT")]
+    #[arg(long, visible_alias = "output-format", value_parser = Format::parser(), value_name = "FORMAT")]
     pub format: Option<Format>,
     /// End with the number of findings per rule; `infer` adds the share of fully specified computations and the reasons
     /// for missing specifications, and `shapes` adds the number of array checks, grouped by their result
@@ -142,7 +142,7 @@ pub(super) struct OutputArguments {
     #[arg(long)]
     pub exit_zero: bool,
     /// Write the output to FILE instead of standard output, once the run is complete
-    #[arg(long, value_name = "FILE")]
+    #[arg(short, long, value_name = "FILE")]
     pub output_file: Option<PathBuf>,
     /// Report only these rules: a comma-separated list of codes, names or code prefixes (`S01`)
     #[arg(long, value_name = "RULE,…", value_delimiter = ',')]

@@ -94,7 +94,7 @@ pub(super) type Requirement = Option<Annotation>;
 
 impl Choice for Requirement {
     fn choices() -> Vec<(Self, PossibleValue)> {
-        // Scripts that were written for version 1.0.0 say `nontrivial`.
+        // `nontrivial` is the former name of this level.
         let alias = |level| (level == Annotation::Neighbours).then_some("nontrivial");
         let levels = Annotation::choices().into_iter().map(|(level, value)| (Some(level), value.aliases(alias(level))));
         [(None, PossibleValue::new("nothing").help("No specifications"))].into_iter().chain(levels).collect()

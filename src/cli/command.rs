@@ -17,8 +17,9 @@ use super::survey::arguments::{SURVEY_EXAMPLES, SurveyArguments};
 /// Verifies the stencils in Fortran programs. Start with `camfort-rs infer --diff`
 ///
 /// `infer` records what each stencil computes in a comment, such as `!= stencil diff(dim=1, order=4) :: q`, and `check`
-/// then catches a wrong sign, weight or subscript. `guard` reviews a change, and `lint` finds bugs without annotations.
-/// No command needs a configuration or a build (fixed and free form, FORTRAN 77 to Fortran 2023).
+/// then catches a wrong sign, weight or subscript. `guard` reviews a change, and `guard --same-results` runs both
+/// versions to compare their results. `lint` finds bugs without annotations. No command needs a configuration or a
+/// build (fixed and free form, FORTRAN 77 to Fortran 2023).
 #[derive(Parser, Debug)]
 #[command(name = "camfort-rs", bin_name = "camfort-rs", version, max_term_width = 100, subcommand_required = true)]
 pub(super) struct Arguments {
@@ -46,7 +47,7 @@ pub(super) enum Command {
     /// specification that cannot be verified is an error.
     #[command(after_help = CHECK_EXAMPLES)]
     Check(CheckArguments),
-    /// Show changed formulas, reads and ranges, and find uses that miss a new layout
+    /// Review a refactoring; with --same-results, run both versions and compare them
     ///
     /// When an array gains or loses a dimension, two dimensions are swapped, or a lower bound moves, every use must be
     /// updated. This command compares each use with an older version of the program, and reports it if it is stale or
@@ -61,9 +62,9 @@ pub(super) enum Command {
     /// but worth a look in a review.
     #[command(after_help = LINT_EXAMPLES)]
     Lint(LintArguments),
-    /// Classify every array computation and print the tables of an empirical study
+    /// Classify every array computation, and summarise the access patterns
     ///
-    /// Each PATH is a package. The tables count array computations by the classes that the CamFort paper on stencil
+    /// Each PATH is a package. The results count array computations by the classes that the CamFort paper on stencil
     /// specifications uses: which elements are read, how often, and how they relate to the element that is written.
     /// They also show how many computations can have a specification.
     #[command(

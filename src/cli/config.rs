@@ -64,6 +64,12 @@ pub(super) struct Config {
     pub exclude: Option<Located<Vec<Located<String>>>>,
     /// The file of known findings, which are not reported, or `none`. `--write-baseline` writes it.
     pub baseline: Option<Located<PathBuf>>,
+    /// The only rules that `lint` runs, by code, name or code prefix. `--select` replaces this list.
+    #[serde(deserialize_with = "list")]
+    pub select: Option<Located<Vec<Located<String>>>>,
+    /// Rules that are off in all commands, by code, name or code prefix, unless `rules` gives them a severity.
+    #[serde(deserialize_with = "list")]
+    pub ignore: Option<Located<Vec<Located<String>>>>,
     /// The severity of rules, by code or name.
     #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]
     pub rules: RuleTable,
@@ -274,6 +280,8 @@ impl Config {
             max_configurations: self.max_configurations.or(other.max_configurations),
             exclude: self.exclude.or(other.exclude),
             baseline: self.baseline.or(other.baseline),
+            select: self.select.or(other.select),
+            ignore: self.ignore.or(other.ignore),
             rules,
             require: self.require.or(other.require),
             solver: self.solver.or(other.solver),

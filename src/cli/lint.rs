@@ -123,7 +123,7 @@ impl FindingCommand for Linter {
             }
         }
         if let Some(phrase) = summary.findings.harmless_phrase() {
-            result += &format!("; lowered to notes: {phrase}");
+            result += &format!("; among the notes: {phrase}");
         }
         if summary.counts.checked_count > 0 {
             result += &format!("; {} checked", counted(summary.counts.checked_count, "specification"));

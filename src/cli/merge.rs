@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
-use anyhow::ensure;
+use anyhow::{anyhow, ensure};
 use camfort_diagnostics::{Level, Levels, Rule, paths};
 use camfort_inputs::split_argument;
 use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
@@ -363,6 +363,28 @@ impl SettingsMerge<'_> {
         Ok(levels)
     }
 
+    /// Resolves the list `select` or `ignore` of the configuration. `flags` are the values of the option of that name,
+    /// which replace the first list and add to the second.
+    pub(super) fn rule_list(
+        &mut self,
+        key: &str,
+        flags: &[String],
+        setting: &Option<Located<Vec<Located<String>>>>,
+    ) -> anyhow::Result<Vec<&'static Rule>> {
+        let setting = setting.as_ref().filter(|_| key != "select" || flags.is_empty());
+        if setting.is_some() || !flags.is_empty() {
+            let texts =
+                setting.map(|own| own.as_ref().map(|list| list.iter().map(|item| item.value.clone()).collect()));
+            self.list(key, flags.to_vec(), texts, |text| toml_string(text));
+        }
+        let Some(setting) = setting else { return Ok(Vec::new()) };
+        let resolve = |selector: &Located<String>| {
+            matching_rules(&selector.value, key == "select")
+                .ok_or_else(|| self.error(selector, &unknown_rule_message(&selector.value)))
+        };
+        Ok(setting.value.iter().map(resolve).collect::<anyhow::Result<Vec<_>>>()?.concat())
+    }
+
     /// Resolves a table of rules and levels.
     fn rule_levels(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
         let mut rules = BTreeMap::new();
@@ -486,19 +508,14 @@ fn unknown_rule_message(selector: &str) -> String {
 /// Turns off the ignored rules and, if any are selected, all rules that are not selected. A rule that is selected by
 /// its full code or name is on, whatever the configuration says.
 pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
-    let select_rules = |option: &str, selectors: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
-        let mut rules = Vec::new();
-        for selector in selectors.iter().filter(|selector| RULES.find_retired(selector).is_none()) {
-            let matches = RULES.select(selector);
-            ensure!(!matches.is_empty(), "--{option}: {}", unknown_rule_message(selector));
-            rules.extend(matches);
-        }
-        Ok(rules)
+    let resolve = |option: &str, selectors: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
+        let rules = selectors.iter().map(|selector| {
+            matching_rules(selector, option == "select")
+                .ok_or_else(|| anyhow!("--{option}: {}", unknown_rule_message(selector)))
+        });
+        Ok(rules.collect::<anyhow::Result<Vec<_>>>()?.concat())
     };
-    let (mut selected_rules, ignored_rules) = (select_rules("select", selected)?, select_rules("ignore", ignored)?);
-    selected_rules.extend(
-        selected.iter().filter_map(|selector| RULES.find_retired(selector)).map(|retired_rule| retired_rule.successor),
-    );
+    let (selected_rules, ignored_rules) = (resolve("select", selected)?, resolve("ignore", ignored)?);
     selected.iter().filter_map(|selector| RULES.find(selector)).for_each(|rule| levels.turn_on(rule));
     if !selected.is_empty() {
         levels.mark_selected();
@@ -507,6 +524,15 @@ pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ign
         |rule: &&'static Rule| ignored_rules.contains(rule) || (!selected.is_empty() && !selected_rules.contains(rule));
     RULES.rules().filter(is_off).for_each(|rule| levels.turn_off(rule));
     Ok(())
+}
+
+/// Returns the rules that a code, a name or a code prefix denotes, or `None` if it is unknown. A retired rule stands
+/// for its successor only if `takes_successor` is set.
+fn matching_rules(selector: &str, takes_successor: bool) -> Option<Vec<&'static Rule>> {
+    match RULES.find_retired(selector) {
+        Some(retired_rule) => Some(Vec::from_iter(takes_successor.then_some(retired_rule.successor))),
+        None => Some(RULES.select(selector)).filter(|rules| !rules.is_empty()),
+    }
 }
 
 /// Formats text as a TOML string.

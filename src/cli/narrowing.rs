@@ -39,7 +39,7 @@ pub(super) struct NarrowingArguments {
     ///
     /// REV is a tag, a branch or a commit of the repository that contains the first path. Write `REV..` to compare with
     /// the revision itself, and not with the last commit that it shares with HEAD.
-    #[arg(long, value_name = "REV", group = "narrowing")]
+    #[arg(long, visible_alias = "base", value_name = "REV", group = "narrowing")]
     pub since: Option<String>,
     /// Report only findings that the changes staged in git introduce
     #[arg(long, group = "narrowing", conflicts_with = "stdin_filename")]

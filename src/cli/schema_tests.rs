@@ -97,6 +97,8 @@ rule-url = "https://example.org/rules/{code}.html"
 format = "concise"
 error-on-warning = true
 report-harmless = true
+select = ["A", "L005"]
+ignore = ["A013"]
 
 [rules]
 S011 = "warning"

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use camfort_diagnostics::edit::refuse_escaping_links;
-use camfort_diagnostics::{Format, Level};
+use camfort_diagnostics::{Format, Level, Rule};
 use camfort_inputs::InputOptions;
 use camfort_interpreter::inputs::Assumption;
 use camfort_lint_rules::axes::StatedAxes;
@@ -68,6 +68,10 @@ pub(super) struct Settings {
     pub exit: ExitSettings,
     /// Whether `--select` names the rules to run.
     has_selection: bool,
+    /// The only rules that `lint` runs without `--select`, or nothing if the configuration does not restrict them.
+    lint_selection: Vec<&'static Rule>,
+    /// The rules of that selection that are given by their full code or name.
+    named_rules: Vec<&'static Rule>,
     /// Warnings about the configuration file's commands that are not run, and about skipped parts of the build
     /// description.
     warnings: Vec<String>,
@@ -158,12 +162,17 @@ impl Settings {
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
+        let lint_selection = merge.rule_list("select", &flags.select, &config.select)?;
+        let selectors = config.select.iter().flat_map(|setting| &setting.value);
+        let named_rules = selectors.filter_map(|selector| RULES.find(&selector.value)).collect();
+        let ignored_rules = merge.rule_list("ignore", &flags.ignore, &config.ignore)?;
         let failure_options = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
         let assumptions = merge.assumptions(config);
         let data_files = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
+        ignored_rules.into_iter().for_each(|rule| levels.set_if_unset(rule, Level::Off));
         levels.set_reports_harmless(reports_harmless);
         apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
         let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.allow_commands)?;
@@ -208,6 +217,8 @@ impl Settings {
             format,
             exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },
             has_selection: !flags.select.is_empty(),
+            lint_selection,
+            named_rules,
             warnings: merge.warnings,
             lines: merge.lines,
         })
@@ -259,7 +270,11 @@ impl Settings {
     /// whole analysis of its own and rarely finds anything.
     pub(super) fn lint_options(&self) -> LintOptions {
         let mut levels = self.stencils.levels.clone();
-        if !self.has_selection {
+        if !self.lint_selection.is_empty() {
+            levels.mark_selected();
+            self.named_rules.iter().for_each(|rule| _ = levels.turn_on_unless_set(rule));
+            RULES.rules().filter(|rule| !self.lint_selection.contains(rule)).for_each(|rule| levels.turn_off(rule));
+        } else if !self.has_selection {
             levels.set_if_unset(&CALL_ALWAYS_FAILS, Level::Off);
         }
         LintOptions {

@@ -5,9 +5,10 @@ use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
 use camfort_diagnostics::edit::NewFile;
 use camfort_diagnostics::render::quotation::printable;
+use camfort_project::workspace::discovery;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::{Deserialize, Serialize};
 
@@ -46,21 +47,32 @@ enum TranscriptPart {
     Stderr(String),
 }
 
+/// Starts to write a report to a file. A slip such as `-o *.f90` must not replace a source.
+pub(super) fn begin_report(path: &Path) -> anyhow::Result<NewFile> {
+    let file = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
+    ensure!(
+        !(path.is_file() && discovery::is_fortran(path)),
+        "cannot write '{}': it is a Fortran source",
+        path.display()
+    );
+    Ok(file)
+}
+
 impl Terminal {
     pub(super) fn new() -> Self {
         Terminal { output_closed: false, output_file: None, syntax: Some(StreamSyntax::Text), transcript: None }
     }
 
-    /// Sets the syntax of standard output, and redirects it to a file if one is specified. Nothing is escaped in a
+    /// Sets the syntax of standard output, and redirects it to a file other than `-`. Nothing is escaped in a
     /// file, or if there is no syntax.
     ///
     /// # Errors
     ///
-    /// When the file cannot be created.
+    /// When the file cannot be created, or is a Fortran source.
     pub(super) fn set_output(&mut self, file: Option<&Path>, syntax: Option<StreamSyntax>) -> anyhow::Result<()> {
         self.syntax = syntax;
-        if let Some(path) = file {
-            let new = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
+        if let Some(path) = file.filter(|path| path.as_os_str() != "-") {
+            let new = begin_report(path)?;
             self.output_file = Some((path.to_path_buf(), new));
         }
         Ok(())

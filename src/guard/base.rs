@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, bail};
+use anyhow::{Context, anyhow, bail};
 use camfort_project::workspace::SourceOptions;
 use camfort_project::workspace::discovery::Exclusions;
 use camfort_project::workspace::program::{self, Versions};
@@ -36,7 +36,10 @@ pub fn open_base(
     let revision = match current {
         _ if is_revision => revision::read(name, first)?,
         Some(_) if name == "HEAD" => Revision::default(),
-        _ => revision::read(name, first).with_context(|| format!("'{name}' is not a directory"))?,
+        _ if name == "HEAD" => revision::read(name, first)
+            .map_err(|error| anyhow!("{error:#}: commit the old version, or pass its directory to --base"))?,
+        _ => revision::read(name, first)
+            .with_context(|| format!("cannot compare with '{name}', which is not a directory"))?,
     };
     let old_options = old_options(&revision);
     Ok(program::versions_from_revision(revision, current, named_paths, files, [&old_options, options], exclusions))

@@ -127,7 +127,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
 fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<String, ArrayReport>) {
     for StaleMember { names: [old, new], unit, provenance } in members {
         let message =
-            format!("'{unit}' still has '{}' in COMMON, but other units now use '{new}'", unqualified_name(old));
+            format!("'{unit}' still has '{}' in COMMON, but other procedures now use '{new}'", unqualified_name(old));
         ArrayReport::entry(arrays, old).uses.push(ComparedUse::new(UseClass::Stale, provenance, unit, message));
     }
 }

@@ -56,6 +56,7 @@ pub use footprint::{FootprintChange, FootprintComparison};
 pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 pub use layout::repair::{NewSubscript, UseRepair};
 pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};
+pub use record::words::WordCache;
 pub use record::{
     Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions, affected, outlines,
 };

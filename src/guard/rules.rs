@@ -103,7 +103,7 @@ pub static STALE_ARRAY_USE: Rule = Rule {
     explanation: "\
 **What it does.** Reports a use of an array that was not updated when the array's layout changed. A subscript is
 missing or is still in its old position, an intrinsic such as SIZE still has the old dimension number, or two operands
-no longer conform. It also reports a unit that still takes a variable from COMMON after that has moved to a module.
+no longer conform. It also reports a procedure that still takes a variable from COMMON after that has moved to a module.
 
 **Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
 but they do not catch swapped dimensions or shifted bounds.

@@ -8,12 +8,14 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::Finding;
+use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
 use rustc_hash::FxHashSet;
 
 use crate::compare::ProgramComparison;
 use crate::findings::GuardOutcome;
 use crate::record::affected::Reach;
+use crate::record::words::WordCache;
 use crate::snapshot::Snapshot;
 
 /// The files that a run of `guard` compares.
@@ -25,6 +27,8 @@ pub struct Scope {
     pub reach: Reach,
     /// The names whose users are compared too.
     pub wanted_words: BTreeSet<String>,
+    /// The words of the texts that the run has already scanned.
+    pub word_cache: WordCache,
     rest: ProjectRest,
 }
 
@@ -41,18 +45,24 @@ enum ProjectRest {
 
 impl Scope {
     /// Chooses the files to compare first. `project` is the result of [`Versions::whole_project`].
-    pub fn new(named: Versions, project: Option<Versions>) -> Self {
+    pub fn new(driver: &Driver, named: Versions, project: Option<Versions>) -> Self {
         let file_count = |versions: &Versions| versions.old.files.len() + versions.new.files.len();
         let rest = match project {
             None => ProjectRest::Unknown,
             Some(project) if file_count(&project) == file_count(&named) => ProjectRest::Empty,
             Some(project) => {
-                let has_edited_file = 2 * named.identical_files().count() < file_count(&named);
+                let has_edited_file = 2 * named.identical_files(driver).len() < file_count(&named);
                 let has_named_cause = has_edited_file || !project.old.changed_includes(&project.new).is_empty();
                 ProjectRest::Known { project: Box::new(project), has_named_cause }
             }
         };
-        Scope { named, reach: Reach::Definitions, wanted_words: BTreeSet::new(), rest }
+        Scope {
+            named,
+            reach: Reach::Definitions,
+            wanted_words: BTreeSet::new(),
+            word_cache: WordCache::default(),
+            rest,
+        }
     }
 
     /// Returns the versions to record and compare.

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
+use camfort_guard::WordCache;
 use camfort_guard::affected::Reach;
 use camfort_guard::base;
 use camfort_guard::{self as guard, GuardOptions, ProgramRecorder};
@@ -41,6 +42,7 @@ impl ProjectComparison<'_> {
         )?;
         let guard_options = GuardOptions { paper: *paper, rules: *rules };
         let mut recorder = ProgramRecorder {
+            word_cache: &WordCache::default(),
             driver: self.driver,
             options: guard_options,
             reach: Reach::Users,

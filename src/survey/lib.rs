@@ -37,7 +37,7 @@ use camfort_math::operator::{Operator, OperatorSum};
 use camfort_syntax::Tree;
 
 use camfort_stencil::computations::{Reason, SurveyComputation, parts_of};
-use camfort_stencil::formula::OperatorCache;
+
 use camfort_stencil::infer::{InsertionPoints, Language, operator_of};
 
 /// The survey's results for one file.
@@ -132,9 +132,11 @@ fn assignment(
             dimensionality: reads.iter().map(|read| read.indices.len()).max().unwrap_or(0) as u32,
             reference_count: classify::reference_count(reads) as u32,
             shape: classes.shape,
-            operator: array.as_ref().ok().filter(|_| !paper_mode).and_then(|access| {
-                operator_class(&operator_of(computation, index, access, &OperatorCache::default())?.sum)
-            }),
+            operator: array
+                .as_ref()
+                .ok()
+                .filter(|_| !paper_mode)
+                .and_then(|access| operator_class(&operator_of(computation, index, access, None)?.sum)),
             outcome,
             specifications,
         }

@@ -32,7 +32,7 @@ fn run_table(name: &str, options: &[&str], is_result: fn(&str) -> bool) {
             (Vec::from_iter(outcome.output.lines().filter(|line| is_result(line))), lines(['>'; 2]));
         let is_as_expected = actual.len() == expected.len()
             && actual.iter().zip(expected).all(|(line, part)| line.contains(part.trim()));
-        if !is_as_expected || !outcome.notes.contains(" changed unit") || outcome.notes.contains("not be parsed") {
+        if !is_as_expected || !outcome.notes.contains(" changed procedure") || outcome.notes.contains("not be parsed") {
             failures += &format!("{case}\n{}{}\n", outcome.output, outcome.notes);
         }
     }

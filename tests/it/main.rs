@@ -36,6 +36,7 @@ mod guard_moves;
 mod guard_refactorings;
 mod guard_spelling;
 mod guard_steps;
+mod habits;
 mod hardening;
 mod hints;
 mod included;

@@ -388,3 +388,29 @@ fn modules_and_constants_come_from_files_that_are_not_named() {
     std::fs::write(folder.path("new/c.f90"), constants("9.8d0")).unwrap();
     assert_eq!(verdict(&document(&folder)), "differs");
 }
+
+/// Returns the findings of `--same-results` for two bodies of [`kernel`], as text.
+fn findings_text(old: &str, new: &str) -> String {
+    guard(&versions(&kernel(old), &kernel(new)), &["--same-results", "--quiet"]).output
+}
+
+#[test]
+fn an_edit_is_shown_beside_an_old_statement_of_its_own_kind() {
+    let text = findings_text("do k = n, m, -1\nc = c + 1\nend do\nb(1) = c", "m = max(n, m, k - k)\nb(1) = c");
+    assert!(text.contains("error[G01") && !text.contains("of the old version: `do k"), "{text}");
+    let (sum, rest) = ("b(1) = a(1) + c*a(2)", "do i = 3, n\nb(i) = a(i)\nend do\nm = 1");
+    let text = findings_text(&format!("{sum}\n{rest}"), &format!("{rest}\n{}", sum.replace('+', "-")));
+    assert!(text.contains(&format!("Line 4 of the old version is the most similar: `{sum}`")), "{text}");
+}
+
+#[test]
+fn a_moved_statement_is_described_by_both_its_places() {
+    let text = findings_text("do i = 1, n\nc = 2*c\nb(i) = c\nend do", "do i = 1, n\nb(i) = c\nend do\nc = 2*c");
+    assert!(text.contains("it was inside `do i = 1, n`, and is now outside it"), "{text}");
+}
+
+#[test]
+fn the_advice_names_the_case_that_no_run_had() {
+    let text = findings_text("b(1) = c", "b(1) = c\nif (c*c < 0) b(1) = 0");
+    assert!(text.contains("G015") && text.contains("describe inputs for which the condition is true"), "{text}");
+}

@@ -66,7 +66,7 @@ fn the_small_study_has_the_tables_that_were_counted_by_hand() {
 #[test]
 fn people_get_text() {
     let folder = two_packages();
-    let outcome = folder.run(&["survey", "one", "two"]);
+    let outcome = folder.run(&["survey", "--tables", "one", "two"]);
     assert_eq!(
         (outcome.status, outcome.notes.as_str()),
         (0, "4 files, 25 lines; 96 % analysed (1 line could not be parsed)\n")
@@ -340,11 +340,9 @@ fn every_number_of_the_page_leads_to_code() {
 }
 
 #[test]
-fn a_summary_is_a_few_lines() {
+fn the_default_is_a_summary() {
     let folder = two_packages();
-    let text = folder.run(&["survey", "--summary", "one", "two"]).output;
-    assert!(text.starts_with("one: 100.00 % can be specified\n  2 files (2 fully parsed)"), "{text}");
-    assert!(text.contains("\nall packages: 100.00 % can be specified\n") && text.lines().count() < 25, "{text}");
+    insta::assert_snapshot!("survey_summary", folder.run(&["survey", "one", "two"]).output);
 }
 
 /// The tables count exactly the computations that have a row.

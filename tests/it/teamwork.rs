@@ -342,7 +342,7 @@ fn a_moved_line_number_is_not_a_change() {
                 a(i) = a(i-1)\nend do\nend\n";
     let folder = committed(&[("put.F90", text)]);
     edit(&folder, "put.F90", "real :: a(4), b(4)", "! One line more.\nreal :: a(4)");
-    assert!(!expect(&folder, ".", "guard", 0, "1 changed unit").contains("G010"));
+    assert!(!expect(&folder, ".", "guard", 0, "1 changed procedure").contains("G010"));
     expect(&folder, ".", "guard --same-results --error-on-warning", 0, "no procedure changed");
 }
 
@@ -396,7 +396,7 @@ fn other_findings_are_reported_only_for_the_named_files() {
     edit(&folder, "step/calm.f90", "0.5*wind(i,j)", "0.5*wind(i-1,j)");
     expect(&folder, ".", "guard", 0, "G008");
     edit(&folder, "tools/fill.f90", "  w(4)", "  x = 1\n  w(4)");
-    assert!(!expect(&folder, ".", "guard tools", 0, "3 units compared").contains("G008"));
+    assert!(!expect(&folder, ".", "guard tools", 0, "3 procedures or modules compared").contains("G008"));
 }
 
 #[test]

@@ -65,10 +65,10 @@ pub(super) struct GuardArguments {
     paths: Vec<PathBuf>,
     /// Compare with this directory, or with the merge base of HEAD and this git revision (a tag, a branch, `HEAD~3`);
     /// `REV..` is the revision itself. The repository is the one that contains the first path
-    #[arg(long, value_name = "DIR|REV", default_value = "HEAD")]
+    #[arg(long, visible_alias = "since", value_name = "DIR|REV", default_value = "HEAD")]
     pub base: String,
     /// Compare the files that are staged in git, and not those in the work tree
-    #[arg(long, conflicts_with = "fix")]
+    #[arg(long, alias = "cached", conflicts_with = "fix")]
     pub staged: bool,
     /// Run both versions of each changed procedure on invented inputs, and fail unless their results are the same
     #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]
@@ -106,6 +106,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     if paths.reads_stdin()? {
         bail!("guard compares files, and cannot read standard input");
     }
+    arguments.paths.iter().try_for_each(|path| refuse_option_value(path))?;
     let options = &arguments.output_options;
     let flags = run::common_flags(&paths, &arguments.source, options);
     let (named_paths, config) = (paths.named_paths(), &arguments.source.config);
@@ -135,7 +136,9 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     for (path, reason) in &discovery.unreadable {
         terminal.note(&format!("error: cannot read '{}': {reason}", path.display()));
     }
-    if discovery.files.is_empty() && discovery.unreadable.is_empty() {
+    if discovery.files.is_empty() && !discovery.unreadable.is_empty() {
+        return Ok(Exit::Failure);
+    } else if discovery.files.is_empty() {
         run::report_no_files(&discovery, terminal);
     }
     let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
@@ -151,10 +154,23 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         terminal.note(&format!("note: {note}"));
     }
     let project = named.whole_project(base, &paths.paths, &exclusions);
-    let scope = Scope::new(named, project);
+    let scope = Scope::new(&driver, named, project);
     let exit =
         GuardRun { driver, arguments, settings, named_paths: paths.paths, exclusions, scope }.compare(terminal)?;
     Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
+}
+
+/// Fails if the value of an option was written in place of a path, as `git diff main` and `git diff main..HEAD` allow.
+fn refuse_option_value(path: &Path) -> anyhow::Result<()> {
+    let Some(name) = path.to_str().filter(|_| !path.exists()).and_then(|text| text.split("..").next()) else {
+        return Ok(());
+    };
+    if revision::exists(name, Path::new(".")) {
+        bail!("'{name}' is a git revision, not a path: write `--base {name}` to compare with it");
+    } else if Sameness::from_str(name, false).is_ok() {
+        bail!("'{name}' is not a path: write `--same-results={name}`");
+    }
+    Ok(())
 }
 
 /// A run of `guard` whose versions have been opened.
@@ -227,6 +243,7 @@ impl GuardRun<'_> {
             options,
             reach: self.scope.reach,
             wanted_words: &self.scope.wanted_words,
+            word_cache: &self.scope.word_cache,
             progress: &mut |files| progress.advance(files),
         }
         .record_with_base(versions);
@@ -255,6 +272,7 @@ impl GuardRun<'_> {
         let comparer = ResultComparer {
             driver: &self.driver,
             versions,
+            word_cache: &self.scope.word_cache,
             projects: &|| &projects,
             comparison: &outcome.comparison,
             assumptions: &self.settings.assumptions()?,
@@ -317,8 +335,8 @@ impl GuardRun<'_> {
             lines.push(results::closing_text(results));
             lines.extend(report::acceptance_hint(&outcome.results, &self.settings.stencils.levels));
         } else if !comparison.footprints.changes.is_empty() {
-            let units = counted(comparison.footprints.changes.len(), "changed unit");
-            lines.push(format!("reads, ranges and stencil formulas compared in {units}; pointwise formulas are not"));
+            let changed = counted(comparison.footprints.changes.len(), "changed procedure");
+            lines.push(format!("reads, ranges and stencil formulas compared in {changed}; pointwise formulas are not"));
         }
         if !recordings.has_changed_file && results.is_none_or(<[_]>::is_empty) {
             lines.push(format!(

@@ -10,7 +10,8 @@ use crate::choices::Choice;
 
 pub(crate) const SURVEY_EXAMPLES: &str = "\
 Examples:
-  camfort-rs survey src/                           print the tables for one package
+  camfort-rs survey src/                           summarise one package
+  camfort-rs survey --tables src/                  print all tables
   camfort-rs survey --packages --format json all/  survey each directory in all/, and add the totals
   camfort-rs survey --partial a.jsonl src/         save progress after each file; rerun to resume
   camfort-rs survey merge a.jsonl b.jsonl          merge the results of several machines
@@ -75,26 +76,23 @@ pub(crate) struct MergeArguments {
 #[derive(Args, Debug)]
 #[command(next_help_heading = "Output")]
 pub(crate) struct SurveyOutput {
-    /// Set the output format: tables as text, JSON, CSV or an HTML page with charts; or `rows` for one CSV line per
+    /// Set the output format: text, tables as JSON, CSV or an HTML page with charts; or `rows` for one CSV line per
     /// array computation
-    #[arg(
-        long,
-        value_parser = SurveyFormat::parser(),
+    #[arg(long, alias = "output-format", value_parser = SurveyFormat::parser(),
         default_value = "full",
         hide_possible_values = true,
         value_name = "full|json|csv|html|rows"
     )]
     pub format: SurveyFormat,
     /// Write to FILE instead of standard output
-    #[arg(short, long, value_name = "FILE")]
+    #[arg(short, long, alias = "output-file", value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// With the format `full`, print the tables of each package as well as the totals
+    /// With the format `full`, print all tables in place of the summary
+    #[arg(long)]
+    pub tables: bool,
+    /// Like --tables, but print the tables of each package as well as the totals
     #[arg(long)]
     pub each: bool,
-    /// With the format `full`, print a short summary of each package and of the totals: the share of array computations
-    /// that can have a specification, the results for the paper's hypotheses, and the most frequent stencil shapes
-    #[arg(long, conflicts_with = "each")]
-    pub summary: bool,
 }
 
 /// The subset of the files that `--share` selects: the files whose position modulo `count` equals `index`.

@@ -23,7 +23,7 @@ use super::Exit;
 use super::flags::Flags;
 use super::log_commands::{EscapingWriter, StreamSyntax};
 use super::settings::Settings;
-use super::terminal::{Progress, Terminal};
+use super::terminal::{Progress, Terminal, begin_report};
 
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 use camfort_diagnostics::counts::{Additive, counted};
@@ -110,9 +110,12 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
 
 /// Creates the output file for the per-computation rows, if the user requested that file.
 fn create_row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
-    let path = output.output.as_ref().filter(|_| output.format.is_rows());
-    let create = |path: &PathBuf| NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()));
-    path.map(create).transpose()
+    output
+        .output
+        .as_deref()
+        .filter(|path| output.format.is_rows() && path.as_os_str() != "-")
+        .map(begin_report)
+        .transpose()
 }
 
 /// Returns the destination of the per-computation rows, if they are requested.
@@ -151,10 +154,10 @@ fn print(
     first_occurrences: Option<&FirstOccurrences>,
     terminal: &mut Terminal,
 ) -> anyhow::Result<()> {
-    let detail = match (output.summary, output.each) {
-        (true, _) => LevelOfDetail::Summary,
-        (false, true) => LevelOfDetail::PerPackage,
-        (false, false) => LevelOfDetail::Total,
+    let detail = match (output.tables, output.each) {
+        (_, true) => LevelOfDetail::PerPackage,
+        (true, false) => LevelOfDetail::Total,
+        (false, false) => LevelOfDetail::Summary,
     };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
     let text = render(study, output.format, detail, &heading, first_occurrences);

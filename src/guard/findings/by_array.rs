@@ -260,7 +260,10 @@ pub(super) fn changed_footprints(
 pub fn closing_text(comparison: &ProgramComparison) -> String {
     let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
     let changed_count = comparison.arrays.iter().filter(|array| array.is_changed()).count();
-    let units = counted(comparison.matched_units, "unit");
+    let units = match comparison.matched_units {
+        1 => "1 procedure or module".to_owned(),
+        count => format!("{count} procedures or modules"),
+    };
     let counts_text = counts_in_words(count);
     let text = match (changed_count, counts_text.as_str()) {
         (0, "") => format!("{units} compared, no array changed its layout"),

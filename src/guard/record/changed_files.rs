@@ -7,7 +7,7 @@ use camfort_project::workspace::{Driver, Project};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affected::{Reach, Relevance, relevance_of_files};
-use super::words::{FileWords, WordScanner};
+use super::words::{FileWords, WordCache, WordScanner};
 
 /// Returns the amount of analysis that each unchanged file needs, keyed by its name. Also returns the words of both
 /// versions of the other files, which count as defining the `wanted_words` too.
@@ -16,10 +16,11 @@ pub(super) fn file_relevance(
     versions: &Versions,
     reach: Reach,
     wanted_words: &BTreeSet<String>,
+    cache: &WordCache,
 ) -> (FxHashMap<String, Relevance>, FileWords) {
     let programs = [&versions.old, &versions.new];
     let projects = programs.map(|program| Project::new(&program.paths(), Vec::new(), program.options.clone()));
-    let scanners = projects.each_ref().map(|project| WordScanner::new(project.options()));
+    let scanners = projects.each_ref().map(|project| WordScanner::new(project.options(), cache));
     let includes = versions.old.changed_includes(&versions.new);
     let (names, words): (Vec<String>, Vec<FileWords>) =
         unchanged_files(driver, versions, &includes, &projects, &scanners[1]).unzip();

@@ -37,6 +37,7 @@ use self::lexical_mentions::add_lexical_mentions;
 use self::outline::{add_outlines, record_outlines};
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::units::record_units;
+use self::words::WordCache;
 use self::written::{uncompiled_lines, unexpanded_source};
 use crate::rules;
 use crate::snapshot::outline::UnitOutline;
@@ -172,6 +173,8 @@ pub struct ProgramRecorder<'r> {
     pub reach: Reach,
     /// The lower-case names whose users are recorded, as if a changed file defined them.
     pub wanted_words: &'r BTreeSet<String>,
+    /// The words of the texts that the run has already scanned.
+    pub word_cache: &'r WordCache,
     /// A progress callback, which receives the number of files visited since the last call.
     pub progress: &'r mut dyn FnMut(usize),
 }
@@ -260,7 +263,8 @@ impl ProgramRecorder<'_> {
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
     pub fn record_with_base(&mut self, versions: &Versions) -> RecordedVersions {
         let Versions { old: old_program, new: new_program } = versions;
-        let (relevance_of, changed_words) = file_relevance(self.driver, versions, self.reach, self.wanted_words);
+        let (relevance_of, changed_words) =
+            file_relevance(self.driver, versions, self.reach, self.wanted_words, self.word_cache);
         (self.progress)(old_program.files.len() + new_program.files.len());
         let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
         let adapt =

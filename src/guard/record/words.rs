@@ -2,29 +2,37 @@
 
 use std::hash::BuildHasher;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
-use camfort_project::workspace::{ModuleSearch, SourceOptions};
+use camfort_project::workspace::{ModuleSearch, OnceMap, SourceOptions, digest};
 use camfort_source::{SourceText, is_name_byte};
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::snapshot::unqualified_name;
+
+/// The words of the texts that a run has scanned, without those of their included files. With it, the steps of `guard`
+/// scan each text once.
+#[derive(Debug, Default)]
+pub struct WordCache(OnceMap<u128, FileWords>);
 
 /// Collects the words of the files of one program. It reads each included file once.
 pub(crate) struct WordScanner<'o> {
     options: &'o SourceOptions,
     search: ModuleSearch<'o>,
-    included: Mutex<FxHashMap<PathBuf, Arc<FileWords>>>,
+    cache: &'o WordCache,
+    included: OnceMap<PathBuf, Arc<FileWords>>,
 }
 
 impl<'o> WordScanner<'o> {
-    pub(crate) fn new(options: &'o SourceOptions) -> Self {
-        WordScanner { options, search: ModuleSearch::new(options), included: Mutex::default() }
+    pub(crate) fn new(options: &'o SourceOptions, cache: &'o WordCache) -> Self {
+        WordScanner { options, search: ModuleSearch::new(options), cache, included: OnceMap::default() }
     }
 
     /// Returns the words of a file, with those of every file that some branch of it includes by name.
     pub(crate) fn words(&self, text: &SourceText) -> FileWords {
-        let mut words = FileWords::new(text.plain().statements());
+        // The extension decides the source form.
+        let key = digest(&(text.path.extension(), &text.bytes));
+        let mut words = self.cache.0.get_or_init(key, || FileWords::new(text.plain().statements()));
         for path in self.search.included_files(&text.path, &text.bytes) {
             words.add(&self.included_words(path));
         }
@@ -32,16 +40,15 @@ impl<'o> WordScanner<'o> {
     }
 
     fn included_words(&self, path: PathBuf) -> Arc<FileWords> {
-        let mut included = self.included.lock().unwrap_or_else(PoisonError::into_inner);
-        Arc::clone(included.entry(path).or_insert_with_key(|path| {
-            let text = SourceText::new(path, self.options.files.read(path).unwrap_or_default());
+        self.included.get_or_init(path.clone(), || {
+            let text = SourceText::new(&path, self.options.files.read(&path).unwrap_or_default());
             // All includers have the same version of a COMMON block, so it does not connect them.
             let statements = text.plain().statements();
             let (blocks, others): (Vec<_>, Vec<_>) = statements.partition(|text| text.starts_with(b"common"));
             let mut words = FileWords::new(others);
             words.all.extend(FileWords::new(blocks).all);
             Arc::new(words)
-        }))
+        })
     }
 }
 

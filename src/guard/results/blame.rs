@@ -12,7 +12,7 @@ use camfort_syntax::visit::walk_references;
 use camfort_syntax::{ConstructKind, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 
-use super::changes::{ChangedStatement, location, running_units};
+use super::changes::{ChangedStatement, location, most_similar, running_units, statement_words};
 use super::declarations::declaration_of;
 use super::variant::Variant;
 use super::versions::{NEW, OLD};
@@ -29,6 +29,8 @@ pub(super) struct Edit<'v> {
     /// The new statement, or the one at the place of a removed statement.
     new: Statement<'v>,
     old: Option<Statement<'v>>,
+    /// If there is no old statement, the changed one of the old version that resembles the new one most.
+    similar: Option<Statement<'v>>,
     is_removal: bool,
     /// The only operand of the new statement that changed.
     operand: Option<Span>,
@@ -48,9 +50,15 @@ impl<'v> Edit<'v> {
         let other = |id: Option<StatementId>| Some((variant.counterpart(side, unit)?.file, id?));
         if side == NEW {
             let operand = if let [only] = changed.operands[..] { Some(only.span) } else { None };
+            let similar = || {
+                let old_unit = variant.counterpart(NEW, unit)?;
+                let others = variant.changed_statements(OLD, old_unit);
+                other(most_similar((unit.file, changed.id), old_unit.file, others.iter().map(|own| own.id)))
+            };
             return Some(Edit {
                 new: (unit.file, changed.id),
                 old: other(changed.partner),
+                similar: changed.partner.is_none().then(similar).flatten(),
                 is_removal: false,
                 operand,
                 is_move,
@@ -59,12 +67,29 @@ impl<'v> Edit<'v> {
         }
         let (new, old) = (other(changed.partner.or(changed.place))?, Some((unit.file, changed.id)));
         let operand = changed.partner.and_then(|_| Edit::at(variant, NEW, new.0.site(new.1))?.operand);
-        Some(Edit { new, old, is_removal: changed.partner.is_none(), operand, is_move, programs })
+        Some(Edit { new, old, similar: None, is_removal: changed.partner.is_none(), operand, is_move, programs })
+    }
+
+    /// Returns the first edit in a procedure. If there is a `name`, the edit must contain it.
+    pub(super) fn first(variant: &'v Variant<'_>, name: Option<&str>) -> Option<Self> {
+        let mut changes = [NEW, OLD].into_iter().flat_map(|side| variant.own_changes(side).map(move |id| (side, id)));
+        let (side, id) = changes.find(|&(side, id)| {
+            name.is_none_or(|name| statement_words(variant.units[side].file, [id]).contains(name))
+        })?;
+        Edit::at(variant, side, variant.units[side].file.site(id))
     }
 
     /// Returns the edit of a declaration, given its statements in the old and the new version.
     pub(super) fn of_declaration(variant: &'v Variant<'_>, old: Option<Statement<'v>>, new: Statement<'v>) -> Self {
-        Edit { new, old, is_removal: false, operand: None, is_move: false, programs: variant.pair.programs }
+        Edit {
+            new,
+            old,
+            similar: None,
+            is_removal: false,
+            operand: None,
+            is_move: false,
+            programs: variant.pair.programs,
+        }
     }
 
     /// Returns the edit with an expression in its new statement as the part to mark.
@@ -80,10 +105,42 @@ impl<'v> Edit<'v> {
 
     /// Moves a finding to the edit, and shows the old statement. `predicate` continues the label.
     pub(super) fn mark(&self, finding: &mut Finding, predicate: &str) {
+        let (place, subject, remark) = self.description();
+        finding.location = place.clone();
+        finding.blame(place, format!("{subject} {predicate}"));
+        remark.into_iter().for_each(|remark| finding.add_remark(remark));
+    }
+
+    /// Returns the words of the old and the new statement.
+    pub(super) fn words(&self) -> FxHashSet<String> {
+        let statements = [Some(self.new), self.old, self.similar].into_iter().flatten();
+        statements.flat_map(|(file, id)| statement_words(file, [id])).collect()
+    }
+
+    /// Returns a noun phrase for the edit.
+    pub(super) fn subject(&self) -> String {
+        self.description().1
+    }
+
+    /// Shows the edit and the old statement in a finding that marks an unchanged statement.
+    pub(super) fn cite(&self, finding: &mut Finding) {
+        let (place, subject, remark) = self.description();
+        finding.cite(place, format!("{subject} is not fully tested"));
+        remark.into_iter().for_each(|remark| finding.add_remark(remark));
+    }
+
+    /// Returns the code to mark, the subject of its label, and a remark on the old statement.
+    fn description(&self) -> (Location, String, Option<String>) {
         let ((file, id), texts) = (self.new, &self.new.0.tree.source.texts);
         let has_same_text = self.old.is_some_and(|(old_file, old)| old_file.source_text(old) == file.source_text(id));
         let (subject, remark) = match self.old {
-            None => ("this new statement".to_owned(), None),
+            None => {
+                let remark = self.similar.map(|(old_file, old)| {
+                    let (line, text) = (location(old_file, old).start.line, excerpt(old_file, old));
+                    format!("Line {line} of the old version is the most similar: `{text}`")
+                });
+                ("this new statement".to_owned(), remark)
+            }
             Some((old_file, old)) => {
                 let (line, text) = (location(old_file, old).start.line, one_line(old_file, old));
                 match self.is_removal {
@@ -100,9 +157,7 @@ impl<'v> Edit<'v> {
             }
         };
         let operand = self.operand.filter(|&span| !has_same_text && file.tree.statements[id].span.encloses(span));
-        finding.location = operand.map_or_else(|| location(file, id), |span| Location::from_span(texts, span));
-        finding.blame(finding.location.clone(), format!("{subject} {predicate}"));
-        remark.into_iter().for_each(|remark| finding.add_remark(remark));
+        (operand.map_or_else(|| location(file, id), |span| Location::from_span(texts, span)), subject, remark)
     }
 
     /// Returns the subject of the label and a remark for a statement whose text has not changed. `line` is its old one.
@@ -125,11 +180,16 @@ impl<'v> Edit<'v> {
             earlier.filter(|&own| file.is_executable(own)).map(|own| format!("after `{}`", excerpt(file, own))).next()
         });
         let only = |own: &[String], other: &[String]| own.iter().find(|header| !other.contains(header)).cloned();
+        let is_loop = self.new.0.tree.construct_of[self.new.1].is_some_and(|own| {
+            let construct = &self.new.0.tree.constructs[own];
+            construct.kind == ConstructKind::Do && construct.headers[0] == self.new.1
+        });
+        let first = || "at the start".to_owned();
         let place = match (only(&old_headers, &new_headers), only(&new_headers, &old_headers)) {
-            (Some(left), None) => format!("inside `{left}`"),
-            (None, Some(entered)) => format!("outside `{entered}`"),
+            (Some(left), None) => format!("inside `{left}`, and is now outside it"),
+            (None, Some(entered)) => format!("outside `{entered}`, and is now inside it"),
             _ if self.is_move && old_previous != new_previous => {
-                old_previous.unwrap_or_else(|| "as the first statement".to_owned())
+                format!("{}, and is now {}", old_previous.unwrap_or_else(first), new_previous.unwrap_or_else(first))
             }
             _ if self.is_move => {
                 return (
@@ -150,7 +210,8 @@ impl<'v> Edit<'v> {
                 );
             }
         };
-        ("the move of this statement".to_owned(), Some(format!("It was in line {line} of the old version, {place}")))
+        let subject = if is_loop { "the new nesting or order of this loop" } else { "the move of this statement" };
+        (subject.to_owned(), Some(format!("In line {line} of the old version, it was {place}")))
     }
 
     /// Returns the first name in two equal statements that is declared differently, with a phrase for each declaration.

@@ -1,5 +1,7 @@
 //! Finds the statements that changed.
 
+use std::cmp::Reverse;
+use std::mem::discriminant;
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
@@ -257,23 +259,15 @@ impl StatementDiff {
         hunk: &[Range<usize>; 2],
     ) -> Option<StatementId> {
         let mut others = self.changed_positions(1 - side).map(|(other, _)| other);
-        let words =
-            |side: usize, position: usize| statement_words(meanings[side].unit.file, [self.ids[side][position]]);
-        let own_words = words(side, position);
-        let resemblance = |&other: &usize| {
-            let other_words = words(1 - side, other);
-            100 * own_words.intersection(&other_words).count() / own_words.union(&other_words).count().max(1)
-        };
-        let closest = || {
-            hunk[1 - side]
-                .clone()
-                .take(MAX_PARTNERS)
-                .rev()
-                .max_by_key(resemblance)
-                .filter(|own| hunk[side].len() == 1 || resemblance(own) >= MIN_RESEMBLANCE)
+        let (file, other_file) = (meanings[side].unit.file, meanings[1 - side].unit.file);
+        let closest = || match &self.ids[1 - side][hunk[1 - side].clone()] {
+            [only] if hunk[side].len() == 1 => Some(*only),
+            others => {
+                most_similar((file, self.ids[side][position]), other_file, others.iter().take(MAX_PARTNERS).copied())
+            }
         };
         let mut copy = || others.find(|&other| self.hashes[1 - side][other] == self.hashes[side][position]);
-        self.counterpart(meanings, side, position, hunk).or_else(|| Some(self.ids[1 - side][copy().or_else(closest)?]))
+        self.counterpart(meanings, side, position, hunk).or_else(|| Some(self.ids[1 - side][copy()?])).or_else(closest)
     }
 
     /// Returns the first statement of a hunk in one version. If it has none, returns a CONTINUE at its place, or else
@@ -391,6 +385,24 @@ pub(super) fn statement_words(file: &File, ids: impl IntoIterator<Item = Stateme
         words.extend(camfort_source::words(text.as_bytes()).map(|word| String::from_utf8_lossy(word).into_owned()));
     }
     words
+}
+
+/// Returns the first of some statements of another file that resembles a statement most. It must be of the same kind,
+/// and share at least [`MIN_RESEMBLANCE`] of the words.
+pub(super) fn most_similar(
+    (file, id): (&File, StatementId),
+    other_file: &File,
+    others: impl Iterator<Item = StatementId>,
+) -> Option<StatementId> {
+    let kind = |file: &File, id: StatementId| discriminant(file.tree.statements[id].kind.executed_statement());
+    let words = statement_words(file, [id]);
+    let with_resemblance = |other: StatementId| {
+        let other_words = statement_words(other_file, [other]);
+        (100 * words.intersection(&other_words).count() / words.union(&other_words).count().max(1), other)
+    };
+    let candidates = others.filter(|&other| kind(other_file, other) == kind(file, id)).map(with_resemblance);
+    let (resemblance, closest) = candidates.min_by_key(|&(resemblance, _)| Reverse(resemblance))?;
+    (resemblance >= MIN_RESEMBLANCE).then_some(closest)
 }
 
 /// Returns the names that a procedure and its internal procedures call, or may call.

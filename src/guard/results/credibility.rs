@@ -230,9 +230,14 @@ impl<'c> Critic<'c> {
                 _ => false,
             };
             let obstacle = match element.origin {
-                _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => {
-                    Obstacle::new(format!("the result depends on '{name}', which only the {version} version has"))
-                }
+                _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => Obstacle::new(format!(
+                    "the {version} version reads '{name}', whose value had to be invented, because the other \
+                         version lacks that variable or declares it in another place or way"
+                ))
+                .with_help(format!(
+                    "check by reading that the new declaration or use of '{name}' and the marked edit keep the \
+                         results; then accept the change with `! camfort: allow(G015)`"
+                )),
                 Origin::Undeclared if is_own(name) => {
                     Obstacle::new(format!("only the {version} version uses '{name}', whose declaration is missing"))
                         .with_help(format!(

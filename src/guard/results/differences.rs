@@ -237,10 +237,8 @@ impl<'e> RunComparison<'e> {
                     Obstacle::new(format!(
                         "{} now runs after {}, and both may have side effects",
                         subject(call),
-                        subject(&runs[OLD].calls[previous])
-                    ))
-                    .at(NEW, call.site),
-                );
+                        subject(&runs[OLD].calls[previous]) ))
+    .with_help("restore the order; or check that neither call depends on the other, and then accept this with `! camfort: allow(G015)`").about(&call.name).at(NEW, call.site));
             }
             let differs = |(key, (_, hash)): &(&u64, &(Rc<str>, u64))| {
                 [old, call].iter().any(|own| own.context.get(key).is_none_or(|own| own.1 != *hash))
@@ -248,8 +246,7 @@ impl<'e> RunComparison<'e> {
             if let Some((_, (name, _))) = call.context.iter().chain(&old.context).find(differs) {
                 let reason = format!("'{name}' has another value than before at {}, which may read it", subject(call));
                 self.doubt = Some(Obstacle::new(reason)
-                .with_help(format!("check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`")).at(NEW, call.site),
-                );
+                .with_help(format!("check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`")).about(name).at(NEW, call.site));
             }
         }
         differences.extend(unpaired.into_iter().map(|call| Difference::Call(OLD, call, None)));

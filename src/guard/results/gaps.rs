@@ -1,4 +1,4 @@
-//! Explains why a changed statement does not count, and what would make it count.
+//! Explains why the runs did not test a changed statement, and what would test it.
 
 use camfort_interpreter::program::{File, Site};
 use camfort_source::Span;
@@ -11,26 +11,35 @@ use super::obstacle::Obstacle;
 use super::runner::Runner;
 use super::versions::VERSION_NAMES;
 
-/// The advice if other inputs may close a gap.
-const OTHER_INPUTS: &str = "state inputs that reach this case under `[guard] assume` in camfort.toml; or test it in \
-                            another way, and then accept it with `! camfort: allow(G015)`";
+/// Returns the advice for a gap that other inputs may close. `case` is a clause.
+fn other_inputs(case: &str) -> String {
+    format!(
+        "under `[guard] assume` in camfort.toml, describe inputs for which {case}; or test the edit in another way, \
+         and then accept it with `! camfort: allow(G015)`"
+    )
+}
 
 /// Returns the obstacle for a gap of a statement of `side`.
 pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap: Gap) -> Obstacle {
     let file = runner.program(side).file(site.file).unwrap_or(runner.variant.units[side].file);
     let goal = runner.coverage[side].goals.get(&site);
     let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
-    let unreached = |reason: String| Obstacle::new(reason).with_help(OTHER_INPUTS);
+    let unreached = |reason: String, case: &str| Obstacle::new(reason).with_help(other_inputs(case));
     let obstacle = match gap {
         Gap::NeverRan => {
-            unreached(match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
+            let reason = match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
                 Some(lead) => format!("no run got past `{}` to a changed statement", excerpt(file, lead.obstacle)),
                 None => "no run reached a changed statement".to_owned(),
-            })
+            };
+            unreached(reason, "the marked statement runs")
         }
-        Gap::NeverWas(None, outcome) => unreached(format!("the condition of a changed statement was never {outcome}")),
+        Gap::NeverWas(None, outcome) => {
+            let reason = format!("the condition of a changed statement was never {outcome}");
+            unreached(reason, &format!("the condition is {outcome}"))
+        }
         Gap::NeverWas(Some(clause), outcome) => {
-            unreached(format!("the changed condition {} was never {outcome}", quote(clause)))
+            let reason = format!("the changed condition {} was never {outcome}", quote(clause));
+            unreached(reason, &format!("{} is {outcome}", quote(clause)))
         }
         Gap::NoInfluence(operand) => no_influence((file, side, site), goal, operand.map(quote)),
         Gap::Tie(test) => {
@@ -56,7 +65,8 @@ fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, o
         let (text, line, version) = (excerpt(file, reader), location(file, reader).start.line, VERSION_NAMES[side]);
         let cause =
             format!("its value is used by `{text}` in line {line} of the {version} version, which never ran with it");
-        return Obstacle::new(format!("{reason}: {cause}")).with_help(OTHER_INPUTS);
+        return Obstacle::new(format!("{reason}: {cause}"))
+            .with_help(other_inputs(&format!("both the marked statement and line {line} run")));
     }
     let kind = &file.tree.statements[site.statement].kind;
     let cause = match (kind.executed_statement(), operand) {
@@ -67,6 +77,7 @@ fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, o
         }
         _ => "it was overwritten, multiplied by 0 or outweighed in a MIN, a MAX or a test",
     };
-    let help = "check by reading that the listed statements keep the results, and accept the change with `! camfort: allow(G015)`";
+    let help = "check by reading that the marked edit, and any listed lines, keep the results; then accept the change \
+                with `! camfort: allow(G015)`";
     Obstacle::new(format!("{reason}: perhaps {cause}")).with_help(help)
 }

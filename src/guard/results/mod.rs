@@ -66,7 +66,7 @@ use self::versions::{NEW, OLD, ProgramPair, Surroundings};
 #[cfg(all(test, feature = "schema"))]
 pub(crate) use self::witness::DifferenceRecord;
 use crate::compare::ProgramComparison;
-use crate::record::words::WordScanner;
+use crate::record::words::{WordCache, WordScanner};
 
 /// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
 const EDITED_STEPS: u64 = 50_000_000;
@@ -98,6 +98,8 @@ pub struct ResultComparer<'c> {
     pub driver: &'c Driver,
     /// The files whose changed procedures are compared.
     pub versions: &'c Versions,
+    /// The words of the texts that the run has already scanned.
+    pub word_cache: &'c WordCache,
     /// The old and the new project, as [`index_versions`] returns them. They are indexed only if a file was edited.
     pub projects: &'c dyn Fn() -> &'c [Project; 2],
     /// The changes of layouts, through which the elements of arrays are matched.
@@ -115,7 +117,7 @@ impl ResultComparer<'_> {
     ///
     /// If no inputs of some procedure satisfy the assumptions.
     pub fn compare(&self, progress: &mut dyn FnMut(ResultProgress)) -> anyhow::Result<Vec<ProcedureResult>> {
-        let edited_files = versions::edited_files(self.driver, self.versions);
+        let edited_files = versions::edited_files(self.driver, self.versions, self.word_cache);
         if edited_files[NEW].is_empty() {
             return Ok(Vec::new());
         }
@@ -163,7 +165,7 @@ impl ResultComparer<'_> {
     ) -> Vec<&'f SourceFile> {
         let new = &self.versions.new;
         let edited: FxHashSet<&str> = edited_files.iter().map(|file| file.name.as_str()).collect();
-        let scanner = WordScanner::new(&new.options);
+        let scanner = WordScanner::new(&new.options, self.word_cache);
         let is_affected = |file: &SourceFile| {
             edited.contains(file.name.as_str()) || surroundings.may_affect(|| Some(scanner.words(&new.read(file)?)))
         };

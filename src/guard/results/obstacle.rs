@@ -10,6 +10,7 @@ use camfort_syntax::visit::walk_references;
 
 use super::blame::{Edit, excerpt};
 use super::changes::location;
+use super::credibility::last_name;
 use super::variant::Variant;
 use super::versions::NEW;
 use super::witness::{heading, spelling};
@@ -19,9 +20,6 @@ use crate::rules;
 const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";
 /// The number of missing modules that a message names.
 const MAX_MODULES: usize = 3;
-
-/// The end of the label on the edit that a difference is blamed on.
-pub(super) const CAUSES_DIFFERENCE: &str = "causes the difference";
 
 /// A reason why a procedure is not compared.
 #[derive(Clone, Debug)]
@@ -36,16 +34,40 @@ pub(super) struct Obstacle {
     pub(super) difference: Option<Box<Finding>>,
     /// The code to mark in the new version, if that is not a statement.
     pub(super) location: Option<Location>,
+    /// The variable or the callee that it concerns, in lower case.
+    pub(super) name: Option<String>,
+    /// Whether the budget ran out. That leaves every edit untested, and no missing module explains it.
+    pub(super) is_shortage: bool,
 }
 
 impl Obstacle {
     /// Creates an obstacle that concerns no single statement.
     pub(super) fn new(reason: impl Into<String>) -> Self {
-        Obstacle { reason: reason.into(), help: None, place: None, difference: None, location: None }
+        Obstacle {
+            reason: reason.into(),
+            help: None,
+            place: None,
+            difference: None,
+            location: None,
+            name: None,
+            is_shortage: false,
+        }
     }
 
     pub(super) fn at(self, side: usize, site: Site) -> Self {
         Obstacle { place: Some((side, site)), ..self }
+    }
+
+    /// Adds the finding for the difference that this obstacle casts doubt on, given the edit that it marks.
+    pub(super) fn against(self, mut difference: Finding, edit: Option<(Site, String)>) -> Self {
+        if let Some((mark, (_, subject))) = difference.marks.iter_mut().find(|mark| mark.is_primary).zip(edit) {
+            mark.label = format!("{subject} gave a difference, perhaps only because of invented values");
+        }
+        Obstacle { difference: Some(Box::new(difference)), ..self }
+    }
+
+    pub(super) fn about(self, name: &str) -> Self {
+        Obstacle { name: Some(last_name(name).to_owned()), ..self }
     }
 
     pub(super) fn marking(self, location: Option<Location>) -> Self {
@@ -62,19 +84,18 @@ impl Obstacle {
         let Some((_, doubt)) = doubts.iter().find(|(name, _)| words.iter().any(|own| own.contains(*name))) else {
             return self;
         };
-        let help =
-            "correct or complete the move; or test it in another way, and then accept it with `! camfort: allow(G015)`";
+        let help = "complete the renaming or the move in all statements; or test it in another way, and then accept it with `! camfort: allow(G015)`";
         Obstacle { reason: doubt.clone(), ..self }.with_help(help)
     }
 
     /// Returns the full reason, and the finding.
     pub(super) fn report(self, variant: &Variant<'_>) -> (String, Finding) {
-        let Obstacle { mut reason, mut help, place, difference, location: own_location } = self;
+        let Obstacle { mut reason, mut help, place, difference, location: own_location, name, is_shortage } = self;
         let (unit, file) =
             (variant.units[NEW], place.and_then(|(side, site)| variant.pair.programs[side].file(site.file)));
         let modules =
             place.zip(file).map(|((_, site), file)| missing_modules(file, site.statement)).unwrap_or_default();
-        if !modules.is_empty() {
+        if !modules.is_empty() && !is_shortage {
             let names = join_with_and(modules.iter().take(MAX_MODULES).map(|name| format!("'{name}'")).collect());
             let (noun, verb) = if modules.len() == 1 { ("module", "is") } else { ("modules", "are") };
             reason = format!("{reason}; the {noun} {names} {verb} missing");
@@ -83,16 +104,13 @@ impl Obstacle {
         let mut finding = not_compared(unit, &reason, help.as_deref());
         finding.location = own_location.unwrap_or(finding.location);
         if let Some(difference) = difference {
-            let Finding { location, mut marks, notes, records, .. } = *difference;
-            for mark in &mut marks {
-                mark.label =
-                    mark.label.replace(CAUSES_DIFFERENCE, "gave a difference, perhaps only because of invented values");
-            }
+            let Finding { location, marks, notes, records, .. } = *difference;
             return (reason, Finding { location, marks, notes, records, ..finding });
         }
         match place.zip(file) {
             Some(((side, site), _)) if let Some(edit) = Edit::at(variant, side, site) => {
-                edit.mark(&mut finding, "is not fully tested")
+                edit.mark(&mut finding, "is not fully tested");
+                return (reason, finding);
             }
             Some(((NEW, site), file)) => finding.location = location(file, site.statement),
             Some(((side, site), file)) => match variant.twin(side, site) {
@@ -104,7 +122,19 @@ impl Obstacle {
                         .add_remark(format!("The statement is `{text}`, in line {} of the old {name}", old.start.line));
                 }
             },
-            None => {}
+            None => {
+                match Edit::first(variant, None).filter(|_| is_shortage) {
+                    Some(edit) => edit.mark(&mut finding, "is not fully tested"),
+                    None if is_shortage => {
+                        finding.add_remark("Its statements are unchanged, but a callee or a declaration is not")
+                    }
+                    None => {}
+                }
+                return (reason, finding);
+            }
+        }
+        if let Some(edit) = Edit::first(variant, name.as_deref()) {
+            edit.cite(&mut finding);
         }
         (reason, finding)
     }

@@ -31,8 +31,8 @@ pub(super) struct Report {
     pub(super) evidence: Evidence,
     pub(super) finding: Finding,
     pub(super) objection: Option<Obstacle>,
-    /// The statement of the new version that the finding marks.
-    pub(super) edit: Option<Site>,
+    /// The statement of the new version that the finding marks, and a noun phrase for its edit.
+    pub(super) edit: Option<(Site, String)>,
     /// Whether ordinary inputs must still confirm the difference.
     pub(super) is_forced: bool,
 }
@@ -54,6 +54,7 @@ pub(super) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &
     let mut seen = FxHashSet::default();
     let report = |(difference, objection): (Difference<'_>, Option<Obstacle>)| {
         let (finding, edit) = witness.explain(difference);
+        let edit = edit.map(|edit| (edit.site(), edit.subject()));
         let evidence = match difference {
             Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
                 evidence.min(Evidence::Unlocated)

@@ -439,7 +439,8 @@ impl<'p> Search<'p> {
                 None if is_forced => {
                     let is_new =
                         |edit: &Site| self.unconfirmed.iter().all(|own| own.0 != *edit) || self.unconfirmed.len() < 4;
-                    self.unconfirmed.extend(edit.filter(is_new).map(|edit| (edit, pinned.clone())));
+                    self.unconfirmed
+                        .extend(edit.as_ref().map(|own| own.0).filter(is_new).map(|edit| (edit, pinned.clone())));
                     Some(Obstacle::new(
                         "the versions differ only when comparisons of reals are forced, which no inputs confirmed",
                     ))
@@ -450,7 +451,7 @@ impl<'p> Search<'p> {
                 objection => objection,
             };
             if let Some(objection) = objection {
-                obstacles.push(Obstacle { difference: Some(Box::new(finding)), ..objection });
+                obstacles.push(objection.against(finding, edit));
                 continue;
             }
             self.refuting_runs +=
@@ -561,9 +562,9 @@ impl<'p> Search<'p> {
 
     /// Adds the fault of the new version that a relation between two sizes avoids, if there was one.
     fn add_precondition(&mut self) {
-        let Some(Report { mut finding, objection, .. }) = self.precondition.take() else { return };
+        let Some(Report { mut finding, objection, edit, .. }) = self.precondition.take() else { return };
         if let Some(objection) = objection {
-            self.runner.obstacle.get_or_insert(Obstacle { difference: Some(Box::new(finding)), ..objection });
+            self.runner.obstacle.get_or_insert(objection.against(finding, edit));
             return;
         }
         if !self.has_difference() && self.runner.run_count > 0 {

@@ -444,7 +444,7 @@ pub(super) fn judge(
         let (variant, known) = obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new("")));
         let reason = format!("the runs were cut short, because the budget for {resource} ran out");
         let help = "the budget is fixed, and all changed procedures share it: run the command again with only this file as its path";
-        obstacle = Some((variant, Obstacle { reason, ..known }.with_help(help)));
+        obstacle = Some((variant, Obstacle { reason, is_shortage: true, ..known }.with_help(help)));
     }
     let obstacle = obstacle.map(|(variant, obstacle)| (variant, obstacle.with_doubt(&variant)));
     let obstacle = obstacle.or(procedure.untestable_change.clone().map(|obstacle| (procedure.variants[0], obstacle)));

@@ -20,7 +20,7 @@ use crate::align::correspondence::{Correspondence, VariablePair};
 pub(super) use crate::align::correspondence::{NEW, OLD};
 use crate::align::disambiguate::without_file;
 use crate::compare::ProgramComparison;
-use crate::record::words::{FileWords, WordScanner};
+use crate::record::words::{FileWords, WordCache, WordScanner};
 use crate::snapshot::outline::Lifetime;
 
 use crate::snapshot::{plain_name, unqualified_name};
@@ -28,14 +28,14 @@ use crate::snapshot::{plain_name, unqualified_name};
 pub(super) const VERSION_NAMES: [&str; 2] = ["old", "new"];
 
 /// Returns the files of each version that differ from the other version, or that include such a file.
-pub(super) fn edited_files<'v>(driver: &Driver, versions: &'v Versions) -> [Vec<&'v SourceFile>; 2] {
+pub(super) fn edited_files<'v>(driver: &Driver, versions: &'v Versions, cache: &WordCache) -> [Vec<&'v SourceFile>; 2] {
     let Versions { old, new } = versions;
-    let (includes, scanner) = (old.changed_includes(new), WordScanner::new(&new.options));
+    let (includes, scanner) = (old.changed_includes(new), WordScanner::new(&new.options, cache));
     let has_same_includes = |file: &&SourceFile| {
         let mentions_none = |words: FileWords| !includes.iter().any(|name| words.contains(name));
         includes.is_empty() || new.read(file).is_some_and(|text| mentions_none(scanner.words(&text)))
     };
-    let identical_files = Vec::from_iter(versions.identical_files());
+    let identical_files = versions.identical_files(driver);
     let verdicts = identical_files.iter().zip(driver.map(&identical_files, has_same_includes));
     let unchanged: FxHashSet<&str> =
         verdicts.filter_map(|(file, is_unchanged)| is_unchanged.then_some(file.name.as_str())).collect();

@@ -92,7 +92,7 @@ impl Witness<'_> {
     }
 
     /// Returns the finding for a difference, and the edit that it marks.
-    pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<Site>) {
+    pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<Edit<'_>>) {
         let (mut origins, unit) = (difference.traces(), self.runner.variant.units[NEW]);
         let values = match difference {
             Difference::Value(old, new) | Difference::Rounding(old, new) => Some((old, new)),
@@ -116,9 +116,10 @@ impl Witness<'_> {
             origins[NEW] = first.unwrap_or(origins[NEW]);
             call.or_else(|| self.declaration(difference.traces())).or_else(|| self.suspects.culprit(origins))
         };
-        edit.iter().for_each(|edit| edit.mark(&mut finding, super::obstacle::CAUSES_DIFFERENCE));
-        self.describe(&mut finding, difference.traces(), sentence, values);
-        (finding, edit.map(|edit| edit.site()))
+        edit.iter().for_each(|edit| edit.mark(&mut finding, "causes the difference"));
+        let edited_words = edit.map(|edit| edit.words()).unwrap_or_default();
+        self.describe(&mut finding, difference.traces(), sentence, values, &edited_words);
+        (finding, edit)
     }
 
     /// Returns the rule for a difference, the predicate of its message, and a clause that gives the evidence.
@@ -290,6 +291,7 @@ impl Witness<'_> {
         traces: [Trace; 2],
         sentence: String,
         values: Option<(&Output, &Output)>,
+        edited_words: &FxHashSet<String>,
     ) {
         let (reads, mut keys) = ([OLD, NEW].map(|side| self.reads(side, traces[side])), FxHashSet::default());
         let mut inputs = [&reads[NEW][..], &reads[OLD]].concat();
@@ -319,9 +321,11 @@ impl Witness<'_> {
         }
         self.describe_run(finding);
         let obstacles = BTreeMap::from_iter(self.runs.iter().flat_map(|run| &run.obstacles));
-        let is_read = |name: &str| reads.iter().flatten().any(|input| last_name(&input.element.variable) == name);
-        let unused =
-            Vec::from_iter(obstacles.into_iter().filter(|(name, _)| is_read(name) || values.is_none()).take(2));
+        let is_read =
+            |side: usize, name: &str| reads[side].iter().any(|input| last_name(&input.element.variable) == name);
+        let may_matter =
+            |name: &str| edited_words.contains(name) || values.is_some() && is_read(OLD, name) != is_read(NEW, name);
+        let unused = Vec::from_iter(obstacles.into_iter().filter(|(name, _)| may_matter(name)).take(2));
         for (name, obstacle) in &unused {
             finding.add_remark(format!("The runs did not use the formula that sets up '{name}', because {obstacle}"));
         }
@@ -329,9 +333,10 @@ impl Witness<'_> {
             _ if finding.rule == &rules::ROUNDING_DIFFERS => {
                 "undo the edit if the results must keep every bit, or else accept rounding with --same-results=algebraic".to_owned()
             }
-            _ if let Some((name, _)) = unused.first() => {
-                format!("correct the edit; or, if it is right because that formula always holds, state the formula for '{name}' under `[guard] assume` in camfort.toml")
-            }
+            code if let Some((name, _)) = unused.first() => format!(
+                "correct the edit, or accept an intended change with `! camfort: allow({code})`; if the edit relies on \
+                 the way in which '{name}' is set up, state that relation under `[guard] assume` in camfort.toml"
+            ),
             code => format!("correct the edit, or accept an intended change with `! camfort: allow({code})`"),
         });
         let shown =

@@ -172,7 +172,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let slot = self.memory.slots[known].clone();
             return match slot.view {
                 _ if other != position || slot.declared_type != declared.declared_type => {
-                    self.not_modelled(format!("the COMMON block /{block}/, with different members in two units,"))
+                    self.not_modelled(format!("the COMMON block /{block}/, with different members in two procedures,"))
                 }
                 Some(view) if slot.storage == Storage::Fixed => self.overlay(declaration, &view),
                 _ => Ok(known),

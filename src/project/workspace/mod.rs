@@ -66,6 +66,6 @@ pub use procedure_texts::ProcedureTexts;
 pub use project::Project;
 pub use reading::parse;
 pub use roots::SourceRoots;
-pub use sharing::share_among_threads;
+pub use sharing::{OnceMap, share_among_threads};
 pub use summaries::{FileSummaries, PerFile, StoredSummary, SummaryLookup};
 pub use view::FileView;

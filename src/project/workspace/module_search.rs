@@ -18,6 +18,7 @@ use super::digest::digest;
 use super::openings::{MODULE, QuickScan};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
+use super::sharing::OnceMap;
 
 /// The module dependencies of a file.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -34,7 +35,7 @@ pub struct FileModules {
 /// The module summaries that one command has made, by the digests of their sources. With it, a command that indexes
 /// several sets or versions of files parses each text once. Clones share their contents.
 #[derive(Clone, Debug, Default)]
-pub struct SummaryCache(Arc<Mutex<HashMap<u128, Vec<ModuleSummary>>>>);
+pub struct SummaryCache(Arc<OnceMap<u128, Vec<ModuleSummary>>>);
 
 /// A source file, with the directories in which its includes are looked for.
 struct IncludingSource<'s> {
@@ -48,11 +49,13 @@ pub struct ModuleSearch<'o> {
     /// The result of the quick scan of each included file, by path. It is `None` if the file is unreadable or lies
     /// outside the permitted directories.
     included: Mutex<HashMap<PathBuf, Option<Arc<QuickScan>>>>,
+    /// A hash of the name and the contents of each included file.
+    included_digests: OnceMap<PathBuf, u128>,
 }
 
 impl<'o> ModuleSearch<'o> {
     pub fn new(options: &'o SourceOptions) -> Self {
-        ModuleSearch { options, included: Mutex::default() }
+        ModuleSearch { options, included: Mutex::default(), included_digests: OnceMap::default() }
     }
 
     /// Returns the modules that a file defines and uses. An unreadable file has none.
@@ -65,11 +68,8 @@ impl<'o> ModuleSearch<'o> {
             || if self.may_export(path, &bytes, &scan) { self.summaries(path, &bytes, &scan) } else { Vec::new() };
         let modules = match &self.options.summary_cache {
             Some(SummaryCache(cache)) => {
-                let table = || cache.lock().unwrap_or_else(PoisonError::into_inner);
-                let key = self.source_digest(path, &bytes, &scan, &included_files);
-                let known = table().get(&key).cloned();
-                let mut modules = known.unwrap_or_else(summarise);
-                table().entry(key).or_insert_with(|| modules.clone());
+                let mut modules =
+                    cache.get_or_init(self.source_digest(path, &bytes, &scan, &included_files), summarise);
                 modules.iter_mut().for_each(|module| module.file = path.to_path_buf());
                 modules
             }
@@ -85,7 +85,10 @@ impl<'o> ModuleSearch<'o> {
         let SourceOptions { form, fixed_line_length, defines, undefines, max_configurations, .. } = self.options;
         let overrides = self.options.per_file.overrides_for(path);
         let file_options = (form, fixed_line_length, &overrides, self.options.build.options(path));
-        let content = |path: &PathBuf| digest(&(path.file_name(), self.options.files.read(path).ok()));
+        let content = |path: &PathBuf| {
+            self.included_digests
+                .get_or_init(path.clone(), || digest(&(path.file_name(), self.options.files.read(path).ok())))
+        };
         let contents = BTreeSet::from_iter(included_files.iter().map(content));
         let scans = self.included.lock().unwrap_or_else(PoisonError::into_inner);
         let mut all_scans = included_files.iter().filter_map(|path| scans.get(path)?.as_deref()).chain([scan]);

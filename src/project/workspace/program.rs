@@ -8,6 +8,7 @@ use camfort_diagnostics::paths;
 use camfort_source::SourceText;
 use walkdir::WalkDir;
 
+use super::Driver;
 use super::discovery::{self, Exclusions};
 use super::revision::{MAX_INCLUDE_BYTES, Revision};
 use super::{SourceOptions, files};
@@ -113,13 +114,19 @@ pub struct Versions {
 
 impl Versions {
     /// Returns the files of the new version that have the same bytes in the old one.
-    pub fn identical_files(&self) -> impl Iterator<Item = &SourceFile> {
+    pub fn identical_files(&self, driver: &Driver) -> Vec<&SourceFile> {
         let old_paths: HashMap<&String, &PathBuf> =
             self.old.files.iter().map(|file| (&file.name, &file.path)).collect();
-        self.new.files.iter().filter(move |file| {
+        let is_identical = driver.map(&self.new.files, |file| {
             let old_bytes = old_paths.get(&file.name).and_then(|path| self.old.options.files.read(path).ok());
             old_bytes.is_some() && old_bytes == self.new.options.files.read(&file.path).ok()
-        })
+        });
+        self.new
+            .files
+            .iter()
+            .zip(is_identical)
+            .filter_map(|(file, is_identical)| is_identical.then_some(file))
+            .collect()
     }
 
     /// Returns the source files of the old and the new project that the named paths leave out. `base` is the directory

@@ -39,7 +39,7 @@ pub fn share_among_threads(statements: usize, own_work: impl FnOnce(), helper_wo
 /// A table whose entries are each computed once. A thread waits for an entry that another thread is computing, so
 /// entries must not depend on each other in a cycle.
 #[derive(Debug)]
-pub(super) struct OnceMap<K, T>(Mutex<HashMap<K, Arc<OnceLock<T>>>>);
+pub struct OnceMap<K, T>(Mutex<HashMap<K, Arc<OnceLock<T>>>>);
 
 impl<K, T> Default for OnceMap<K, T> {
     fn default() -> Self {
@@ -52,7 +52,8 @@ impl<K: Eq + Hash, T: Clone> OnceMap<K, T> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key)?.get().cloned()
     }
 
-    pub(super) fn get_or_init(&self, key: K, compute: impl FnOnce() -> T) -> T {
+    /// Returns the entry for a key, which `compute` creates on first use.
+    pub fn get_or_init(&self, key: K, compute: impl FnOnce() -> T) -> T {
         let cell = Arc::clone(self.0.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default());
         cell.get_or_init(compute).clone()
     }

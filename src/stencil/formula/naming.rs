@@ -1,11 +1,10 @@
 //! Chooses the operator that `infer` writes for an array.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
 
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Rational, Term, WeightGroup, Weights};
-use camfort_project::workspace::digest;
+use camfort_project::workspace::{OnceMap, digest};
 use rustc_hash::FxHashMap;
 
 use super::derivatives::{Factor, Setting};
@@ -42,18 +41,12 @@ struct Candidate<'f> {
 
 /// The operators that a run has derived, shared by all threads. A formula recurs in each preprocessor configuration.
 #[derive(Debug, Default)]
-pub struct OperatorCache(Mutex<FxHashMap<u128, Option<NamedWeights>>>);
+pub struct OperatorCache(OnceMap<u128, Option<NamedWeights>>);
 
 impl OperatorCache {
     /// Returns the result of [`ArrayWeights::operator`].
     pub fn operator(&self, array: &ArrayWeights<'_>) -> Option<NamedWeights> {
-        let (key, lock) = (array.digest(), || self.0.lock().unwrap_or_else(PoisonError::into_inner));
-        let known_operator = lock().get(&key).cloned();
-        known_operator.unwrap_or_else(|| {
-            let operator = array.operator();
-            lock().insert(key, operator.clone());
-            operator
-        })
+        self.0.get_or_init(array.digest(), || array.operator())
     }
 }
 

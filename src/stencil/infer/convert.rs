@@ -1,15 +1,15 @@
 //! Converts computations to specifications (paper, section 6.3).
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use camfort_math::operator::OperatorSum;
 use camfort_math::region::{
     Component, InferredRegions, Interval, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, infer_regions,
 };
+use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::Tree;
-use rustc_hash::FxHashMap;
 
 use super::operator::{implied_components, with_factors_of};
 use super::place::InsertionPoints;
@@ -51,7 +51,7 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions
 }
 
 /// The properties of an array's reads that determine its specifications.
-#[derive(PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct ReadPattern {
     reads: Vec<SubscriptScheme>,
     paper: bool,
@@ -130,20 +130,13 @@ impl ReadPattern {
 /// throughout a code base.
 #[derive(Debug, Default)]
 pub struct DraftCache {
-    regions: Mutex<FxHashMap<ReadPattern, Arc<[Option<InferredSpecification>]>>>,
+    regions: OnceMap<ReadPattern, Arc<[Option<InferredSpecification>]>>,
     operators: OperatorCache,
 }
 
 impl DraftCache {
     fn drafts(&self, pattern: ReadPattern) -> Arc<[Option<InferredSpecification>]> {
-        let lock = || self.regions.lock().unwrap_or_else(PoisonError::into_inner);
-        let cached_drafts = lock().get(&pattern).cloned();
-        cached_drafts.unwrap_or_else(|| {
-            // Compute without the lock, so that other threads can continue.
-            let drafts: Arc<[_]> = pattern.drafts().into();
-            lock().insert(pattern, Arc::clone(&drafts));
-            drafts
-        })
+        self.regions.get_or_init(pattern.clone(), || pattern.drafts().into())
     }
 }
 
@@ -155,7 +148,7 @@ fn array_lines(
     access: &ArrayAccess,
     drafts: &[Option<InferredSpecification>],
     language: Language,
-    operators: &OperatorCache,
+    operators: Option<&OperatorCache>,
 ) -> Vec<InferredSpecification> {
     let with_array = |draft: &InferredSpecification| InferredSpecification {
         text: draft.text.clone() + &access.spelling,
@@ -270,7 +263,7 @@ fn infer_computation(
             let boundary_subscript =
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
             inferred.boundary_subscripts.extend(boundary_subscript);
-            lines.extend(array_lines(computation, index, access, &drafts, language, &cache.operators));
+            lines.extend(array_lines(computation, index, access, &drafts, language, Some(&cache.operators)));
         }
     }
     inferred.specifications = merged_lines(lines);
@@ -307,7 +300,7 @@ pub fn specifications_of(
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
     let access = access.inferred.as_deref().unwrap_or(access);
     let drafts = ReadPattern::for_array(computation, index, access, language).drafts();
-    let lines = array_lines(computation, index, access, &drafts, language, &OperatorCache::default());
+    let lines = array_lines(computation, index, access, &drafts, language, None);
     let text = |line: InferredSpecification| {
         let sum = line
             .operator

@@ -21,7 +21,7 @@ pub fn operator_of(
     computation: &Computation,
     index: usize,
     access: &ArrayAccess,
-    cache: &OperatorCache,
+    cache: Option<&OperatorCache>,
 ) -> Option<NamedWeights> {
     let formula = computation.formula_for(index).ok()?;
     let rank = access.default_dimensions.len();
@@ -31,8 +31,9 @@ pub fn operator_of(
         return None;
     }
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
+    let weights = formula.weights(measured, StatedNames::default()).ok()?;
     let NamedWeights { mut sum, may_mislead } =
-        cache.operator(&formula.weights(measured, StatedNames::default()).ok()?)?;
+        cache.map_or_else(|| weights.operator(), |cache| cache.operator(&weights))?;
     // In `a(i) = a(i) + a(i-1)`, the neighbour is a running total and not a value of the same field.
     let is_total = |term: &Term| term.derivative() == 0 && !term.operators.is_empty() && term.factor.numer().abs() > 1;
     if computation.left.array.as_ref() == Some(&access.array) && sum.terms.iter().any(is_total) {

@@ -15,7 +15,7 @@ const SHAPES_IN_SUMMARY: usize = 5;
 pub fn render(study: &Study, detail: LevelOfDetail) -> String {
     let sections = report_sections(study);
     if detail == LevelOfDetail::Summary {
-        return sections.iter().map(|(name, tables)| summary(name, tables)).collect::<Vec<_>>().join("\n");
+        return summary(&sections);
     }
     let mut text = sizes_text(&sections) + "\n" + &hypotheses_text(&sections);
     for (name, tables) in &sections {
@@ -34,27 +34,25 @@ pub fn render(study: &Study, detail: LevelOfDetail) -> String {
     text
 }
 
-/// Formats a short summary of one package, or of all packages together.
-fn summary(name: &str, tables: &StudyTables) -> String {
-    let share_text = |count| format!("{} %", percent(count, tables.computations));
-    let mut text = format!("{name}: {} can be specified\n", share_text(tables.specified_count()));
-    let sizes = &tables.sizes;
-    let _ = writeln!(
-        text,
-        "  {} files ({} fully parsed), {} physical lines, {} array computations",
-        with_thousands_separators(sizes.files),
-        with_thousands_separators(sizes.understood_files),
-        with_thousands_separators(sizes.physical_lines),
-        with_thousands_separators(tables.computations)
-    );
-    let hypotheses =
-        tables.hypotheses.iter().map(|hypothesis| format!("H{} {}", hypothesis.number, share_text(hypothesis.count)));
-    let _ = writeln!(text, "  {}", hypotheses.collect::<Vec<_>>().join(", "));
-    let shapes = tables.tables.iter().filter(|table| table.id == SHAPES_TABLE).flat_map(|table| &table.rows);
-    for row in shapes.filter(|row| row.count > 0 && !row.is_rest && row.phrase.is_empty()).take(SHAPES_IN_SUMMARY) {
-        let _ = writeln!(text, "  {:>8}  {}", share_text(row.count), row.keys.join(" "));
+/// Formats a line for each package, and then the main results for all packages together.
+fn summary(sections: &[(&str, StudyTables)]) -> String {
+    let mut grid =
+        TextGrid::new(&["Package", "files", "lines of code", "array computations", "% that infer can specify"]);
+    for (name, tables) in sections {
+        let counts = [tables.sizes.files, tables.sizes.physical_lines, tables.computations];
+        let cells = [(*name).to_owned()].into_iter().chain(counts.map(with_thousands_separators));
+        grid.rows.push(cells.chain([percent(tables.specified_count(), tables.computations)]).collect());
     }
-    text
+    let mut text = grid.text(1);
+    let Some((_, total)) = sections.last() else { return text };
+    let line = |count, label: &str| format!("  {:>6} %  {label}\n", percent(count, total.computations));
+    text += "\nShare of the array computations in which\n";
+    text.extend(total.hypotheses.iter().map(|hypothesis| line(hypothesis.count, hypothesis.statement)));
+    text += "\nMost frequent offsets that are read (* is any index)\n";
+    let shapes = total.tables.iter().filter(|table| table.id == SHAPES_TABLE).flat_map(|table| &table.rows);
+    let shapes = shapes.filter(|row| row.count > 0 && !row.is_rest && row.phrase.is_empty()).take(SHAPES_IN_SUMMARY);
+    text.extend(shapes.map(|row| line(row.count, &row.keys.join(" "))));
+    text + "\n--tables prints all tables\n"
 }
 
 /// Formats the table of file, line and statement counts (the paper's Table 1).

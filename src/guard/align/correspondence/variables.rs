@@ -105,7 +105,7 @@ impl Correspondence {
         let irregular = [OLD, NEW].into_iter().find(|&side| !blocks.is_regular(side, &places[side].steps[0].name));
         let doubt = irregular.map(|side| {
             format!(
-                "the units do not agree on the members of the COMMON block {}",
+                "the procedures do not agree on the members of the COMMON block {}",
                 block_of(&places[side].steps[0].name)
             )
         });

@@ -5,7 +5,6 @@ use std::path::Path;
 use super::record::{DataCall, FileData, ProcedureData};
 use crate::program::definitions::order::{CallOrder, TimedCall};
 use crate::program::graph::CallGraph;
-use crate::program::graph::transitive_closure;
 
 /// The data of one procedure.
 pub(super) struct LinkedProcedure<'f> {
@@ -38,8 +37,6 @@ impl<'f> DataProcedures<'f> {
                 }
             }
         }
-        let roots = graph.untimed_procedures().to_vec();
-        let untimed = transitive_closure(nodes.len(), roots, &|node, next| next.extend(graph.callees(node)));
         let procedures = nodes.iter().enumerate().map(|(caller, node)| {
             let calls = node.data.calls.iter().map(|call| {
                 let callees = &graph.targets(caller, call.callee).procedures;
@@ -47,6 +44,6 @@ impl<'f> DataProcedures<'f> {
             });
             (graph.name(caller), node.data.is_main, calls.collect())
         });
-        DataProcedures { graph, order: CallOrder::new(procedures, untimed.ones().collect()), nodes }
+        DataProcedures { graph, order: CallOrder::new(procedures, graph.untimed_procedures().to_vec()), nodes }
     }
 }
