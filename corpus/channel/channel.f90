@@ -5,7 +5,8 @@ program channel
   implicit none
   real, parameter :: diffusivity = 100.0  ! m**2/s
   real :: height(nx, ny), u(0:nx, ny), v(nx, 0:ny), tracer(nx, ny), new_tracer(nx, ny)
-  integer :: i, step
+  real :: nearby(2:nx-1, ny)
+  integer :: i, j, step
   external :: diffus
 
   do i = 1, nx
@@ -24,6 +25,14 @@ program channel
     tracer = new_tracer
   end do
 
+  ! A crest is the highest of the nearby points along the channel.
+  do j = 1, ny
+    do i = 2, nx - 1
+      nearby(i,j) = max(height(i-1,j), height(i,j), height(i+1,j))
+    end do
+  end do
+
+  print '(a, i8)',      'wave crests:  ', count(height(2:nx-1,1) >= max(nearby(:,1), 0.1))
   print '(a, f8.4, a)', 'highest wave: ', maxval(height), ' m'
   print '(a, f8.4, a)', 'mean height:  ', sum(height)/size(height), ' m'
   print '(a, f8.4)',    'total tracer: ', sum(tracer)

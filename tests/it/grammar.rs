@@ -184,12 +184,12 @@ fn every_form_has_the_expected_accesses_and_effects() {
     insta::assert_snapshot!("effects", text);
 }
 
-/// Formats a table with the rule, name, origin and examples of each form.
+/// Formats a table with the rule, name, origin and first examples of each form.
 fn table(forms: &[&Form]) -> String {
     let mut text = String::from("| rule | statement | since | examples |\n|---|---|---|---|\n");
     for form in forms {
         let quoted: Vec<String> =
-            form.examples.iter().map(|example| format!("`` {} ``", example.replace('|', "\\|"))).collect();
+            form.examples.iter().take(2).map(|example| format!("`` {} ``", example.replace('|', "\\|"))).collect();
         let rule = if form.rule == "none" { "" } else { form.rule.as_str() };
         let layout = match form.form {
             Layout::Free => "",
@@ -223,7 +223,7 @@ fn page(grammar: &Grammar) -> String {
         "# Supported statements\n\n\
          Generated from `grammar/fortran.toml` by `CAMFORT_WRITE_DOCS=1 cargo test --test it grammar`. Do not edit.\n\n\
          {rules} syntax rules of the Fortran standards define a statement, and each is listed here. With the extensions, there are {} forms \
-         with {examples} examples, and a test parses every example. *Since* gives the oldest standard with the statement, or the dialect that an \
+         with {examples} examples in that file, and a test parses every example. This page shows at most two of each form. *Since* gives the oldest standard with the statement, or the dialect that an \
          extension comes from. INCLUDE lines, preprocessor lines, comments and directives are not statements, so they are not listed.\n\n\
          ## Fortran 2018 and before\n\n{}\n## Fortran 2023\n\n{}\n## Deleted statements, dialects and macros\n\n{}",
         grammar.statement.len(),

@@ -1,6 +1,9 @@
 //! Runs the sessions that the documents and `tests/sessions` show. A session starts from one source file,
 //! applies the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the text
 //! shown. A `fortran` block is a further file that its first line names, and an `sh` block is one Git command.
+//! A line `…` in the output stands for any lines.
+
+use regex::Regex;
 
 use std::fs;
 use std::path::Path;
@@ -37,13 +40,34 @@ fn read(path: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).expect("part of the repository")
 }
 
-/// Runs a session on a copy of a source file. Returns the number of commands.
-fn run_session(session: &str, directory: &str, name: &str) -> usize {
+/// Returns a repository in which a copy of a source file is committed.
+fn committed(directory: &str, name: &str) -> Folder {
     let folder = Folder::with(&[(name, &read(&format!("{directory}/{name}")))]);
     git(&folder, ".", &["init", "--quiet", "."], "");
     git(&folder, ".", &["add", "."], "");
     git(&folder, ".", &["commit", "--quiet", "--message", "The program as it was"], "");
     git(&folder, ".", &["tag", "v1"], "");
+    folder
+}
+
+/// Runs the commands of a console block, and returns their number.
+fn run_console(folder: &Folder, text: &str) -> usize {
+    let transcript = commands(text);
+    for (command, expected) in &transcript {
+        let result = folder.run(&command.split_whitespace().collect::<Vec<_>>());
+        let printed = format!("{}{}", result.output, result.notes).trim_end_matches('\n').to_owned() + "\n";
+        let expected = expected.trim_end_matches('\n').to_owned() + "\n";
+        let pattern = Vec::from_iter(expected.split("…\n").map(regex::escape)).join("(?:.*\n)+");
+        if !Regex::new(&format!("^{pattern}$")).unwrap().is_match(&printed) {
+            assert_eq!(printed, expected, "camfort-rs {command}");
+        }
+    }
+    transcript.len()
+}
+
+/// Runs a session on a copy of a source file. Returns the number of commands.
+fn run_session(session: &str, directory: &str, name: &str) -> usize {
+    let folder = committed(directory, name);
     let mut count = 0;
     for (language, text) in blocks(session) {
         match language {
@@ -54,15 +78,7 @@ fn run_session(session: &str, directory: &str, name: &str) -> usize {
                     text.lines().next().and_then(|line| line.strip_prefix("! ")).expect("a comment names the file");
                 fs::write(folder.path(file), &text).expect("the folder is writable");
             }
-            "console" => {
-                for (command, expected) in commands(&text) {
-                    let result = folder.run(&command.split_whitespace().collect::<Vec<_>>());
-                    let printed = format!("{}{}", result.output, result.notes);
-                    let printed = printed.trim_end_matches('\n');
-                    assert_eq!(printed, expected.trim_end_matches('\n'), "{name}: camfort-rs {command}");
-                    count += 1;
-                }
-            }
+            "console" => count += run_console(&folder, &text),
             other_language => panic!("a block of {other_language} in the session on {name}"),
         }
     }
@@ -76,7 +92,32 @@ fn the_tutorial_shows_what_happens() {
 
 #[test]
 fn the_readme_shows_what_happens() {
-    assert_eq!(run_session(&read("README.md"), "docs", "basin.f90"), 6);
+    let readme = read("README.md");
+    assert!(readme.lines().count() <= 130);
+    let [(_, infer), (_, check), (_, guard), (_, lint)] = &blocks(&readme)[..] else { panic!("it has four blocks") };
+    let edit = |folder: &Folder, old: &str, new: &str| {
+        fs::write(folder.path("heat.f90"), folder.text("heat.f90").replace(old, new)).unwrap();
+    };
+    let folder = committed("docs", "heat.f90");
+    run_console(&folder, infer);
+    folder.run(&["infer"]);
+    edit(&folder, "- 2*t", "+ 2*t");
+    edit(&folder, ", t(i+1,j))", ", t(i+2,j))");
+    run_console(&folder, check);
+    let folder = committed("docs", "heat.f90");
+    edit(&folder, "tmax(n,m)", "tmax(m,n)");
+    run_console(&folder, guard);
+    run_console(&committed("docs", "basin.f90"), lint);
+}
+
+#[test]
+fn the_readme_the_help_and_the_guide_give_the_same_first_step() {
+    let help = Folder::with(&[]).run(&["--help"]).output;
+    assert!(help.contains("--same-results"), "{help}");
+    let command = Regex::new(r"camfort-rs (infer|check|guard|lint)[a-z -]*").unwrap();
+    for text in [help, read("README.md"), read("docs/how-to/adopting.md")] {
+        assert_eq!(command.find(&text).unwrap().as_str(), "camfort-rs infer --diff");
+    }
 }
 
 #[test]
@@ -86,7 +127,7 @@ fn the_guide_to_layouts_shows_what_happens() {
 
 #[test]
 fn the_guide_to_porting_shows_what_happens() {
-    assert_eq!(run_session(&read("docs/how-to/porting.md"), "docs", "mixing.f90"), 3);
+    assert_eq!(run_session(&read("docs/how-to/porting.md"), "docs", "mixing.f90"), 2);
 }
 
 #[test]

@@ -1,0 +1,7 @@
+subroutine step(n, m, dx, t, dtdt, tmax)
+  real :: dx, t(n,m), dtdt(n,m), tmax(n,m)
+  do concurrent (i = 2:n-1, j = 1:m)
+    dtdt(i,j) = (t(i-1,j) - 2*t(i,j) + t(i+1,j))/dx**2
+    tmax(i,j) = max(t(i-1,j), t(i,j), t(i+1,j))
+  end do
+end subroutine
