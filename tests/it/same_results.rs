@@ -413,4 +413,13 @@ fn a_moved_statement_is_described_by_both_its_places() {
 fn the_advice_names_the_case_that_no_run_had() {
     let text = findings_text("b(1) = c", "b(1) = c\nif (c*c < 0) b(1) = 0");
     assert!(text.contains("G015") && text.contains("describe inputs for which the condition is true"), "{text}");
+    let text = findings_text("if (c*c < 0) then\nb(1) = 0\nend if", "if (c*c < 0) then\nb(1) = 1\nend if");
+    assert!(text.contains("for which `if (c*c < 0) then` goes the other way"), "{text}");
+}
+
+#[test]
+fn code_for_an_argument_that_became_optional_is_left_to_reading() {
+    let new = "optional c\nif (m == 1) then\nif (present(c)) then\nb(1) = c\nelse\nb(1) = 0\nend if\nend if";
+    let text = findings_text("if (m == 1) then\nb(1) = c\nend if", new);
+    assert!(text.contains("the optional argument 'c'") && !text.contains("assume"), "{text}");
 }

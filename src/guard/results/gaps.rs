@@ -1,15 +1,15 @@
 //! Explains why the runs did not test a changed statement, and what would test it.
 
-use camfort_interpreter::program::{File, Site};
-use camfort_source::Span;
-use camfort_syntax::StatementKind;
+use camfort_interpreter::program::{Entity, File, ProgramUnit, Site};
+use camfort_source::{Span, contains_word};
+use camfort_syntax::{StatementId, StatementKind};
 
 use super::blame::excerpt;
 use super::changes::location;
 use super::goal::{Gap, Goal};
 use super::obstacle::Obstacle;
 use super::runner::Runner;
-use super::versions::VERSION_NAMES;
+use super::versions::{NEW, VERSION_NAMES};
 
 /// Returns the advice for a gap that other inputs may close. `case` is a clause.
 fn other_inputs(case: &str) -> String {
@@ -25,14 +25,23 @@ pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap
     let goal = runner.coverage[side].goals.get(&site);
     let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
     let unreached = |reason: String, case: &str| Obstacle::new(reason).with_help(other_inputs(case));
+    let optional_argument = |id| {
+        let unit = runner.variant.unit_at(side, site)?;
+        newly_optional_argument([runner.variant.counterpart(side, unit)?, unit], id)
+    };
     let obstacle = match gap {
-        Gap::NeverRan => {
-            let reason = match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
-                Some(lead) => format!("no run got past `{}` to a changed statement", excerpt(file, lead.obstacle)),
-                None => "no run reached a changed statement".to_owned(),
-            };
-            unreached(reason, "the marked statement runs")
-        }
+        Gap::NeverRan => match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
+            Some(lead) if side == NEW && let Some(name) = optional_argument(lead.obstacle) => {
+                Obstacle::new(format!("the edit runs only in new kinds of call, which the optional argument '{name}' allows"))
+                    .with_help("the old version has no such calls to compare with: check the edit by reading, and then accept it with `! camfort: allow(G015)`")
+            }
+            Some(lead) => {
+                let test = excerpt(file, lead.obstacle);
+                let reason = format!("no run got past `{test}` to a changed statement");
+                unreached(reason, &format!("`{test}` goes the other way, to the marked statement"))
+            }
+            None => unreached("no run reached a changed statement".to_owned(), "the marked statement runs"),
+        },
         Gap::NeverWas(None, outcome) => {
             let reason = format!("the condition of a changed statement was never {outcome}");
             unreached(reason, &format!("the condition is {outcome}"))
@@ -53,6 +62,16 @@ pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap
     obstacle.at(side, site)
 }
 
+/// Returns an argument that a statement of the new version names, and that is optional only in that version. Only new
+/// kinds of call can reach the code that depends on it.
+pub(super) fn newly_optional_argument<'p>([old, new]: [ProgramUnit<'p>; 2], id: StatementId) -> Option<&'p str> {
+    let is_new = |dummy: &Entity<'_>| {
+        dummy.symbol().is_optional && old.declared(dummy.name()).is_none_or(|own| !own.symbol().is_optional)
+    };
+    let mut names = new.dummies().into_iter().flatten().filter(is_new).map(Entity::name);
+    names.find(|name| contains_word(new.file.source_text(id), name.as_bytes()))
+}
+
 /// Explains why a slip in a statement, or in a quoted operand of it, would not have shown.
 fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, operand: Option<String>) -> Obstacle {
     let slip = match &operand {
@@ -63,9 +82,11 @@ fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, o
     if let Some(&reader) = goal.and_then(|goal| goal.untested_readers.iter().find(|&&reader| reader != site.statement))
     {
         let (text, line, version) = (excerpt(file, reader), location(file, reader).start.line, VERSION_NAMES[side]);
-        let cause =
-            format!("its value is used by `{text}` in line {line} of the {version} version, which never ran with it");
-        return Obstacle::new(format!("{reason}: {cause}"))
+        let value =
+            operand.map_or("the value of a changed statement".to_owned(), |operand| format!("the value of {operand}"));
+        let reason =
+            format!("no run used {value}: `{text}`, in line {line} of the {version} version, never ran with it");
+        return Obstacle::new(reason)
             .with_help(other_inputs(&format!("both the marked statement and line {line} run")));
     }
     let kind = &file.tree.statements[site.statement].kind;

@@ -9,15 +9,15 @@ use camfort_diagnostics::{Finding, Location, Note, paths};
 use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{Entity, ProgramUnit, Site, UnitKey};
-use camfort_source::{LineColumn, contains_word, join_with_and};
-use camfort_syntax::StatementId;
+use camfort_source::{LineColumn, join_with_and};
+
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::Serialize;
 
 use crate::snapshot::affine::renamed_text;
 
 use super::changes::{called_names, location};
-use super::gaps::gap_obstacle;
+use super::gaps::{gap_obstacle, newly_optional_argument};
 use super::obstacle::Obstacle;
 use super::procedures::ChangedProcedure;
 use super::report::{Evidence, is_alike};
@@ -203,7 +203,7 @@ impl ProcedureResult {
                 let callers = Vec::from_iter(tests.iter().map(|(caller, _)| format!("'{}'", caller.name)));
                 let obstacle = match callers.first() {
                     Some(caller) => Obstacle::new(format!("{change}, so only a caller can test it, and its caller {caller} is not known to give the same results"))
-                        .with_help(format!("first resolve the other findings for {caller} and its callees; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
+                        .with_help(format!("first resolve the findings for {caller} and for its other callees; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
                     None => Obstacle::new(format!("{change}, so only a caller can test it, and no run of a caller reached it"))
                         .with_help("add its callers to the paths; or test the change in another way, and then accept it with `! camfort: allow(G015)`"),
                 };
@@ -456,14 +456,7 @@ fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
     let describe = |&(file, id): &UnitKey| {
         let callee = ProgramUnit { file: runner.program(NEW).file(file)?, id };
         let old_callee = runner.variant.counterpart(NEW, callee)?;
-        // Only new kinds of call can reach the code that depends on an argument which is new or has become optional.
-        let is_new = |dummy: &Entity<'_>| {
-            dummy.symbol().is_optional && old_callee.declared(dummy.name()).is_none_or(|old| !old.symbol().is_optional)
-        };
-        let new_dummies = Vec::from_iter(callee.dummies().into_iter().flatten().filter(is_new));
-        let tests_new_dummy = |id: StatementId| {
-            new_dummies.iter().any(|dummy| contains_word(callee.file.source_text(id), dummy.name().as_bytes()))
-        };
+        let tests_new_dummy = |id| newly_optional_argument([old_callee, callee], id).is_some();
         let mut disabled = Vec::new();
         for (side, unit) in [old_callee, callee].into_iter().enumerate() {
             let is_own =
