@@ -7,6 +7,7 @@ use camfort_math::operator::{
     CheckedArithmetic, MAX_POINTS, Mismatch, NamedFactors, Operator, OperatorSum, Point, Rational, Term, WeightGroup,
     Weights,
 };
+use camfort_source::join_with_and;
 
 use super::claim::Claim;
 use super::input::CheckInput;
@@ -25,11 +26,9 @@ const MAX_UNKNOWNS: usize = 4;
 
 /// Returns the reason why an operator is not checked, given the unknown values that could make it true.
 pub(super) fn unknowns_text(unknowns: &BTreeSet<String>) -> String {
-    let mut texts: Vec<&str> = unknowns.iter().map(String::as_str).take(MAX_UNKNOWNS).collect();
-    texts.extend((unknowns.len() > MAX_UNKNOWNS).then_some("others"));
-    let last = texts.pop().unwrap_or_default();
-    let others = if texts.is_empty() { String::new() } else { format!("{} and ", texts.join(", ")) };
-    format!("it holds only for certain values of {others}{last}, which are unknown")
+    let mut texts = Vec::from_iter(unknowns.iter().take(MAX_UNKNOWNS).cloned());
+    texts.extend((unknowns.len() > MAX_UNKNOWNS).then(|| "others".to_owned()));
+    format!("it holds only for certain values of {}, which are unknown", join_with_and(texts))
 }
 
 /// Returns the finding for an operator that names a variable which neither its scope nor its formula has.

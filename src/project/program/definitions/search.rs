@@ -14,7 +14,7 @@ use super::record::{Change, FileRecord, Procedure, Subject, ValueChange};
 use super::variable::{Owner, Variable};
 use super::words::{Mention, Text};
 use super::{Definitions, Obstacle};
-use crate::program::effects::DummyEffect;
+use crate::program::effects::{DummyEffect, receiving_dummies};
 use crate::program::scan::{CalleeForm, CalleeName, PassedArgument, library_may_change};
 use crate::workspace::Project;
 
@@ -265,10 +265,7 @@ pub(super) fn dummies_for<'p>(
 ) -> impl Iterator<Item = &'p DummyEffect> {
     // The object of a binding takes the place of one dummy argument, unless the binding has NOPASS.
     let positions = argument.position..=argument.position + usize::from(callee.form == CalleeForm::Bound);
-    let dummies = procedure.dummies.iter().flatten().enumerate().filter(move |(position, dummy)| {
-        argument.keyword.as_ref().map_or(positions.contains(position), |keyword| *keyword == dummy.name)
-    });
-    dummies.map(|(_, dummy)| dummy)
+    receiving_dummies(procedure.dummies.as_deref().unwrap_or_default(), argument.keyword.as_deref(), positions)
 }
 
 /// Some procedures with all their direct and indirect callers.

@@ -2,7 +2,7 @@
 
 use camfort_syntax::intrinsics::library_procedure;
 
-use super::record::{DirectEffects, DummyEffect};
+use super::record::{DirectEffects, DummyEffect, receiving_dummies};
 use crate::program::graph::{CallGraph, CallTargets};
 use crate::program::scan::{CalleeForm, PassedArgument, library_may_change};
 use crate::workspace::digest;
@@ -137,11 +137,8 @@ impl DummyEffects {
             if *procedure != targets.name && (required_count > count + object_count || dummies.len() < count) {
                 return false;
             }
-            dummies.iter().enumerate().any(|(index, dummy)| {
-                let is_associated = keyword
-                    .map_or((position..=position + object_count).contains(&index), |keyword| keyword == dummy.name);
-                is_associated && predicate(procedure, dummy)
-            })
+            receiving_dummies(dummies, keyword, position..=position + object_count)
+                .any(|dummy| predicate(procedure, dummy))
         })
     }
 }

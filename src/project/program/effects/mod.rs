@@ -15,5 +15,5 @@ mod record;
 mod summary;
 
 pub(super) use arguments::LinkedArgument;
-pub(super) use record::{DummyEffect, FileEffects, dummy_effects};
+pub(super) use record::{DummyEffect, FileEffects, dummy_effects, receiving_dummies};
 pub use summary::{CallChanges, ProgramEffects};

@@ -1,5 +1,7 @@
 //! The *collect* phase: lists the variables that each procedure of a file changes directly or passes as arguments.
 
+use std::ops::RangeInclusive;
+
 use camfort_semantics::names::{BaseType, ScopeKind, Symbol, SymbolId, SymbolKind};
 use camfort_syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId};
 use rustc_hash::FxHashSet;
@@ -70,6 +72,19 @@ pub(crate) struct DummyEffect {
     /// The call arguments in which this dummy argument is passed on. Unless `is_changed` is set, those callees
     /// determine whether it changes.
     pub passed_as: Vec<PassedArgument>,
+}
+
+/// Returns the dummy arguments that may receive an actual argument: the one with its keyword, or else those at some
+/// positions.
+pub(crate) fn receiving_dummies<'d>(
+    dummies: &'d [DummyEffect],
+    keyword: Option<&'d str>,
+    positions: RangeInclusive<usize>,
+) -> impl Iterator<Item = &'d DummyEffect> {
+    let receives = move |(position, dummy): &(usize, &DummyEffect)| {
+        keyword.map_or(positions.contains(position), |keyword| keyword == dummy.name)
+    };
+    dummies.iter().enumerate().filter(receives).map(|(_, dummy)| dummy)
 }
 
 impl FileEffects {
