@@ -5,6 +5,7 @@
 
 use camfort_diagnostics::Finding;
 use camfort_math::symbolic::{Condition, SymbolicVariable};
+use camfort_semantics::names::SymbolKind;
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, UnitAccesses, ValueOrigin};
 use camfort_source::limits;
@@ -112,7 +113,9 @@ fn doubt(variable: &TrackedVariable<'_>, test: &Condition, read: &DataAccess) ->
         let is_external =
             symbol.is_dummy || symbol.in_common || variable.symbol.scope != symbol.scope || symbol.use_associated;
         let mut accesses = unit.accesses.iter().filter(|access| access.variable == *key);
-        is_external && accesses.all(|access| access.subscripts.is_empty() && access.kind != AccessKind::Write)
+        is_external
+            && matches!(symbol.kind, SymbolKind::Variable)
+            && accesses.all(|access| access.subscripts.is_empty() && access.kind != AccessKind::Write)
     };
     let is_copied = unit.assignment_of(variable.tree, read).is_some_and(|(_, value)| value.span == read.span);
     if read.guard != Condition::True || !operands_of(unit, test).into_iter().all(is_switch) {
