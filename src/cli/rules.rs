@@ -35,6 +35,8 @@ pub const RULES: Registry = Registry::new(&[
 mod tests {
     use std::collections::BTreeSet;
 
+    use camfort_diagnostics::Example;
+
     use super::*;
 
     #[test]
@@ -45,7 +47,11 @@ mod tests {
         assert!(codes.chunk_by(|previous, next| previous[..1] == next[..1]).all(|family| family.is_sorted()));
         for rule in RULES.rules() {
             let texts = [rule.code, rule.name, rule.explanation];
-            assert!(texts.iter().all(|text| !text.is_empty()), "{}", rule.code);
+            let examples = [rule.bad_example, rule.good_example].map(|example| match example {
+                Example::File(text) | Example::CommandLine(text) | Example::Sketch(text) => text,
+                Example::Versions { after, .. } => after,
+            });
+            assert!(texts.iter().chain(&examples).all(|text| !text.is_empty()), "{}", rule.code);
             assert!(!rule.commands.is_empty(), "{}", rule.code);
         }
     }
