@@ -78,7 +78,10 @@ pub(crate) struct MergeArguments {
 pub(crate) struct SurveyOutput {
     /// Set the output format: text, tables as JSON, CSV or an HTML page with charts; or `rows` for one CSV line per
     /// array computation
-    #[arg(long, alias = "output-format", value_parser = SurveyFormat::parser(),
+    #[arg(
+        long,
+        alias = "output-format",
+        value_parser = SurveyFormat::parser(),
         default_value = "full",
         hide_possible_values = true,
         value_name = "full|json|csv|html|rows"

@@ -29,7 +29,7 @@ pub(super) struct Edit<'v> {
     /// The new statement, or the one at the place of a removed statement.
     new: Statement<'v>,
     old: Option<Statement<'v>>,
-    /// If there is no old statement, the changed one of the old version that resembles the new one most.
+    /// The changed statement of the old version that is most similar to `new`. It is set only if `old` is `None`.
     similar: Option<Statement<'v>>,
     is_removal: bool,
     /// The only operand of the new statement that changed.
@@ -103,12 +103,14 @@ impl<'v> Edit<'v> {
         self.new.0.site(self.new.1)
     }
 
-    /// Moves a finding to the edit, and shows the old statement. `predicate` continues the label.
-    pub(super) fn mark(&self, finding: &mut Finding, predicate: &str) {
+    /// Moves a finding to the edit, and shows the old statement. `predicate` continues the label. Returns the subject
+    /// of the label, which is a noun phrase for the edit.
+    pub(super) fn mark(&self, finding: &mut Finding, predicate: &str) -> String {
         let (place, subject, remark) = self.description();
         finding.location = place.clone();
         finding.blame(place, format!("{subject} {predicate}"));
         remark.into_iter().for_each(|remark| finding.add_remark(remark));
+        subject
     }
 
     /// Returns the words of the old and the new statement.
@@ -117,15 +119,10 @@ impl<'v> Edit<'v> {
         statements.flat_map(|(file, id)| statement_words(file, [id])).collect()
     }
 
-    /// Returns a noun phrase for the edit.
-    pub(super) fn subject(&self) -> String {
-        self.description().1
-    }
-
     /// Shows the edit and the old statement in a finding that marks an unchanged statement.
-    pub(super) fn cite(&self, finding: &mut Finding) {
+    pub(super) fn cite(&self, finding: &mut Finding, predicate: &str) {
         let (place, subject, remark) = self.description();
-        finding.cite(place, format!("{subject} is not fully tested"));
+        finding.cite(place, format!("{subject} {predicate}"));
         remark.into_iter().for_each(|remark| finding.add_remark(remark));
     }
 

@@ -233,20 +233,21 @@ impl<'e> RunComparison<'e> {
             if call.side_effects == SideEffects::Ordered
                 && let Some(previous) = latest_call.replace(index).filter(|&previous| previous > index)
             {
-                self.doubt = Some(
-                    Obstacle::new(format!(
-                        "{} now runs after {}, and both may have side effects",
-                        subject(call),
-                        subject(&runs[OLD].calls[previous]) ))
-    .with_help("restore the order; or check that neither call depends on the other, and then accept this with `! camfort: allow(G015)`").about(&call.name).at(NEW, call.site));
+                let (later, earlier) = (subject(call), subject(&runs[OLD].calls[previous]));
+                let reason = format!("{later} now runs after {earlier}, and both may have side effects");
+                let help = "restore the order; or check that neither call depends on the other, and then accept this \
+                            with `! camfort: allow(G015)`";
+                self.doubt = Some(Obstacle::new(reason).with_help(help).about(&call.name).at(NEW, call.site));
             }
             let differs = |(key, (_, hash)): &(&u64, &(Rc<str>, u64))| {
                 [old, call].iter().any(|own| own.context.get(key).is_none_or(|own| own.1 != *hash))
             };
             if let Some((_, (name, _))) = call.context.iter().chain(&old.context).find(differs) {
                 let reason = format!("'{name}' has another value than before at {}, which may read it", subject(call));
-                self.doubt = Some(Obstacle::new(reason)
-                .with_help(format!("check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`")).about(name).at(NEW, call.site));
+                let help = format!(
+                    "check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`"
+                );
+                self.doubt = Some(Obstacle::new(reason).with_help(help).about(name).at(NEW, call.site));
             }
         }
         differences.extend(unpaired.into_iter().map(|call| Difference::Call(OLD, call, None)));

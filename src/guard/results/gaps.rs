@@ -30,18 +30,26 @@ pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap
         newly_optional_argument([runner.variant.counterpart(side, unit)?, unit], id)
     };
     let obstacle = match gap {
-        Gap::NeverRan => match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
-            Some(lead) if side == NEW && let Some(name) = optional_argument(lead.obstacle) => {
-                Obstacle::new(format!("the edit runs only in new kinds of call, which the optional argument '{name}' allows"))
-                    .with_help("the old version has no such calls to compare with: check the edit by reading, and then accept it with `! camfort: allow(G015)`")
+        Gap::NeverRan => {
+            match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
+                Some(lead)
+                    if side == NEW
+                        && let Some(name) = optional_argument(lead.obstacle) =>
+                {
+                    let reason =
+                        format!("the edit runs only in new kinds of call, which the optional argument '{name}' allows");
+                    let help = "the old version has no such calls to compare with: check the edit by reading, and then \
+                            accept it with `! camfort: allow(G015)`";
+                    Obstacle::new(reason).with_help(help)
+                }
+                Some(lead) => {
+                    let test = excerpt(file, lead.obstacle);
+                    let reason = format!("no run got past `{test}` to a changed statement");
+                    unreached(reason, &format!("`{test}` goes the other way, to the marked statement"))
+                }
+                None => unreached("no run reached a changed statement".to_owned(), "the marked statement runs"),
             }
-            Some(lead) => {
-                let test = excerpt(file, lead.obstacle);
-                let reason = format!("no run got past `{test}` to a changed statement");
-                unreached(reason, &format!("`{test}` goes the other way, to the marked statement"))
-            }
-            None => unreached("no run reached a changed statement".to_owned(), "the marked statement runs"),
-        },
+        }
         Gap::NeverWas(None, outcome) => {
             let reason = format!("the condition of a changed statement was never {outcome}");
             unreached(reason, &format!("the condition is {outcome}"))

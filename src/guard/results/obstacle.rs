@@ -18,6 +18,8 @@ use crate::rules;
 
 /// The advice if nothing that the user could supply would let the runs decide.
 const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";
+/// The end of the label on an edit that the runs did not test.
+const UNTESTED: &str = "is not fully tested";
 /// The number of missing modules that a message names.
 const MAX_MODULES: usize = 3;
 
@@ -84,7 +86,8 @@ impl Obstacle {
         let Some((_, doubt)) = doubts.iter().find(|(name, _)| words.iter().any(|own| own.contains(*name))) else {
             return self;
         };
-        let help = "complete the renaming or the move in all statements; or test it in another way, and then accept it with `! camfort: allow(G015)`";
+        let help = "complete the renaming or the move in all statements; or test it in another way, and then \
+                    accept it with `! camfort: allow(G015)`";
         Obstacle { reason: doubt.clone(), ..self }.with_help(help)
     }
 
@@ -109,7 +112,7 @@ impl Obstacle {
         }
         match place.zip(file) {
             Some(((side, site), _)) if let Some(edit) = Edit::at(variant, side, site) => {
-                edit.mark(&mut finding, "is not fully tested");
+                edit.mark(&mut finding, UNTESTED);
                 return (reason, finding);
             }
             Some(((NEW, site), file)) => finding.location = location(file, site.statement),
@@ -122,19 +125,17 @@ impl Obstacle {
                         .add_remark(format!("The statement is `{text}`, in line {} of the old {name}", old.start.line));
                 }
             },
-            None => {
-                match Edit::first(variant, None).filter(|_| is_shortage) {
-                    Some(edit) => edit.mark(&mut finding, "is not fully tested"),
-                    None if is_shortage => {
-                        finding.add_remark("Its statements are unchanged, but a callee or a declaration is not")
-                    }
-                    None => {}
+            None if is_shortage => {
+                match Edit::first(variant, None) {
+                    Some(edit) => _ = edit.mark(&mut finding, UNTESTED),
+                    None => finding.add_remark("Its statements are unchanged, but a callee or a declaration is not"),
                 }
                 return (reason, finding);
             }
+            None => return (reason, finding),
         }
         if let Some(edit) = Edit::first(variant, name.as_deref()) {
-            edit.cite(&mut finding);
+            edit.cite(&mut finding, UNTESTED);
         }
         (reason, finding)
     }

@@ -54,7 +54,7 @@ pub(super) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &
     let mut seen = FxHashSet::default();
     let report = |(difference, objection): (Difference<'_>, Option<Obstacle>)| {
         let (finding, edit) = witness.explain(difference);
-        let edit = edit.map(|edit| (edit.site(), edit.subject()));
+
         let evidence = match difference {
             Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
                 evidence.min(Evidence::Unlocated)

@@ -91,8 +91,8 @@ impl Witness<'_> {
         self.runner.program(side).file(site.file).unwrap_or(self.runner.variant.units[side].file)
     }
 
-    /// Returns the finding for a difference, and the edit that it marks.
-    pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<Edit<'_>>) {
+    /// Returns the finding for a difference, and the statement that it marks with a noun phrase for its edit.
+    pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<(Site, String)>) {
         let (mut origins, unit) = (difference.traces(), self.runner.variant.units[NEW]);
         let values = match difference {
             Difference::Value(old, new) | Difference::Rounding(old, new) => Some((old, new)),
@@ -116,10 +116,10 @@ impl Witness<'_> {
             origins[NEW] = first.unwrap_or(origins[NEW]);
             call.or_else(|| self.declaration(difference.traces())).or_else(|| self.suspects.culprit(origins))
         };
-        edit.iter().for_each(|edit| edit.mark(&mut finding, "causes the difference"));
+        let marked = edit.map(|edit| (edit.site(), edit.mark(&mut finding, "causes the difference")));
         let edited_words = edit.map(|edit| edit.words()).unwrap_or_default();
         self.describe(&mut finding, difference.traces(), sentence, values, &edited_words);
-        (finding, edit)
+        (finding, marked)
     }
 
     /// Returns the rule for a difference, the predicate of its message, and a clause that gives the evidence.
