@@ -1,4 +1,5 @@
-# Runs .ci/run on Debian 12, where that script is tested. This workflow passes actionlint, but has never run on GitHub.
+# Runs each job of .ci/run on Debian 12, where that script is tested.
+# This workflow passes actionlint, but has never run on GitHub.
 name: CI
 
 on:
@@ -12,6 +13,10 @@ permissions:
 
 jobs:
   checks:
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [core, editors, tools, packages, fuzz]
     runs-on: ubuntu-24.04
     container: rust:1.95-bookworm
     timeout-minutes: 90
@@ -20,12 +25,14 @@ jobs:
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
+        if: matrix.job == 'editors'
         with:
           node-version: 22
       - uses: mamba-org/setup-micromamba@v2
+        if: matrix.job == 'packages'
         with:
           init-shell: none
       - run: rustup component add clippy rustfmt
       # The checkout belongs to another user than the container's.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run
+      - run: bash .ci/run ${{ matrix.job }}

@@ -65,18 +65,21 @@ pub(super) fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })
 }
 
-fn schema() -> serde_json::Value {
-    schemars::schema_for!(Config).to_value()
-}
+mod long {
+    use super::*;
 
-#[test]
-fn the_documented_schema_of_the_configuration_is_that_of_its_types() {
-    let text = serde_json::to_string_pretty(&schema()).expect("a schema is JSON");
-    assert_up_to_date("schemas/camfort.schema.json", &(text + "\n"));
-}
+    fn schema() -> serde_json::Value {
+        schemars::schema_for!(Config).to_value()
+    }
 
-/// A configuration that sets every key to a valid value.
-const VALID_CONFIG: &str = r#"
+    #[test]
+    fn the_documented_schema_of_the_configuration_is_that_of_its_types() {
+        let text = serde_json::to_string_pretty(&schema()).expect("a schema is JSON");
+        assert_up_to_date("schemas/camfort.schema.json", &(text + "\n"));
+    }
+
+    /// A configuration that sets every key to a valid value.
+    const VALID_CONFIG: &str = r#"
 form = "fixed"
 fixed-line-length = 132
 include-paths = ["include"]
@@ -131,49 +134,50 @@ assume = ["halo >= 1"]
 "10=grades.txt" = "src/grades.f90"
 "#;
 
-/// Configuration lines that each contain one mistake.
-const INVALID_LINES: [&str; 22] = [
-    "frm = \"fixed\"",
-    "form = \"fix\"",
-    "form = 1",
-    "fixed-line-length = 6",
-    "fixed-line-length = \"all\"",
-    "include-paths = \"include\"",
-    "defines = [1]",
-    "paper = \"yes\"",
-    "marker = \"?\"",
-    "rules.S999 = \"off\"",
-    "rules.S010 = \"fatal\"",
-    "files = [{ form = \"free\" }]",
-    "files = [{ glob = \"a\", frm = \"free\" }]",
-    "files = [{ glob = \"a\", rules = { S010 = \"fatal\" } }]",
-    "line-length = 0",
-    "rule-url = \"https://example.org/rules\"",
-    "rule-url = \"javascript:{code}\"",
-    "require = \"everything\"",
-    "requires = { fatl = [] }",
-    "requires = { fatal = \"endrun\" }",
-    "requires = { stops = \"all\" }",
-    "inputs = { \"run.nml\" = 1 }",
-];
+    /// Configuration lines that each contain one mistake.
+    const INVALID_LINES: [&str; 22] = [
+        "frm = \"fixed\"",
+        "form = \"fix\"",
+        "form = 1",
+        "fixed-line-length = 6",
+        "fixed-line-length = \"all\"",
+        "include-paths = \"include\"",
+        "defines = [1]",
+        "paper = \"yes\"",
+        "marker = \"?\"",
+        "rules.S999 = \"off\"",
+        "rules.S010 = \"fatal\"",
+        "files = [{ form = \"free\" }]",
+        "files = [{ glob = \"a\", frm = \"free\" }]",
+        "files = [{ glob = \"a\", rules = { S010 = \"fatal\" } }]",
+        "line-length = 0",
+        "rule-url = \"https://example.org/rules\"",
+        "rule-url = \"javascript:{code}\"",
+        "require = \"everything\"",
+        "requires = { fatl = [] }",
+        "requires = { fatal = \"endrun\" }",
+        "requires = { stops = \"all\" }",
+        "inputs = { \"run.nml\" = 1 }",
+    ];
 
-#[test]
-fn program_and_schema_accept_the_same_settings() {
-    let validator = jsonschema::validator_for(&schema()).expect("a schema");
-    let valid = |text: &str| {
-        let table: toml::Table = text.parse().expect("TOML");
-        validator.is_valid(&serde_json::to_value(table).expect("JSON"))
-    };
-    assert!(valid(VALID_CONFIG));
-    let config: Config = toml::from_str(VALID_CONFIG).expect("right");
-    let key_count = schema()["properties"].as_object().expect("an object").len();
-    let table: toml::Table = VALID_CONFIG.parse().expect("TOML");
-    assert_eq!(table.len(), key_count, "every key is tried");
-    assert_eq!((config.rules.len(), config.files.len()), (2, 1));
-    for line in INVALID_LINES {
-        assert!(!valid(line), "{line}");
-        let read = toml::from_str::<Config>(line);
-        // Names of rules are looked up later.
-        assert!(read.is_err() || line.contains("S999"), "{line}");
+    #[test]
+    fn program_and_schema_accept_the_same_settings() {
+        let validator = jsonschema::validator_for(&schema()).expect("a schema");
+        let valid = |text: &str| {
+            let table: toml::Table = text.parse().expect("TOML");
+            validator.is_valid(&serde_json::to_value(table).expect("JSON"))
+        };
+        assert!(valid(VALID_CONFIG));
+        let config: Config = toml::from_str(VALID_CONFIG).expect("right");
+        let key_count = schema()["properties"].as_object().expect("an object").len();
+        let table: toml::Table = VALID_CONFIG.parse().expect("TOML");
+        assert_eq!(table.len(), key_count, "every key is tried");
+        assert_eq!((config.rules.len(), config.files.len()), (2, 1));
+        for line in INVALID_LINES {
+            assert!(!valid(line), "{line}");
+            let read = toml::from_str::<Config>(line);
+            // Names of rules are looked up later.
+            assert!(read.is_err() || line.contains("S999"), "{line}");
+        }
     }
 }

@@ -199,6 +199,7 @@ impl Settings {
                 marker: marker.character(),
                 line_length,
                 lists_reads,
+                finds_hints: true,
                 solver,
                 rules: RULES,
                 levels,

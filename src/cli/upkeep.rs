@@ -65,8 +65,8 @@ impl Revisions {
         project: &Project,
         files: &[PathBuf],
     ) -> anyhow::Result<Option<Files>> {
-        let session =
-            Session::<Check>::new(project, CheckOptions { stencils: options.clone(), ..CheckOptions::default() });
+        let stencils = StencilOptions { finds_hints: false, ..options.clone() };
+        let session = Session::<Check>::new(project, CheckOptions { stencils, ..CheckOptions::default() });
         let mut candidates: BTreeMap<PathBuf, Candidate> = BTreeMap::new();
         let find = |_: &PathBuf, view: &FileView<'_>| {
             let outcome = (upkeep == Upkeep::Update).then(|| session.analyse(view));

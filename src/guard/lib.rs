@@ -40,9 +40,6 @@ mod scope;
 pub mod snapshot;
 #[cfg(test)]
 mod tests;
-#[cfg(test)]
-#[path = "../../tests/common/timeout.rs"]
-mod timeout;
 
 pub use align::correspondence::{Correspondence, PairRecord};
 pub use align::dimensions::LayoutChange;
@@ -51,6 +48,8 @@ pub use comments::out_of_date::UseOutcomes;
 pub use comments::region_variables::{CommentUpdate, RegionUpdate, region_updates};
 pub use compare::{ProgramComparison, compare};
 pub use findings::by_array::{ArrayFindings, closing_text, findings_by_array};
+#[cfg(feature = "schema")]
+pub use findings::document_schema::document_schema;
 pub use findings::{GuardOutcome, compare_versions};
 pub use footprint::{FootprintChange, FootprintComparison};
 pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};

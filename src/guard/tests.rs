@@ -206,25 +206,6 @@ end subroutine
     assert_eq!(lines_with_class(&compare_sources(before, &after), UseClass::Stale), [3]);
 }
 
-/// Generated code has many similar statements and very long ones, on which a quadratic comparison would not finish.
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn among_many_that_are_alike_the_one_that_stayed_is_found() {
-    let _limit = crate::timeout::time_limit();
-    let count = 20_000;
-    let statements = ("  t(1,2) = 0\n".repeat(count), 3);
-    let terms = (format!("  x = 0{}\n", " &\n    + t(1,2)".repeat(count)), 4);
-    for (uses, first_line) in [statements, terms] {
-        let program =
-            |shape: &str, uses: &str| format!("subroutine step(t)\n  real :: t({shape}), x\n{uses}end subroutine\n");
-        let mut after = uses.replace("t(1,2)", "t(2,1)");
-        let (stale_offset, _) = after.match_indices("t(2,1)").nth(count / 2).expect("there are as many");
-        after.replace_range(stale_offset..stale_offset + "t(2,1)".len(), "t(1,2)");
-        let comparison = compare_sources(&program("4,5", &uses), &program("5,4", &after));
-        assert_eq!(lines_with_class(&comparison, UseClass::Stale), [first_line + count as u32 / 2]);
-    }
-}
-
 #[test]
 fn the_order_of_many_dimensions_follows_from_their_extents() {
     let before = "subroutine step(t)\n  real :: t(2,3,4,5,6)\n  t(1,2,3,4,5) = 0\nend subroutine\n";

@@ -21,6 +21,8 @@ pub mod backward;
 mod condition;
 mod counts;
 mod data_type;
+#[cfg(feature = "schema")]
+mod document_schema;
 mod entry;
 mod findings;
 mod listing;
@@ -28,12 +30,12 @@ mod reasons;
 mod requirement_line;
 mod rules;
 mod schema;
-#[cfg(all(test, feature = "schema"))]
-mod schema_tests;
 
 pub use actionable::GlobalInputs;
 pub use analysis::{RequireOptions, Requires, RequiresOutcome};
 pub use counts::RequirementCounts;
+#[cfg(feature = "schema")]
+pub use document_schema::document_schema;
 pub use entry::{ArgumentRecord, ProcedureRequirements, RequirementsEntry};
 pub use listing::RequirementSelection;
 pub use rules::{CALL_ALWAYS_FAILS, REQUIREMENT_UNDOCUMENTED};

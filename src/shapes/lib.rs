@@ -20,6 +20,8 @@ mod analysis;
 mod arguments;
 mod buffers;
 mod collect;
+#[cfg(feature = "schema")]
+mod document_schema;
 mod file;
 pub mod forward;
 mod guards;
@@ -32,8 +34,6 @@ mod provenance;
 mod reasons;
 mod rules;
 mod schedule;
-#[cfg(all(test, feature = "schema"))]
-mod schema_tests;
 mod statement;
 mod storage;
 mod subscript;
@@ -42,6 +42,8 @@ mod summary;
 mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
+#[cfg(feature = "schema")]
+pub use document_schema::document_schema;
 pub use kept::{DescribeReads, FileShapeSummary};
 pub use listed::{ListedProcedure, ListingOptions};
 

@@ -207,25 +207,30 @@ proptest! {
     }
 }
 
-proptest! {
-    #![proptest_config(ProptestConfig::with_cases(if cfg!(feature = "long-tests") { 10_000 } else { 300 }))]
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
 
-    #[test]
-    fn native_and_z3_agree_with_brute_force((left, right, is_subset) in (1usize..=5).prop_flat_map(|rank| (union(rank), union(rank), any::<bool>()))) {
-        // In every second pair, one set contains the other. Random pairs rarely do.
-        let right = if is_subset { right.union(&left) } else { right };
-        let (mut native, mut z3) = (Native::default(), Z3::default());
-        let has_witness = test_points(left.rank()).iter().any(|point| left.contains(point) && !right.contains(point));
-        let (native_answer, z3_answer) = (native.difference(&left, &right), z3.difference(&left, &right));
-        // The witness is the same too.
-        prop_assert_eq!(&native_answer, &z3_answer);
-        for answer in [native_answer, z3_answer] {
-            match answer {
-                Answer::Empty => prop_assert!(!has_witness),
-                Answer::Witness(witness) => prop_assert!(has_witness && left.contains(&witness) && !right.contains(&witness)),
-                Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(10_000))]
+
+        #[test]
+        fn native_and_z3_agree_with_brute_force((left, right, is_subset) in (1usize..=5).prop_flat_map(|rank| (union(rank), union(rank), any::<bool>()))) {
+            // In every second pair, one set contains the other. Random pairs rarely do.
+            let right = if is_subset { right.union(&left) } else { right };
+            let (mut native, mut z3) = (Native::default(), Z3::default());
+            let has_witness = test_points(left.rank()).iter().any(|point| left.contains(point) && !right.contains(point));
+            let (native_answer, z3_answer) = (native.difference(&left, &right), z3.difference(&left, &right));
+            // The witness is the same too.
+            prop_assert_eq!(&native_answer, &z3_answer);
+            for answer in [native_answer, z3_answer] {
+                match answer {
+                    Answer::Empty => prop_assert!(!has_witness),
+                    Answer::Witness(witness) => prop_assert!(has_witness && left.contains(&witness) && !right.contains(&witness)),
+                    Answer::Unknown(reason) => prop_assert!(false, "{}", reason),
+                }
             }
+            prop_assert!(!has_witness || compare(&mut native, &left, &right) != Comparison::Same);
         }
-        prop_assert!(!has_witness || compare(&mut native, &left, &right) != Comparison::Same);
     }
 }

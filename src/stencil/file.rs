@@ -39,6 +39,8 @@ pub struct StencilOptions {
     pub line_length: Option<usize>,
     /// Whether the reads of every computation are listed.
     pub lists_reads: bool,
+    /// Whether to search for the changes of the code that would remove a finding. This can take longer than the check.
+    pub finds_hints: bool,
     /// The solver that compares code with specifications.
     pub solver: DecisionProcedure,
     /// The rules that `allow` comments can name.
@@ -58,6 +60,7 @@ impl Default for StencilOptions {
             marker: '=',
             line_length: None,
             lists_reads: false,
+            finds_hints: true,
             solver,
             rules,
             levels,
@@ -245,7 +248,7 @@ impl Stencils {
         let request = CheckRequest {
             require: requirement,
             slips,
-            wants_hints: file.depth != AnalysisDepth::Lines,
+            wants_hints: self.options.finds_hints && file.depth != AnalysisDepth::Lines,
             options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),
             is_compiled_elsewhere: &|path, line| {

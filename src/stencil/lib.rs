@@ -32,6 +32,8 @@ mod builds;
 pub mod check;
 pub mod computations;
 mod counts;
+#[cfg(feature = "schema")]
+pub mod document_schema;
 mod file;
 pub mod formula;
 mod index_record;
@@ -39,8 +41,6 @@ pub mod indices;
 pub mod infer;
 mod library;
 pub mod rules;
-#[cfg(all(test, feature = "schema"))]
-mod schema_tests;
 pub mod slips;
 pub mod spec;
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Runs a command within limits on time and memory, so that a test of growth fails instead of hanging.
+//! Runs a command within limits on time and memory, so that a test fails instead of hanging.
 
 use std::io::{Read, Write};
 use std::process::{Command, Stdio};

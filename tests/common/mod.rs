@@ -2,8 +2,13 @@
 #![allow(dead_code, reason = "each test program uses a part")]
 
 pub mod evaluate;
+pub mod fixtures;
+pub mod guarded;
+pub mod inputs;
 pub mod limited;
 pub mod random;
+pub mod requires;
+pub mod robust;
 pub mod timeout;
 
 use std::fs;
@@ -92,6 +97,15 @@ pub fn on_terminal(folder: &Folder, arguments: &str, answers: &str) -> (i32, Str
     (outcome.status, outcome.output)
 }
 
+/// Returns a text after `infer --annotate neighbours`. `check` must accept it, and require nothing more.
+pub fn annotated(text: &str) -> String {
+    let folder = Folder::with(&[("a.f90", text)]);
+    assert_eq!(folder.run(&["infer", "--annotate", "neighbours"]).status, 0);
+    let checked = folder.run(&["check", "--require", "neighbours"]);
+    assert_eq!((checked.status, checked.output.as_str()), (0, ""));
+    folder.text("a.f90")
+}
+
 /// Runs git in a directory of a folder.
 pub fn git(folder: &Folder, directory: &str, arguments: &[&str], input: &str) {
     let mut command = Command::new("git");
@@ -121,9 +135,11 @@ pub fn fortran_files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-/// Returns the Fortran files of a public package; there are none unless `corpus/scripts/fetch.py` has downloaded it.
+/// Returns the Fortran files of a public package. Panics unless `corpus/scripts/fetch.py` has downloaded it.
 pub fn public_package(name: &str) -> Vec<PathBuf> {
-    fortran_files(&root().join("target/corpus").join(name))
+    let files = fortran_files(&root().join("target/corpus").join(name));
+    assert!(!files.is_empty(), "{name} is missing: run corpus/scripts/fetch.py {name}");
+    files
 }
 
 /// Applies replacements, which must be in source order.
@@ -158,20 +174,6 @@ pub fn report_skipped(reason: &str) {
     let thread = std::thread::current();
     let line = format!("test {} is skipped: {reason}\n", thread.name().unwrap_or_default());
     std::io::stderr().write_all(line.as_bytes()).unwrap();
-}
-
-/// Whether the random tests run their full rounds, as in `.ci/run`. A short round finds the same kinds of wrong
-/// answers, but is too small for assertions about shares.
-pub const IS_LONG_ROUND: bool = cfg!(feature = "long-tests");
-
-/// Returns the number of random cases to try: all of them in a long round, and a tenth in a short one.
-pub const fn round_size(count: u64) -> u64 {
-    if IS_LONG_ROUND { count } else { count.div_ceil(10) }
-}
-
-/// Returns the inputs to try: all of them in a long round, and every tenth in a short one.
-pub fn round_inputs<T>(inputs: impl IntoIterator<Item = T>) -> Vec<T> {
-    inputs.into_iter().step_by(if IS_LONG_ROUND { 1 } else { 10 }).collect()
 }
 
 /// Returns the numeric value of an environment variable.

@@ -3,27 +3,27 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::ops::RangeInclusive;
-use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Harmless, reason_name};
 use libtest_mimic::{Failed, Trial};
 use regex::RegexBuilder;
 use serde_json::Value;
 
-use crate::common::{Folder, root};
+use crate::common::Folder;
+use crate::common::fixtures::{marked_cases, read_files};
+use crate::trial_for_each;
 
 /// Returns a test for each case, named `marked/TOPIC/CASE`, and the tests of this runner.
 pub fn trials() -> Vec<Trial> {
-    let fixtures = root().join("tests/fixtures");
-    let cases = cases().into_iter().map(|case| {
-        let name = case.strip_prefix(&fixtures).unwrap().display().to_string();
-        Trial::test(name, move || run(&read_files(&case)).map_err(Failed::from))
-    });
+    let cases = trial_for_each(marked_cases(), |case| run(&read_files(case)).unwrap_or_else(|fault| panic!("{fault}")));
     let runner_test = Trial::test("marked::wrong_expectations_fail", || {
         wrong_expectations_fail();
         Ok(())
     });
-    cases.chain([runner_test, Trial::test("marked::every_reason_is_required_by_a_case", unasserted_reasons)]).collect()
+    cases
+        .into_iter()
+        .chain([runner_test, Trial::test("marked::every_reason_is_required_by_a_case", unasserted_reasons)])
+        .collect()
 }
 
 /// Fails with the reasons that no case requires. `tests/it/syntax_faults.rs` requires those of the F rules.
@@ -44,7 +44,7 @@ fn unasserted_reasons() -> Result<(), Failed> {
         ("X", camfort_lint_rules::axes::REASONS),
     ];
     let mut combined_case = Case::default();
-    cases().iter().flat_map(|case| read_files(case)).for_each(|(name, text)| combined_case.read(&name, &text));
+    marked_cases().iter().flat_map(|case| read_files(case)).for_each(|(name, text)| combined_case.read(&name, &text));
     let mut unasserted = Vec::new();
     for (letter, identifiers) in families {
         let family_marks =
@@ -54,27 +54,6 @@ fn unasserted_reasons() -> Result<(), Failed> {
         unasserted.extend(missing_names.map(|name| format!("no case has the mark '!~ {letter}… SEVERITY {name}'")));
     }
     if unasserted.is_empty() { Ok(()) } else { Err(unasserted.join("\n").into()) }
-}
-
-/// Returns the file or folder of each case.
-pub fn cases() -> Vec<PathBuf> {
-    let topics = entries(&root().join("tests/fixtures/marked")).into_iter().filter(|topic| topic.is_dir());
-    topics.flat_map(|topic| entries(&topic)).collect()
-}
-
-fn entries(folder: &Path) -> Vec<PathBuf> {
-    let mut paths: Vec<PathBuf> = fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
-    paths.sort();
-    paths
-}
-
-/// Returns the name and the text of each file of a case, which is a file or a folder.
-pub fn read_files(case: &Path) -> Vec<(String, String)> {
-    let base = if case.is_dir() { case } else { case.parent().unwrap() };
-    let paths = walkdir::WalkDir::new(case).sort_by_file_name().into_iter().map(|entry| entry.unwrap().into_path());
-    let read =
-        |path: PathBuf| (path.strip_prefix(base).unwrap().display().to_string(), fs::read_to_string(&path).unwrap());
-    paths.filter(|path| path.is_file()).map(read).collect()
 }
 
 /// A finding that must or may be reported.

@@ -60,27 +60,6 @@ fn codes_are_links_on_a_terminal() {
     assert!(outcome.output.contains("S010") && !outcome.output.contains("\u{1b}]8"), "{}", outcome.output);
 }
 
-/// `infer` asks before it inserts many lines, but only on a terminal.
-#[cfg(target_os = "linux")]
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn many_insertions_need_confirmation_on_a_terminal() {
-    let statements = "b(i) = a(i) - a(i-1)\n".repeat(1001);
-    let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{statements}end do\nend\n");
-    let folder = Folder::with(&[("a.f90", &text)]);
-    let (status, screen) = on_terminal(&folder, "infer a.f90", "n\n");
-    assert!(status == 2 && screen.contains("Continue? [y/N]") && screen.contains("nothing was inserted"), "{screen}");
-    assert_eq!(folder.text("a.f90"), text);
-    for (arguments, answer) in [("infer a.f90", "y\n"), ("infer --yes a.f90", "\n")] {
-        let folder = Folder::with(&[("a.f90", &text)]);
-        let (status, screen) = on_terminal(&folder, arguments, answer);
-        assert_eq!((status, screen.contains("Continue?")), (0, arguments == "infer a.f90"), "{screen}");
-        assert!(folder.text("a.f90").lines().count() == 2002 + 5, "{screen}");
-    }
-    assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
-    assert_ne!(folder.text("a.f90"), text);
-}
-
 #[test]
 fn baseline_findings_stay_hidden_when_they_move() {
     let folder = Folder::with(&[("src/a.f90", &wrong())]);
@@ -348,4 +327,32 @@ fn long_lines_are_broken_as_the_configuration_says_and_mean_the_same() {
     assert!(text.lines().all(|line| line.len() <= 60), "{text}");
     assert!(folder.run(&["check", "a.f90"]).notes.contains("1 specification, all hold"), "{text}");
     assert!(folder.run(&["infer", "a.f90"]).notes.ends_with("nothing to insert\n"));
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    /// `infer` asks before it inserts many lines, but only on a terminal.
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn many_insertions_need_confirmation_on_a_terminal() {
+        let statements = "b(i) = a(i) - a(i-1)\n".repeat(1001);
+        let text = format!("subroutine step(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{statements}end do\nend\n");
+        let folder = Folder::with(&[("a.f90", &text)]);
+        let (status, screen) = on_terminal(&folder, "infer a.f90", "n\n");
+        assert!(
+            status == 2 && screen.contains("Continue? [y/N]") && screen.contains("nothing was inserted"),
+            "{screen}"
+        );
+        assert_eq!(folder.text("a.f90"), text);
+        for (arguments, answer) in [("infer a.f90", "y\n"), ("infer --yes a.f90", "\n")] {
+            let folder = Folder::with(&[("a.f90", &text)]);
+            let (status, screen) = on_terminal(&folder, arguments, answer);
+            assert_eq!((status, screen.contains("Continue?")), (0, arguments == "infer a.f90"), "{screen}");
+            assert!(folder.text("a.f90").lines().count() == 2002 + 5, "{screen}");
+        }
+        assert_eq!(folder.run(&["infer", "a.f90"]).status, 0);
+        assert_ne!(folder.text("a.f90"), text);
+    }
 }

@@ -1,4 +1,4 @@
-//! Include files without `-I`, and build descriptions. `tests/dynamic/cmake.rs` has a test with a real CMake.
+//! Include files without `-I`, and build descriptions. `tests/it/long/cmake.rs` has a test with a real CMake.
 
 use serde_json::json;
 

@@ -9,7 +9,7 @@ use rayon::prelude::*;
 use regex::Regex;
 
 use crate::common::random::Random;
-use crate::common::{Folder, IS_LONG_ROUND, git, root, round_inputs, setting};
+use crate::common::{Folder, git, root, setting};
 
 /// The topics of `tests/fixtures/marked` whose cases with several files are edited.
 const TOPICS: [&str; 9] =
@@ -148,26 +148,6 @@ fn analysed(project: &EditedProject) -> Vec<usize> {
     lines.iter().filter_map(|line| pattern.captures(line)?[1].parse().ok()).collect()
 }
 
-/// Set `CAMFORT_SEED` and `CAMFORT_EDITS` for a longer search. Without the feature `long-tests`, only every tenth case
-/// is edited.
-#[test]
-fn random_edits_never_leave_a_stale_result() {
-    let topics =
-        TOPICS.iter().flat_map(|topic| fs::read_dir(root().join("tests/fixtures/marked").join(topic)).unwrap());
-    let mut cases: Vec<PathBuf> = topics.flatten().map(|entry| entry.path()).filter(|path| path.is_dir()).collect();
-    cases.sort();
-    let cases = round_inputs(cases);
-    let (seed, count) = (setting("CAMFORT_SEED").unwrap_or(1), setting("CAMFORT_EDITS").unwrap_or(8));
-    let edit = |(index, case): (usize, &PathBuf)| {
-        EditedProject::new(files_below(case)).survive_edits(seed + index as u64, count)
-    };
-    let effective: usize = cases.par_iter().enumerate().map(edit).sum();
-    assert!(effective > cases.len(), "only {effective} edits changed the output");
-    if IS_LONG_ROUND {
-        assert!(large_project(60).survive_edits(seed, 3 * count) > 0);
-    }
-}
-
 #[test]
 fn only_the_procedures_that_an_edit_or_a_configuration_reaches_are_analysed() {
     let project = large_project(60);
@@ -188,17 +168,6 @@ fn a_new_module_variable_does_not_concern_the_users_of_the_module() {
     assert!(!missing.is_empty() && missing.iter().all(|line| line.contains("grid.f90")), "{missing:#?}");
     project.replace("grid.f90", "nx = 8", "nx = 9");
     assert!(project.compare(&["lint", "--since", "HEAD"], "").contains("w(nx)"));
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn threads_share_a_very_large_file_and_find_the_same() {
-    let project = large_project(1000);
-    project.replace("grid.f90", "h(4)", "h(3)");
-    let arguments = |jobs| ["--no-cache", "--select", "A", "--format", "json", "--jobs", jobs];
-    assert!(logged(&project, &arguments("4"), "sharing the procedures").iter().any(|line| line.contains("threads=3")));
-    let output = |jobs| project.run(&[&["lint"], &arguments(jobs)[..]].concat(), "off");
-    assert!(output("1").0.contains("A004") && output("4") == output("1"));
 }
 
 /// Asserts that replacing `old` by `new` in a file changes the output, and that the cache notices.
@@ -287,5 +256,38 @@ fn a_new_caller_in_any_language_raises_a_finding_in_an_unchanged_file() {
         project.replace(name, without_call, with_call);
         assert!(is_reported());
         project.replace(name, with_call, without_call);
+    }
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    /// Set `CAMFORT_SEED` and `CAMFORT_EDITS` for a longer search.
+    #[test]
+    fn random_edits_never_leave_a_stale_result() {
+        let topics =
+            TOPICS.iter().flat_map(|topic| fs::read_dir(root().join("tests/fixtures/marked").join(topic)).unwrap());
+        let mut cases: Vec<PathBuf> = topics.flatten().map(|entry| entry.path()).filter(|path| path.is_dir()).collect();
+        cases.sort();
+        let (seed, count) = (setting("CAMFORT_SEED").unwrap_or(1), setting("CAMFORT_EDITS").unwrap_or(8));
+        let edit = |(index, case): (usize, &PathBuf)| {
+            EditedProject::new(files_below(case)).survive_edits(seed + index as u64, count)
+        };
+        let effective: usize = cases.par_iter().enumerate().map(edit).sum();
+        assert!(effective > cases.len(), "only {effective} edits changed the output");
+        assert!(large_project(60).survive_edits(seed, 3 * count) > 0);
+    }
+
+    #[test]
+    fn threads_share_a_very_large_file_and_find_the_same() {
+        let project = large_project(1000);
+        project.replace("grid.f90", "h(4)", "h(3)");
+        let arguments = |jobs| ["--no-cache", "--select", "A", "--format", "json", "--jobs", jobs];
+        assert!(
+            logged(&project, &arguments("4"), "sharing the procedures").iter().any(|line| line.contains("threads=3"))
+        );
+        let output = |jobs| project.run(&[&["lint"], &arguments(jobs)[..]].concat(), "off");
+        assert!(output("1").0.contains("A004") && output("4") == output("1"));
     }
 }

@@ -322,63 +322,10 @@ fn a_closed_pipe_is_not_an_error() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn output_does_not_depend_on_the_number_of_threads() {
-    let files: Vec<(String, String)> =
-        (0..150).map(|number| (format!("src/f{number}.f90"), KERNEL.repeat(1 + number % 7))).collect();
-    let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
-    let folder = Folder::with(&files);
-    for format in ["full", "concise", "json", "jsonl", "junit"] {
-        let run = |jobs| folder.run(&["infer", "--report", "--why", "--format", format, "--jobs", jobs, "src"]).output;
-        let serial_output = run("1");
-        assert!(serial_output.contains("f149.f90"));
-        assert_eq!(serial_output, run("7"), "{format}");
-    }
-    let diff = |jobs| folder.run(&["infer", "--diff", "--jobs", jobs, "src"]).output;
-    assert_eq!(diff("1"), diff("7"));
-}
-
-#[test]
 fn colours_come_when_asked_for_and_never_into_a_pipe() {
     let folder = Folder::with(&[("a.f90", &contradicted_kernel())]);
     assert!(!folder.run(&["infer", "--report", "a.f90"]).output.contains('\x1b'));
     assert!(folder.run(&["infer", "--report", "--color", "always", "a.f90"]).output.contains("\x1b[1m"));
-}
-
-#[cfg(feature = "schema")]
-#[test]
-fn json_is_as_its_schema_says() {
-    let folder = Folder::with(&[
-        ("a.f90", KERNEL),
-        ("b.f90", &contradicted_kernel()),
-        ("c.f90", "x = +*\nend\n"),
-        ("d.f90", &KERNEL.replace("a(i-1)", "a(2*i)")),
-    ]);
-    let schema = fs::read_to_string(crate::common::root().join("docs/schemas/infer.schema.json")).unwrap();
-    let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
-    let outcome = folder.run(&["infer", "--report", "--format", "json", ".", "none.f90"]);
-    let document: serde_json::Value = serde_json::from_str(&outcome.output).unwrap();
-    let errors: Vec<String> = validator.iter_errors(&document).map(|error| error.to_string()).collect();
-    assert_eq!(errors, [""; 0]);
-    assert_eq!(document["files"].as_array().unwrap().len(), 4);
-    assert_eq!(document["files"][2]["notUnderstood"].as_array().unwrap().len(), 1);
-    let first = &document["computations"][0];
-    assert_eq!(first["unit"], "step");
-    assert_eq!(first["kind"], "stencil");
-    assert_eq!(first["span"]["start"], serde_json::json!({"line": 5, "column": 5}));
-    assert_eq!(first["specifications"][0]["region"], serde_json::json!([[[-1, 0, true]]]));
-    assert_eq!(document["findings"][0]["code"], "F002");
-    assert_eq!(outcome.status, 2);
-}
-
-#[cfg(feature = "schema")]
-#[test]
-fn the_schema_rejects_invalid_input() {
-    let schema = fs::read_to_string(crate::common::root().join("docs/schemas/infer.schema.json")).unwrap();
-    let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
-    let file = serde_json::json!({"path": "a.f90", "form": "round", "statements": 1, "notUnderstood": []});
-    let document = serde_json::json!({"version": 1, "files": [file], "computations": [], "findings": []});
-    assert!(!validator.is_valid(&document));
 }
 
 #[test]
@@ -640,5 +587,61 @@ fn without_a_path_the_current_directory_is_meant() {
         let (without_path, with_path) = (folder.run(arguments), folder.run(&[arguments, &["."]].concat()));
         assert_eq!((&without_path.output, without_path.status), (&with_path.output, with_path.status), "{arguments:?}");
         assert!(!without_path.output.is_empty() && without_path.status < 2, "{}", without_path.notes);
+    }
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn output_does_not_depend_on_the_number_of_threads() {
+        let files: Vec<(String, String)> =
+            (0..150).map(|number| (format!("src/f{number}.f90"), KERNEL.repeat(1 + number % 7))).collect();
+        let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+        let folder = Folder::with(&files);
+        for format in ["full", "concise", "json", "jsonl", "junit"] {
+            let run =
+                |jobs| folder.run(&["infer", "--report", "--why", "--format", format, "--jobs", jobs, "src"]).output;
+            let serial_output = run("1");
+            assert!(serial_output.contains("f149.f90"));
+            assert_eq!(serial_output, run("7"), "{format}");
+        }
+        let diff = |jobs| folder.run(&["infer", "--diff", "--jobs", jobs, "src"]).output;
+        assert_eq!(diff("1"), diff("7"));
+    }
+
+    #[test]
+    fn json_is_as_its_schema_says() {
+        let folder = Folder::with(&[
+            ("a.f90", KERNEL),
+            ("b.f90", &contradicted_kernel()),
+            ("c.f90", "x = +*\nend\n"),
+            ("d.f90", &KERNEL.replace("a(i-1)", "a(2*i)")),
+        ]);
+        let schema = fs::read_to_string(crate::common::root().join("docs/schemas/infer.schema.json")).unwrap();
+        let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
+        let outcome = folder.run(&["infer", "--report", "--format", "json", ".", "none.f90"]);
+        let document: serde_json::Value = serde_json::from_str(&outcome.output).unwrap();
+        let errors: Vec<String> = validator.iter_errors(&document).map(|error| error.to_string()).collect();
+        assert_eq!(errors, [""; 0]);
+        assert_eq!(document["files"].as_array().unwrap().len(), 4);
+        assert_eq!(document["files"][2]["notUnderstood"].as_array().unwrap().len(), 1);
+        let first = &document["computations"][0];
+        assert_eq!(first["unit"], "step");
+        assert_eq!(first["kind"], "stencil");
+        assert_eq!(first["span"]["start"], serde_json::json!({"line": 5, "column": 5}));
+        assert_eq!(first["specifications"][0]["region"], serde_json::json!([[[-1, 0, true]]]));
+        assert_eq!(document["findings"][0]["code"], "F002");
+        assert_eq!(outcome.status, 2);
+    }
+
+    #[test]
+    fn the_schema_rejects_invalid_input() {
+        let schema = fs::read_to_string(crate::common::root().join("docs/schemas/infer.schema.json")).unwrap();
+        let validator = jsonschema::validator_for(&serde_json::from_str(&schema).unwrap()).unwrap();
+        let file = serde_json::json!({"path": "a.f90", "form": "round", "statements": 1, "notUnderstood": []});
+        let document = serde_json::json!({"version": 1, "files": [file], "computations": [], "findings": []});
+        assert!(!validator.is_valid(&document));
     }
 }

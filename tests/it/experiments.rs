@@ -78,18 +78,6 @@ fn choices(count: u32) -> impl Iterator<Item = Vec<i64>> {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn only_permutations_of_the_jacobi_kernel_pass() {
-    let right: Reads = vec![vec![-1, 0], vec![1, 0], vec![0, 1], vec![0, -1]];
-    let variants: Vec<Reads> = choices(8).map(|offsets| offsets.chunks(2).map(<[i64]>::to_vec).collect()).collect();
-    let detections = caught(2, &right, &variants);
-    assert_eq!((variants.len(), detections.iter().filter(|is_caught| **is_caught).count()), (6561, 6537));
-    for (variant, is_caught) in variants.iter().zip(detections) {
-        assert_eq!(is_caught, !is_permutation(variant, &right), "{variant:?}");
-    }
-}
-
-#[test]
 fn only_permutations_of_the_three_point_kernel_pass() {
     let right: Reads = vec![vec![-1], vec![0], vec![1]];
     let variants: Vec<Reads> = choices(3).map(|offsets| offsets.iter().map(|&offset| vec![offset]).collect()).collect();
@@ -100,41 +88,56 @@ fn only_permutations_of_the_three_point_kernel_pass() {
     }
 }
 
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn only_permutations_of_the_seven_point_kernel_pass() {
-    let mut right: Reads = vec![vec![0, 0, 0]];
-    for dimension in 0..3 {
-        for offset in [-1, 1] {
-            let mut read = vec![0, 0, 0];
-            read[dimension] = offset;
-            right.push(read);
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn only_permutations_of_the_jacobi_kernel_pass() {
+        let right: Reads = vec![vec![-1, 0], vec![1, 0], vec![0, 1], vec![0, -1]];
+        let variants: Vec<Reads> = choices(8).map(|offsets| offsets.chunks(2).map(<[i64]>::to_vec).collect()).collect();
+        let detections = caught(2, &right, &variants);
+        assert_eq!((variants.len(), detections.iter().filter(|is_caught| **is_caught).count()), (6561, 6537));
+        for (variant, is_caught) in variants.iter().zip(detections) {
+            assert_eq!(is_caught, !is_permutation(variant, &right), "{variant:?}");
         }
     }
-    // A linear congruential generator: the same sample in every run.
-    let mut state = 20_261_128_u64;
-    let mut random = move |below: u64| {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (state >> 33) % below
-    };
-    let mut variants = Vec::new();
-    for number in 0..3000 {
-        let mut variant = right.clone();
-        // Purely random variants are almost never close to the original. So some are permutations, some differ in one
-        // or two subscripts, and the rest are random.
-        for position in (1..variant.len()).rev() {
-            variant.swap(position, random(position as u64 + 1) as usize);
+
+    #[test]
+    fn only_permutations_of_the_seven_point_kernel_pass() {
+        let mut right: Reads = vec![vec![0, 0, 0]];
+        for dimension in 0..3 {
+            for offset in [-1, 1] {
+                let mut read = vec![0, 0, 0];
+                read[dimension] = offset;
+                right.push(read);
+            }
         }
-        let changes = if number % 10 == 9 { 21 } else { number % 3 };
-        for _ in 0..changes {
-            variant[random(7) as usize][random(3) as usize] = random(3) as i64 - 1;
+        // A linear congruential generator: the same sample in every run.
+        let mut state = 20_261_128_u64;
+        let mut random = move |below: u64| {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            (state >> 33) % below
+        };
+        let mut variants = Vec::new();
+        for number in 0..3000 {
+            let mut variant = right.clone();
+            // Purely random variants are almost never close to the original. So some are permutations, some differ in one
+            // or two subscripts, and the rest are random.
+            for position in (1..variant.len()).rev() {
+                variant.swap(position, random(position as u64 + 1) as usize);
+            }
+            let changes = if number % 10 == 9 { 21 } else { number % 3 };
+            for _ in 0..changes {
+                variant[random(7) as usize][random(3) as usize] = random(3) as i64 - 1;
+            }
+            variants.push(variant);
         }
-        variants.push(variant);
-    }
-    let detections = caught(3, &right, &variants);
-    let passed_count = detections.iter().filter(|is_caught| !**is_caught).count();
-    assert!((1000..2200).contains(&passed_count), "{passed_count} of 3000 passed");
-    for (variant, is_caught) in variants.iter().zip(detections) {
-        assert_eq!(is_caught, !is_permutation(variant, &right), "{variant:?}");
+        let detections = caught(3, &right, &variants);
+        let passed_count = detections.iter().filter(|is_caught| !**is_caught).count();
+        assert!((1000..2200).contains(&passed_count), "{passed_count} of 3000 passed");
+        for (variant, is_caught) in variants.iter().zip(detections) {
+            assert_eq!(is_caught, !is_permutation(variant, &right), "{variant:?}");
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! Tests the output formats.
 
-#[cfg(feature = "schema")]
-mod validity;
+#[cfg(feature = "long-tests")]
+mod long;
 
 use std::io;
 use std::path::{Path, PathBuf};

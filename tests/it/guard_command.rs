@@ -142,25 +142,6 @@ fn the_formats_for_programs_hold_the_findings() {
     }
 }
 
-#[cfg(feature = "schema")]
-#[test]
-fn the_document_names_arrays_and_classes_of_uses_as_its_schema_says() {
-    let folder = repository();
-    let document = folder.run(&["guard", "--base", "v1", "--format", "json", "-v", "."]).output;
-    let document: serde_json::Value = serde_json::from_str(&document).expect("it is JSON");
-    let schema = fs::read_to_string(crate::common::root().join("docs/schemas/guard.schema.json")).expect("it is there");
-    let schema = serde_json::from_str(&schema).expect("it is JSON");
-    let validator = jsonschema::validator_for(&schema).expect("it is a schema");
-    let errors: Vec<String> = validator.iter_errors(&document).map(|error| error.to_string()).collect();
-    assert!(errors.is_empty(), "{errors:?}");
-    let findings = document["findings"].as_array().expect("it is a list");
-    let array = &findings.iter().find(|finding| finding["code"] == "G001").expect("the layout changed")["array"];
-    assert_eq!(array["name"], "fields::temp");
-    assert_eq!((&array["before"]["bounds"], &array["now"]["bounds"]), (&"(20,10)".into(), &"(10,20)".into()));
-    let array_use = &findings.iter().find(|finding| finding["code"] == "G002").expect("a use is old")["use"];
-    assert_eq!(array_use, &serde_json::json!({"array": "fields::temp", "unit": "heat", "class": "still-old"}));
-}
-
 /// A repository can configure commands that git runs when it compares contents. None of them may run.
 #[cfg(unix)]
 #[test]
@@ -218,4 +199,28 @@ fn allow_comments_apply_to_guard_and_each_command_judges_its_own_rules() {
         "{}",
         checked.output
     );
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn the_document_names_arrays_and_classes_of_uses_as_its_schema_says() {
+        let folder = repository();
+        let document = folder.run(&["guard", "--base", "v1", "--format", "json", "-v", "."]).output;
+        let document: serde_json::Value = serde_json::from_str(&document).expect("it is JSON");
+        let schema =
+            fs::read_to_string(crate::common::root().join("docs/schemas/guard.schema.json")).expect("it is there");
+        let schema = serde_json::from_str(&schema).expect("it is JSON");
+        let validator = jsonschema::validator_for(&schema).expect("it is a schema");
+        let errors: Vec<String> = validator.iter_errors(&document).map(|error| error.to_string()).collect();
+        assert!(errors.is_empty(), "{errors:?}");
+        let findings = document["findings"].as_array().expect("it is a list");
+        let array = &findings.iter().find(|finding| finding["code"] == "G001").expect("the layout changed")["array"];
+        assert_eq!(array["name"], "fields::temp");
+        assert_eq!((&array["before"]["bounds"], &array["now"]["bounds"]), (&"(20,10)".into(), &"(10,20)".into()));
+        let array_use = &findings.iter().find(|finding| finding["code"] == "G002").expect("a use is old")["use"];
+        assert_eq!(array_use, &serde_json::json!({"array": "fields::temp", "unit": "heat", "class": "still-old"}));
+    }
 }

@@ -1,50 +1,10 @@
-//! Tests `inputs` on faulty data files for the programs that `tests/fixtures/inputs/cases.json` lists.
-//!
-//! Each case names its files by unit (`check`), and the file, line, column and code of each required finding
-//! (`expect`). `optional` findings are allowed too. gfortran confirmed each finding: the program fails at `at`, and
-//! continues once `fix` is applied.
+//! Tests of `inputs` on the programs in `tests/fixtures/inputs`, and on small ones.
 
-use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 use serde_json::Value;
 
-/// A finding: file, line, column, code.
-type Found = (String, u64, u64, String);
-
-#[test]
-fn exactly_the_faults_in_the_data_are_found() {
-    let base = base();
-    let mut differences = Vec::new();
-    let mut count = 0;
-    for program in programs() {
-        for case in program["data"].as_array().unwrap() {
-            count += 1;
-            let findings = inputs(&program, case, &[]);
-            differences.extend(difference(&program, case, &findings));
-        }
-    }
-    assert!(count > 90, "only {count} cases in {}", base.display());
-    assert!(differences.is_empty(), "{}", differences.join("\n"));
-}
-
-#[test]
-fn a_plan_that_was_written_finds_the_same() {
-    let directory = tempfile::tempdir().unwrap();
-    let mut differences = Vec::new();
-    for program in programs() {
-        let plan = directory.path().join("plan.json");
-        let output = command(&["inputs", "--format", "json"], &sources(&program));
-        assert!(output.status.success());
-        std::fs::write(&plan, output.stdout).unwrap();
-        for case in program["data"].as_array().unwrap() {
-            let findings = inputs(&program, case, &["--plan", plan.to_str().unwrap()]);
-            differences.extend(difference(&program, case, &findings));
-        }
-    }
-    assert!(differences.is_empty(), "{}", differences.join("\n"));
-}
+use crate::common::inputs::{base, command, run_in};
 
 /// Data that was never checked must not count as valid.
 #[test]
@@ -176,36 +136,6 @@ fn failures_of_the_configuration_count() {
     assert!(output.lines().count() == 1 && output.contains("I002"), "{output}");
 }
 
-/// Tests one small program for each feature of plans. `kinds/x.plan` is the plan of `kinds/x.f90`, and comments
-/// `!! NAME=TEXT ; … -> CODE PLACE …` give the expected findings. `UPDATE_PLANS=1` regenerates the plans.
-#[test]
-fn small_programs_have_their_plans_and_findings() {
-    let directory = base().join("kinds");
-    let mut programs: Vec<String> = std::fs::read_dir(&directory)
-        .unwrap()
-        .map(|entry| entry.unwrap().file_name().to_string_lossy().into_owned())
-        .filter(|name| name.ends_with(".f90"))
-        .collect();
-    programs.sort();
-    let mut failures = Vec::new();
-    for program in programs {
-        let plan = directory.join(program.replace(".f90", ".plan"));
-        let printed_plan = run_in(&directory, &["inputs".to_owned(), program.clone()]);
-        if std::env::var_os("UPDATE_PLANS").is_some() {
-            std::fs::write(&plan, &printed_plan).unwrap();
-        }
-        let expected = std::fs::read_to_string(&plan).unwrap_or_default();
-        if printed_plan != expected {
-            failures.push(format!("{program}: the plan is\n{printed_plan}\nand not\n{expected}"));
-        }
-        let text = std::fs::read_to_string(directory.join(&program)).unwrap();
-        for case in text.lines().filter_map(|line| line.trim().strip_prefix("!! ")) {
-            failures.extend(wrong_case(&directory.join(&program), case));
-        }
-    }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
-}
-
 /// Two external procedures with the same name are ambiguous, unless one is in the file of another program.
 #[test]
 fn two_procedures_with_one_name_are_ambiguous() {
@@ -226,103 +156,6 @@ fn two_procedures_with_one_name_are_ambiguous() {
     file("d.f90", &reads.replace("(*, *)", "(*, '(i3)')"));
     let ambiguous_plan = plan(&["a.f90", "b.f90", "c.f90", "d.f90"]);
     assert!(ambiguous_plan.contains("the input is unknown"), "{ambiguous_plan}");
-}
-
-/// Checks one line `NAME=TEXT ; … -> CODE NAME:LINE:COLUMN …`, and returns the difference if there is one.
-fn wrong_case(program: &Path, case: &str) -> Option<String> {
-    let directory = tempfile::tempdir().unwrap();
-    let (data, expected) = case.split_once("->").unwrap();
-    let mut arguments = vec!["inputs".to_owned(), "--format=json".to_owned(), program.display().to_string()];
-    for data_file in data.split(" ; ") {
-        let (name, text) = data_file.trim().split_once('=').unwrap();
-        let file = if name == "*" { "stdin" } else { name };
-        std::fs::write(directory.path().join(file), text.replace("\\n", "\n")).unwrap();
-        arguments.extend(["--check".to_owned(), format!("{name}={file}")]);
-    }
-    let output = run_in(directory.path(), &arguments);
-    let document: Value = serde_json::from_str(&output).unwrap_or_else(|_| panic!("{case}: {output}"));
-    let findings = document["findings"].as_array().unwrap().iter();
-    let descriptions = findings.map(|finding| {
-        let start = &finding["span"]["start"];
-        let (code, path) = (finding["code"].as_str().unwrap(), finding["path"].as_str().unwrap());
-        format!("{code} {path}:{}:{}", start["line"], start["column"])
-    });
-    let actual: Vec<String> = descriptions.collect();
-    let expected: Vec<&str> = expected.split(',').map(str::trim).filter(|entry| !entry.is_empty()).collect();
-    (actual != expected).then(|| format!("{} {case}: {actual:?}", program.display()))
-}
-
-fn run_in(directory: &Path, arguments: &[String]) -> String {
-    let outcome =
-        Command::new(env!("CARGO_BIN_EXE_camfort-rs")).args(arguments).current_dir(directory).output().unwrap();
-    String::from_utf8(outcome.stdout).unwrap()
-}
-
-fn base() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/inputs")
-}
-
-fn programs() -> Vec<Value> {
-    let text = std::fs::read_to_string(base().join("cases.json")).unwrap();
-    let cases: Value = serde_json::from_str(&text).unwrap();
-    cases["inputs"].as_array().unwrap().clone()
-}
-
-fn sources(program: &Value) -> Vec<String> {
-    let sources = program["sources"].as_array().unwrap().iter();
-    sources.map(|source| base().join(source.as_str().unwrap()).display().to_string()).collect()
-}
-
-fn command(arguments: &[&str], rest: &[String]) -> std::process::Output {
-    Command::new(env!("CARGO_BIN_EXE_camfort-rs")).args(arguments).args(rest).output().unwrap()
-}
-
-/// Returns the findings for the data files of a case. A unit from NEWUNIT is identified by its file name.
-fn inputs(program: &Value, case: &Value, options: &[&str]) -> BTreeSet<Found> {
-    let mut arguments: Vec<String> = Vec::new();
-    for (unit, file) in case["check"].as_object().unwrap() {
-        let is_unit = unit == "*" || unit.parse::<u32>().is_ok();
-        let name = if is_unit { unit } else { program["files"][unit].as_str().unwrap() };
-        let path = base().join(file.as_str().unwrap());
-        arguments.extend(["--check".to_owned(), format!("{name}={}", path.display())]);
-    }
-    if options.is_empty() {
-        arguments.extend(sources(program));
-    }
-    let options = [&["inputs", "--format", "json"], options].concat();
-    let output = command(&options, &arguments);
-    let text = String::from_utf8(output.stdout).unwrap();
-    let document: Value = serde_json::from_str(&text).unwrap_or_else(|_| panic!("{text}"));
-    let findings = document["findings"].as_array().unwrap().iter();
-    let summaries = findings.map(|finding| {
-        let start = &finding["span"]["start"];
-        let path = finding["path"].as_str().unwrap();
-        let name = Path::new(path).file_name().unwrap().to_string_lossy().into_owned();
-        let (line, column) = (start["line"].as_u64().unwrap(), start["column"].as_u64().unwrap());
-        (name, line, column, finding["code"].as_str().unwrap().to_owned())
-    });
-    summaries.filter(|finding| finding.3.starts_with('I')).collect()
-}
-
-fn difference(program: &Value, case: &Value, findings: &BTreeSet<Found>) -> Option<String> {
-    let (mut required_findings, mut optional_findings) = (BTreeSet::new(), BTreeSet::new());
-    for expectation in case["expect"].as_array().unwrap() {
-        let file = Path::new(expectation["file"].as_str().unwrap()).file_name().unwrap().to_string_lossy().into_owned();
-        let (line, column) = (expectation["line"].as_u64().unwrap(), expectation["column"].as_u64().unwrap());
-        let expected = (file, line, column, expectation["code"].as_str().unwrap().to_owned());
-        if expectation["optional"] == Value::Bool(true) {
-            optional_findings.insert(expected)
-        } else {
-            required_findings.insert(expected)
-        };
-    }
-    let missing: Vec<&Found> = required_findings.difference(findings).collect();
-    let surplus: Vec<&Found> = findings
-        .iter()
-        .filter(|finding| !required_findings.contains(*finding) && !optional_findings.contains(*finding))
-        .collect();
-    let is_right = missing.is_empty() && surplus.is_empty();
-    (!is_right).then(|| format!("{} {}: missing {missing:?}, surplus {surplus:?}", program["name"], case["name"]))
 }
 
 /// LAPACK's error handler stops the program, unless the files define their own.

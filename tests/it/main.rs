@@ -1,5 +1,8 @@
 //! The integration tests, with a module for each area. They form one program so that the library is linked once and all
-//! tests run in parallel. Tests whose list is only known at run time are in `tests/dynamic`.
+//! tests run in parallel. The tests of single fixtures are in `tests/dynamic`.
+//!
+//! A test that needs an optimised build, a public package or a schema validator is in a module called `long`, which
+//! `.ci/long-tests` runs.
 #![allow(unreachable_pub, reason = "a test program exports nothing")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
@@ -7,6 +10,7 @@
 mod common;
 
 mod adoption;
+mod array_or_call;
 mod axes;
 mod bounds;
 mod branches;
@@ -17,6 +21,7 @@ mod call_forms;
 mod check_command;
 mod cli;
 mod config;
+mod corpus;
 mod directives;
 mod docs;
 mod edit;
@@ -27,13 +32,10 @@ mod experiments;
 mod formats;
 mod formulas;
 mod grammar;
-mod growth;
-mod guard_agreement;
 mod guard_changes;
 mod guard_command;
 mod guard_fix;
 mod guard_moves;
-mod guard_refactorings;
 mod guard_spelling;
 mod guard_steps;
 mod habits;
@@ -47,16 +49,13 @@ mod large_inputs;
 mod leaks;
 mod lint_command;
 mod log;
+#[cfg(feature = "long-tests")]
+mod long;
 mod matches;
-mod mutants;
 mod operators;
-mod oracle;
 mod origins;
 mod parallel;
-mod parallel_oracle;
-mod parse_cases;
 mod positions;
-mod preserving;
 mod project;
 mod reasons;
 mod requires_fixtures;
@@ -67,7 +66,6 @@ mod schemes;
 mod server;
 mod sessions;
 mod shapes_command;
-mod shapes_slips;
 mod since;
 mod stalls;
 mod survey_command;
@@ -75,5 +73,6 @@ mod survey_fixtures;
 mod syntax_faults;
 mod teamwork;
 mod twins;
+mod unparse;
 mod untrusted;
 mod upkeep;

@@ -1,5 +1,5 @@
 //! Tests the messages about operators, the notes for stencils that were never right, and hostile input. The edits in
-//! `tests/fixtures/edits/operators` and the oracle in `tests/dynamic` test the weights themselves.
+//! `tests/fixtures/edits/operators` and the oracle in `tests/it/long` test the weights themselves.
 
 use serde_json::{Value, json};
 
@@ -113,29 +113,6 @@ fn no_comment_has_a_name_with_two_meanings() {
 }
 
 #[test]
-fn hostile_input_ends_with_an_error() {
-    let product = ["(q(i+1) - q(i-1) + dx + dy + t)"; 40].join(" &\n* ");
-    let chain = "t = t + dx*q(i+1)\n".repeat(3000);
-    let sums: String = (0..8).map(|number| format!("r{number} = x{number} + y{number}\n")).collect();
-    let nested = format!("{}q(i+1) - q(i-1){}", "(dx + &\n".repeat(100), ")".repeat(100));
-    for (operator, before, value) in [
-        ("diff(dim=1)", "", product.as_str()),
-        ("diff(dim=1)", &chain, "t - q(i-1)"),
-        ("diff(dim=1)", "", &nested),
-        ("diff(dim=1)", &sums, "r0*r1*r2*r3*r4*r5*r6*r7*(q(i+1) + q(i-1))/2"),
-        ("diff(dim=1)", "", "(q(i+1) - q(i-1))**999999999*1e300"),
-        ("diff(dim=1, order=1000000000)", "", "q(i+1)"),
-        ("diff999999999999(dim=1)", "", "q(i+1)"),
-        ("interp(dim=1, at=1/999999999999999, points=-15..15)", "", "q(i+1)"),
-        ("99999999999999999999999999999999999999999999*diff(dim=1)", "", "q(i+1)"),
-    ] {
-        let ran =
-            run(&format!("{before}!= stencil {operator} :: q\nd(i) = {value}"), &["check", "--format", "concise"]);
-        assert_eq!(ran.status, 1, "{operator}: {}{}", ran.output, ran.notes);
-    }
-}
-
-#[test]
 fn a_symbolic_factor_leaves_no_number_or_sign_in_the_comment() {
     let comment = |declaration: &str, statement: &str| {
         let text = procedure(statement).replace("do j", &format!("real, parameter :: {declaration}\ndo j"));
@@ -209,4 +186,32 @@ fn guard_names_the_smallest_difference_of_a_formula() {
         )
     };
     insta::assert_snapshot!(edits.map(output).concat());
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn hostile_input_ends_with_an_error() {
+        let product = ["(q(i+1) - q(i-1) + dx + dy + t)"; 40].join(" &\n* ");
+        let chain = "t = t + dx*q(i+1)\n".repeat(3000);
+        let sums: String = (0..8).map(|number| format!("r{number} = x{number} + y{number}\n")).collect();
+        let nested = format!("{}q(i+1) - q(i-1){}", "(dx + &\n".repeat(100), ")".repeat(100));
+        for (operator, before, value) in [
+            ("diff(dim=1)", "", product.as_str()),
+            ("diff(dim=1)", &chain, "t - q(i-1)"),
+            ("diff(dim=1)", "", &nested),
+            ("diff(dim=1)", &sums, "r0*r1*r2*r3*r4*r5*r6*r7*(q(i+1) + q(i-1))/2"),
+            ("diff(dim=1)", "", "(q(i+1) - q(i-1))**999999999*1e300"),
+            ("diff(dim=1, order=1000000000)", "", "q(i+1)"),
+            ("diff999999999999(dim=1)", "", "q(i+1)"),
+            ("interp(dim=1, at=1/999999999999999, points=-15..15)", "", "q(i+1)"),
+            ("99999999999999999999999999999999999999999999*diff(dim=1)", "", "q(i+1)"),
+        ] {
+            let ran =
+                run(&format!("{before}!= stencil {operator} :: q\nd(i) = {value}"), &["check", "--format", "concise"]);
+            assert_eq!(ran.status, 1, "{operator}: {}{}", ran.output, ran.notes);
+        }
+    }
 }

@@ -1,10 +1,4 @@
 //! Tests `infer --annotate neighbours`, its short forms, and the origins other than DO variables.
-//!
-//! In `tests/fixtures/edits`, `!slip OLD => NEW` is an edit of the nearest statement above that contains OLD, which
-//! `check` must report. `!keep OLD => NEW` is an edit that it must accept.
-//! `!comments at most N` and `!characters at most N` limit the inserted comments, and `!writes TEXT` asks for a text in
-//! them. In `operators`, `guard` must tell the two kinds of edits apart too, without any comment. The
-//! files in `tests/fixtures/guarded` are for `guard` alone.
 
 use std::path::Path;
 
@@ -13,19 +7,10 @@ use camfort_project::workspace::{Project, SourceOptions};
 use camfort_stencil::infer::Annotation;
 use camfort_stencil::{Assist, CheckOptions};
 
-use crate::common::{Folder, Ran, fortran_files, root};
+use crate::common::{Folder, Ran, annotated};
 
 fn run(text: &str, arguments: &[&str]) -> Ran {
     Folder::with(&[("a.f90", text)]).run(arguments)
-}
-
-/// Returns a text after `infer --annotate neighbours`. `check` must accept it, and require nothing more.
-fn annotated(text: &str) -> String {
-    let folder = Folder::with(&[("a.f90", text)]);
-    assert_eq!(folder.run(&["infer", "--annotate", "neighbours"]).status, 0);
-    let checked = folder.run(&["check", "--require", "neighbours"]);
-    assert_eq!((checked.status, checked.output.as_str()), (0, ""));
-    folder.text("a.f90")
 }
 
 fn procedure(body: &str) -> String {
@@ -33,63 +18,6 @@ fn procedure(body: &str) -> String {
         "subroutine s(m, n, k, l, list, c, d, f)\ninteger :: m, n, k, l, list(n), i, j\n\
          integer, parameter :: top = 40\nreal :: c(m), d(m,n), f(m,n), x\ndo j = 1, n\n{body}\nend do\nend\n"
     )
-}
-
-/// Returns the edits that a text asks for: whether each is a slip, the text that it replaces, and the edited text.
-pub fn edits(text: &str) -> Vec<(bool, &str, String)> {
-    let lines: Vec<&str> = text.lines().map(str::trim).collect();
-    let mut edits = Vec::new();
-    for (number, line) in lines.iter().enumerate() {
-        let Some((mark @ ("!slip" | "!keep"), edit)) = line.split_once(' ') else { continue };
-        let (old, new) = edit.split_once(" => ").unwrap();
-        let index = lines[..number].iter().rposition(|line| !line.starts_with('!') && line.contains(old)).unwrap();
-        let edited = [lines[..index].join("\n"), lines[index].replacen(old, new, 1), lines[index + 1..].join("\n")];
-        edits.push((mark == "!slip", old, edited.join("\n")));
-    }
-    edits
-}
-
-fn assert_comments_are_as_asked(text: &str) {
-    let comments: Vec<&str> = text.lines().map(str::trim).filter(|line| line.starts_with("!= ")).collect();
-    for line in text.lines().map(str::trim) {
-        let limit = |prefix| line.strip_prefix(prefix).map_or(usize::MAX, |number: &str| number.parse().unwrap());
-        let count = comments.iter().filter(|comment| !comment.starts_with("!= &")).count();
-        assert!(count <= limit("!comments at most "), "{text}");
-        assert!(comments.concat().len() <= limit("!characters at most "), "{text}");
-        assert!(
-            line.strip_prefix("!writes ").is_none_or(|wanted| comments.concat().contains(wanted)),
-            "{line}\n{text}"
-        );
-    }
-}
-
-#[test]
-fn each_slip_is_caught_and_each_harmless_edit_is_accepted() {
-    let (mut slip_count, mut hint_count) = (0, 0);
-    for path in fortran_files(&root().join("tests/fixtures/edits")) {
-        let text = annotated(&std::fs::read_to_string(path).unwrap());
-        assert_comments_are_as_asked(&text);
-        for (is_slip, old, edited) in edits(&text) {
-            let checked = run(&edited, &["check"]);
-            assert_eq!(checked.status, i32::from(is_slip), "{old}\n{edited}\n{}", checked.output);
-            slip_count += usize::from(is_slip);
-            hint_count += usize::from(checked.output.contains(&format!("changed to '{old}'")));
-        }
-    }
-    assert_eq!((slip_count, hint_count), (145, 45), "the numbers of slips, and of hints that undo them");
-}
-
-#[test]
-fn guard_reports_each_slip_in_a_formula_and_no_harmless_edit() {
-    let folders = ["edits/operators", "guarded"].map(|name| root().join("tests/fixtures").join(name));
-    for path in folders.iter().flat_map(|folder| fortran_files(folder)) {
-        let text = std::fs::read_to_string(path).unwrap();
-        for (is_slip, old, edited) in edits(&text) {
-            let folder = Folder::with(&[("old/a.f90", &text), ("new/a.f90", &edited)]);
-            let output = folder.run(&["guard", "--base", "old", "new"]).output;
-            assert_eq!(output.contains("[G0"), is_slip, "{old}\n{edited}\n{output}");
-        }
-    }
 }
 
 #[test]

@@ -1,160 +1,11 @@
-//! Tests `requires` on the procedures in tests/fixtures/requires. For many sets of values, `cases.json` says whether
-//! and where each procedure stops; real runs confirmed this.
-//!
-//! The exact requirements must all be true if and only if the procedure does not stop. If it stops, a requirement at
-//! that location must be false. The procedure's JSON Schema must be valid, and must accept and reject the values as
-//! listed.
+//! Tests of `requires` on the procedures in `tests/fixtures/requires`, and on small ones.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
 use serde_json::Value;
 
 use crate::common::Folder;
-use crate::common::evaluate::{Environment, Truth, holds};
-
-fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/requires")
-}
-
-fn cases() -> Vec<Value> {
-    let text = std::fs::read_to_string(folder().join("cases.json")).unwrap();
-    let Value::Array(cases) = serde_json::from_str::<Value>(&text).unwrap()["requires"].take() else { panic!() };
-    cases
-}
-
-/// Runs the program on the files of a case.
-fn run(case: &Value, arguments: &[&str]) -> Value {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
-    command.current_dir(folder()).args(["requires", "--isolated"]).args(arguments);
-    if let Some(fatal) = case["config"]["fatal"].as_array() {
-        let list: Vec<String> = fatal.iter().map(Value::to_string).collect();
-        command.arg("--config").arg(format!("requires.fatal = [{}]", list.join(", ")));
-    }
-    command.args(texts(&case["sources"]));
-    let output = command.output().unwrap();
-    serde_json::from_slice(&output.stdout)
-        .unwrap_or_else(|error| panic!("{error}: {}", String::from_utf8_lossy(&output.stderr)))
-}
-
-fn texts(list: &Value) -> Vec<&str> {
-    list.as_array().into_iter().flatten().filter_map(Value::as_str).collect()
-}
-
-/// Returns the entries of a case, each with its record in the program's output.
-fn entries<'c>(case: &'c Value, document: &'c Value) -> Vec<(&'c Value, &'c Value)> {
-    let mut pairs = Vec::new();
-    for entry in case["entries"].as_array().unwrap() {
-        let procedures = document["procedures"].as_array().unwrap();
-        let is_this = |procedure: &&Value| procedure["procedure"] == entry["procedure"];
-        pairs.push((entry, procedures.iter().find(is_this).unwrap_or_else(|| panic!("{}", entry["procedure"]))));
-    }
-    pairs
-}
-
-fn place(location: &Value) -> String {
-    format!("{}:{}", location["path"].as_str().unwrap().rsplit('/').next().unwrap(), location["line"])
-}
-
-#[test]
-fn exact_requirements_hold_if_and_only_if_nothing_fails() {
-    let (mut valuation_count, mut mismatches) = (0, Vec::new());
-    for case in cases() {
-        let document = run(&case, &["--format", "json"]);
-        for (entry, procedure) in entries(&case, &document) {
-            for valuation in entry["valuations"].as_array().unwrap() {
-                if valuation["approximate"] == true {
-                    continue;
-                }
-                valuation_count += 1;
-                let environment = Environment::new(entry, valuation);
-                let exact = procedure["requirements"]
-                    .as_array()
-                    .unwrap()
-                    .iter()
-                    .filter(|requirement| requirement["exact"] == true);
-                let broken: Vec<String> = exact
-                    .filter(|requirement| holds(&requirement["condition"], &environment) == Truth::False)
-                    .map(|requirement| place(&requirement["at"]))
-                    .collect();
-                let should_fail = valuation["fails"] == true;
-                let is_named = !should_fail || broken.iter().any(|location| valuation["at"] == **location);
-                if broken.is_empty() == should_fail || !is_named {
-                    mismatches.push(format!("{} {valuation}: {broken:?}", entry["procedure"]));
-                }
-            }
-        }
-    }
-    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
-    assert!(valuation_count > 250, "{valuation_count}");
-}
-
-/// Requirements appear only at the expected locations, and not at checks that can never fail.
-#[test]
-fn requirements_appear_only_where_the_program_can_fail() {
-    for case in cases() {
-        let document = run(&case, &["--format", "json"]);
-        for (entry, procedure) in entries(&case, &document) {
-            let expected: Vec<&str> = entry["requirements"]
-                .as_array()
-                .unwrap()
-                .iter()
-                .filter_map(|requirement| requirement["at"].as_str())
-                .collect();
-            // Code after a certain failure is unreachable.
-            let returns =
-                entry["requirements"].as_array().unwrap().iter().all(|requirement| requirement["text"] != ".false.");
-            for requirement in procedure["requirements"].as_array().unwrap().iter().filter(|_| returns) {
-                let location = place(&requirement["at"]);
-                assert!(expected.contains(&location.as_str()), "{}: {requirement}", entry["procedure"]);
-            }
-        }
-    }
-}
-
-#[test]
-fn findings_are_those_that_the_sources_expect() {
-    for case in cases() {
-        let document = run(&case, &["--format", "json"]);
-        let mut unmatched_findings: BTreeMap<(i64, String), bool> = BTreeMap::new();
-        for finding in document["findings"].as_array().unwrap() {
-            let code = finding["code"].as_str().unwrap().to_owned();
-            unmatched_findings.insert((finding["span"]["start"]["line"].as_i64().unwrap_or_default(), code), true);
-        }
-        for expected in case["expect"].as_array().unwrap() {
-            let key = (expected["line"].as_i64().unwrap(), expected["code"].as_str().unwrap().to_owned());
-            let is_reported = unmatched_findings.remove(&key).is_some();
-            assert!(is_reported || expected["optional"] == true, "{}: {expected} is missing", case["name"]);
-        }
-        assert!(unmatched_findings.is_empty(), "{}: {unmatched_findings:?}", case["name"]);
-    }
-}
-
-#[cfg(feature = "schema")]
-#[test]
-fn schemas_are_valid_and_judge_the_valuations() {
-    let mut valuation_count = 0;
-    for case in cases() {
-        for entry in case["entries"].as_array().unwrap() {
-            let schema = run(&case, &["--entry", entry["procedure"].as_str().unwrap(), "--schema"]);
-            assert!(jsonschema::draft202012::meta::is_valid(&schema), "{schema}");
-            let validator = jsonschema::draft202012::new(&schema).unwrap();
-            let schema_valuations = entry["schemaOnly"].as_array().into_iter().flatten();
-            for valuation in entry["valuations"].as_array().unwrap().iter().chain(schema_valuations) {
-                let Some(is_valid) = valuation["valid"].as_bool() else { continue };
-                valuation_count += 1;
-                let mut document = serde_json::Map::new();
-                for part in ["args", "namelists"] {
-                    document.extend(valuation[part].as_object().cloned().unwrap_or_default());
-                }
-                let is_accepted = validator.is_valid(&Value::Object(document));
-                assert_eq!(is_accepted, is_valid, "{}: {valuation}\n{schema:#}", entry["procedure"]);
-            }
-        }
-    }
-    assert!(valuation_count > 50, "{valuation_count}");
-}
+use crate::common::requires::{cases, folder, run};
 
 /// Undecided requirements are counted, and listed on request.
 #[test]
@@ -483,4 +334,43 @@ fn a_stop_without_a_code_is_a_failure_only_after_an_error_message() {
     let output = Folder::with(&[("split.f90", source)]).run(&["requires", "."]).output;
     assert!(output.contains("parts >= 1") && output.contains("invalid number of parts"), "{output}");
     assert!(!output.contains("n /= 0"), "{output}");
+}
+
+#[test]
+fn requires_compares_a_real_constant_with_a_large_integer() {
+    let text = "subroutine s(n)\nreal(8), parameter :: x = 1d0\n\
+                if (x < 9007199254740993_8 .and. n < 1) error stop 'a'\n\
+                if (9007199254740993_8 < x) error stop 'b'\n\
+                if (16777217 > 16777216.0) error stop 'c'\nend\n";
+    let outcome = Folder::with(&[("a.f90", text)]).run(&["requires"]);
+    assert!(outcome.output.contains("n >= 1") && outcome.output.matches(" exact ").count() == 1, "{}", outcome.output);
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn schemas_are_valid_and_judge_the_valuations() {
+        let mut valuation_count = 0;
+        for case in cases() {
+            for entry in case["entries"].as_array().unwrap() {
+                let schema = run(&case, &["--entry", entry["procedure"].as_str().unwrap(), "--schema"]);
+                assert!(jsonschema::draft202012::meta::is_valid(&schema), "{schema}");
+                let validator = jsonschema::draft202012::new(&schema).unwrap();
+                let schema_valuations = entry["schemaOnly"].as_array().into_iter().flatten();
+                for valuation in entry["valuations"].as_array().unwrap().iter().chain(schema_valuations) {
+                    let Some(is_valid) = valuation["valid"].as_bool() else { continue };
+                    valuation_count += 1;
+                    let mut document = serde_json::Map::new();
+                    for part in ["args", "namelists"] {
+                        document.extend(valuation[part].as_object().cloned().unwrap_or_default());
+                    }
+                    let is_accepted = validator.is_valid(&Value::Object(document));
+                    assert_eq!(is_accepted, is_valid, "{}: {valuation}\n{schema:#}", entry["procedure"]);
+                }
+            }
+        }
+        assert!(valuation_count > 50, "{valuation_count}");
+    }
 }

@@ -1,48 +1,8 @@
 //! For any input, the program must end with status 0 or 1, without a panic, and with output of a reasonable size.
 //!
-//! The inputs are past failures in `tests/fixtures/robust`, large generated sources with unusual shapes, and mutations
-//! of all Fortran fixtures. An algorithm that scales badly exceeds the generous limits of `run_limited`.
+//! The inputs are large generated sources with unusual shapes.
 
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
-use camfort_diagnostics::edit;
-use camfort_lint_rules::Family;
-use camfort_lint_rules::context::FileContext;
-use camfort_lint_rules::parallel::Parallel;
-use camfort_project::analysis::analyse;
-use camfort_project::workspace::{Project, SourceOptions};
-use camfort_source::FormChoice;
-use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
-use proptest::prelude::*;
-
-use crate::common::limited::run_limited;
-use crate::common::timeout::time_limit;
-
-use crate::common::round_size;
-
-fn fixtures() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")
-}
-
-/// Runs inference on a file, and returns the output.
-fn run(path: &Path) -> String {
-    run_command(&["infer", "--annotate", "neighbours", "--report", "--why"], path)
-}
-
-/// Runs a command on a file, and returns the output.
-fn run_command(command: &[&str], path: &Path) -> String {
-    let mut program = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
-    program.args(command).arg(path);
-    let outcome = run_limited(program, "");
-    let (printed, status) = (outcome.output + &outcome.notes, outcome.status);
-    let excerpt: String = printed.chars().take(2_000).collect();
-    assert!(!printed.contains("panicked"), "{}: {excerpt}", path.display());
-    assert!(matches!(status, 0 | 1), "{}: {status}, {excerpt}", path.display());
-    let size = std::fs::metadata(path).unwrap().len() as usize;
-    assert!(printed.len() < 20_000 + 12 * size, "{}: prints {} bytes", path.display(), printed.len());
-    printed
-}
+use crate::common::robust::{run, run_command};
 
 /// Runs inference on a text, and returns the output.
 fn run_text(name: &str, text: impl AsRef<[u8]>) -> String {
@@ -50,41 +10,6 @@ fn run_text(name: &str, text: impl AsRef<[u8]>) -> String {
     let path = folder.path().join(name);
     std::fs::write(&path, text).unwrap();
     run(&path)
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn kept_files() {
-    let mut files: Vec<PathBuf> =
-        std::fs::read_dir(fixtures().join("robust")).unwrap().map(|entry| entry.unwrap().path()).collect();
-    files.sort();
-    assert!(files.len() > 5);
-    for path in files {
-        run_command(&["inputs"], &path);
-        run_command(&["requires"], &path);
-        run_command(&["shapes", "--possible"], &path);
-        let printed = run(&path);
-        let operator = match path.file_stem().and_then(|stem| stem.to_str()) {
-            Some("nul_bytes" | "circular_modules") => "2*interp",
-            Some("self_include" | "recursive_macro") => "diff",
-            _ => continue,
-        };
-        assert!(printed.contains(&format!("stencil {operator}(dim=1, at=-1/2) :: a")), "{}: {printed}", path.display());
-    }
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn includes_that_double() {
-    let folder = tempfile::tempdir().unwrap();
-    let write = |name: String, text: String| std::fs::write(folder.path().join(name), text).unwrap();
-    for level in 0..40 {
-        let next = level + 1;
-        write(format!("f{level}.inc"), format!("include 'f{next}.inc'\ninclude 'f{next}.inc'\n"));
-    }
-    write("f40.inc".to_owned(), "x = 1\n".repeat(20_000));
-    write("main.f90".to_owned(), "include 'f0.inc'\nend\n".to_owned());
-    assert!(run_command(&["check", "-v"], &folder.path().join("main.f90")).contains("8 MB of included text"));
 }
 
 #[cfg(unix)]
@@ -105,68 +30,6 @@ fn many_statements_on_a_line_and_deep_blocks() {
 }
 
 #[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn many_definitions_that_reach_many_uses() {
-    let count = 20_000;
-    let definitions: String = (0..count).map(|n| format!("if (c == {n}) k = i + {n}\n")).collect();
-    let declarations = "integer n, i, k, c\nreal a(n), b(n)\n";
-    let uses = "b(i) = a(k)\n".repeat(count);
-    let text = format!("subroutine s(a, b, c, n)\n{declarations}do i = 1, n\n{definitions}{uses}end do\nend\n");
-    run_text("uses.f90", text);
-}
-
-/// If the search gives up, the result must not claim that nothing is read.
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn an_abandoned_search_has_a_reason() {
-    let (definitions, uses) = ("if (c > 0) x = a(i)\n".repeat(1_500), "b(i) = x\n".repeat(1_500));
-    let last = "!= stencil pointed(dim=1) :: a\nb(i) = x\n";
-    let text =
-        format!("subroutine s(a, b, c, n)\nreal a(n), b(n)\ndo i = 1, n\n{definitions}{uses}{last}end do\nend\n");
-    let printed = run_text("given_up.f90", text);
-    assert!(printed.contains("of 1501 array computations") && !printed.contains("S014"), "{printed}");
-    assert!(printed.contains("search-limit"), "{printed}");
-}
-
-/// Neither unchanged function arguments nor the ordering of roots use up the search budget.
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn only_flowing_values_use_the_budget() {
-    for repeated in ["b(i) = a(i-1)*f(dt)\n", "if (dt > 0) t = t + a(i)\n"] {
-        let first = format!("do i = 2, n\nt = 0\n{}b(i) = t\nend do\n", repeated.repeat(1_500));
-        let second = "do i = 2, n\nu = u + c(i-1)\nend do\n";
-        let printed = run_text(
-            "budget.f90",
-            format!("subroutine s(a, b, c, n, dt)\nreal a(n), b(n), c(n)\n{first}{second}end\n"),
-        );
-        assert!(printed.contains("nonpointed) :: c") && !printed.contains("search-limit"), "{repeated}");
-    }
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn deep_associates_of_one_name() {
-    let count = 50_000;
-    let (open, close) = ("associate (a => a)\nb(i) = a(i)\n".repeat(count), "end associate\n".repeat(count));
-    run_text(
-        "associates.f90",
-        format!("subroutine s(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{open}{close}end do\nend\n"),
-    );
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn deep_associates() {
-    let count = 50_000;
-    let open: String = (0..count).map(|n| format!("associate (x{n} => a({n} + 1))\n")).collect();
-    let body: String = (0..count).map(|n| format!("b({n} + 1) = x{n} + a(n)\n")).collect();
-    run_text(
-        "associates.f90",
-        format!("subroutine s(a, b, n)\nreal a(n), b(n)\n{open}{body}{}end\n", "end associate\n".repeat(count)),
-    );
-}
-
-#[test]
 fn deep_brackets() {
     let printed = run_text("deep.f90", crate::large_inputs::deep_brackets(20_000));
     assert!(printed.contains("stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"), "{printed}");
@@ -179,13 +42,6 @@ fn deep_ifs() {
     let path = folder.path().join("deeper.f90");
     std::fs::write(&path, crate::large_inputs::deep_ifs(20_000)).unwrap();
     assert!(run_command(&["parse"], &path).contains("+ 19999)"));
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn a_long_line() {
-    let printed = run_text("long.f90", crate::large_inputs::long_line(1_000_000));
-    assert!(printed.contains("stencil 2*value + diff2(dim=1) :: a"), "{printed}");
 }
 
 #[test]
@@ -211,132 +67,6 @@ fn random_bytes() {
     }
 }
 
-/// Tests every input shape that once scaled badly, at a size that exposes cubic time.
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn odd_shapes() {
-    for (name, text) in crate::large_inputs::all(300) {
-        let extension = if text.contains("#define") || text.contains("#if") { "F90" } else { "f90" };
-        run_text(&format!("{name}.{extension}"), text);
-    }
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn odd_shapes_have_obligations() {
-    let folder = tempfile::tempdir().unwrap();
-    let calls: String = (0..1_000).map(|number| format!("if (m > {number}) then\ncall t(m, k)\nend if\n")).collect();
-    for (name, text) in crate::large_inputs::all(150).into_iter().chain([("calls_that_may_stop", calls + "end\n")]) {
-        let path = folder.path().join(format!("{name}.F90"));
-        std::fs::write(&path, text).unwrap();
-        for command in ["shapes", "requires", "inputs"] {
-            run_command(&[command, "--format=concise"], &path);
-        }
-    }
-}
-
-/// The bytes of all Fortran fixtures.
-fn seeds() -> Vec<Vec<u8>> {
-    let entries = walkdir::WalkDir::new(fixtures()).sort_by_file_name().into_iter().filter_map(Result::ok);
-    let is_fortran = |path: &PathBuf| {
-        let extension = path.extension().unwrap_or_default();
-        ["f", "f90"].iter().any(|candidate| extension.eq_ignore_ascii_case(candidate))
-    };
-    entries.map(walkdir::DirEntry::into_path).filter(is_fortran).map(|path| std::fs::read(path).unwrap()).collect()
-}
-
-/// A mutation: a position, the number of bytes to delete, and the bytes to insert.
-type Change = (prop::sample::Index, usize, Vec<u8>);
-
-/// Generates mutated fixtures, and sometimes splices two together.
-fn mutated() -> impl Strategy<Value = Vec<u8>> {
-    let piece = prop::sample::select(vec![
-        "\n",
-        "&\n",
-        "(",
-        ")",
-        "'",
-        "\"",
-        "!",
-        ";",
-        "=",
-        ",",
-        "%",
-        "::",
-        "end",
-        "do i = 1, n\n",
-        "end do\n",
-        "if (x) then\n",
-        "end if\n",
-        "contains\n",
-        "#if 1\n",
-        "#else\n",
-        "#endif\n",
-        "#define a b\n",
-        "include 'x'\n",
-        "!= stencil ",
-        "     1",
-        "\nc",
-        "i",
-        "1",
-        "0",
-        "-",
-        "*",
-        "\0",
-        "\t",
-        "\r",
-        "\u{e9}",
-        "9999999999999999999",
-    ]);
-    let inserted = prop_oneof![
-        4 => piece.prop_map(|piece| piece.as_bytes().to_vec()),
-        1 => prop::collection::vec(any::<u8>(), 0..4),
-    ];
-    let change = (any::<prop::sample::Index>(), prop_oneof![3 => Just(0usize), 1 => 0..40usize], inserted);
-    let seeds = seeds();
-    let count = seeds.len();
-    let cut = prop::option::of((0..count, any::<prop::sample::Index>()));
-    (0..count, cut, prop::collection::vec(change, 0..8)).prop_map(move |(seed, cut, changes)| {
-        let mut bytes = seeds[seed].clone();
-        if let Some((other_seed, cut_position)) = cut {
-            bytes.truncate(cut_position.index(bytes.len() + 1));
-            bytes.extend(&seeds[other_seed]);
-        }
-        changes.iter().for_each(|change| apply(&mut bytes, change));
-        bytes
-    })
-}
-
-fn apply(bytes: &mut Vec<u8>, (position, removed, inserted): &Change) {
-    let start = position.index(bytes.len() + 1);
-    let end = (start + removed).min(bytes.len());
-    bytes.splice(start..end, inserted.iter().copied());
-}
-
-proptest! {
-    #![proptest_config(ProptestConfig { cases: round_size(300) as u32, ..ProptestConfig::default() })]
-
-    /// In both source forms, the analysis must end, every span must be valid, and insertion must be reversible.
-    #[test]
-    fn mutated_fixtures(bytes in mutated(), preprocessed: bool) {
-        let _limit = time_limit();
-        for form in [FormChoice::Free, FormChoice::Fixed] {
-            let project = Project::load(&[], SourceOptions { form, ..SourceOptions::default() });
-            let path = Path::new(if preprocessed { "file.F90" } else { "file.f90" });
-            let view = project.view(path, bytes.as_slice());
-            let result = analyse::<Infer>(&view, InferOptions::default());
-            for computation in &result.inference.computations {
-                prop_assert!(view.texts().bytes(computation.span).len() <= bytes.len());
-            }
-            let edited = edit::apply_insertions(&bytes, &result.insertions);
-            let original = edit::without_insertions(&edited, &result.insertions);
-            prop_assert_eq!(original.as_deref(), Some(bytes.as_slice()));
-            Parallel.check(&FileContext::new(&view));
-            analyse::<Check>(&view, CheckOptions::default());
-        }
-    }
-}
-
 /// Returns a module with a chain of functions. The first reads two elements. Each other one computes `expression`, in
 /// which `g` is the previous function.
 fn function_chain(count: usize, expression: &str) -> String {
@@ -356,14 +86,6 @@ fn function_chain(count: usize, expression: &str) -> String {
     )
 }
 
-/// Each function is summarised once, however many call paths lead to it.
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn functions_that_call_the_one_below_twice() {
-    run_text("chain.f90", function_chain(65, "g(a, i) + g(a, i)"));
-    run_text("chain.f90", function_chain(2_000, "g(a, i) + g(a, i)"));
-}
-
 #[test]
 fn a_long_chain_of_functions() {
     let printed = run_text("chain.f90", function_chain(500, "0.5 * g(a, i)"));
@@ -380,4 +102,116 @@ fn scalars_that_use_the_one_before_twice() {
     );
     let printed = run_text("chain.f90", text);
     assert!(printed.contains("stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"), "{printed}");
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn includes_that_double() {
+        let folder = tempfile::tempdir().unwrap();
+        let write = |name: String, text: String| std::fs::write(folder.path().join(name), text).unwrap();
+        for level in 0..40 {
+            let next = level + 1;
+            write(format!("f{level}.inc"), format!("include 'f{next}.inc'\ninclude 'f{next}.inc'\n"));
+        }
+        write("f40.inc".to_owned(), "x = 1\n".repeat(20_000));
+        write("main.f90".to_owned(), "include 'f0.inc'\nend\n".to_owned());
+        assert!(run_command(&["check", "-v"], &folder.path().join("main.f90")).contains("8 MB of included text"));
+    }
+
+    #[test]
+    fn many_definitions_that_reach_many_uses() {
+        let count = 20_000;
+        let definitions: String = (0..count).map(|n| format!("if (c == {n}) k = i + {n}\n")).collect();
+        let declarations = "integer n, i, k, c\nreal a(n), b(n)\n";
+        let uses = "b(i) = a(k)\n".repeat(count);
+        let text = format!("subroutine s(a, b, c, n)\n{declarations}do i = 1, n\n{definitions}{uses}end do\nend\n");
+        run_text("uses.f90", text);
+    }
+
+    /// If the search gives up, the result must not claim that nothing is read.
+    #[test]
+    fn an_abandoned_search_has_a_reason() {
+        let (definitions, uses) = ("if (c > 0) x = a(i)\n".repeat(1_500), "b(i) = x\n".repeat(1_500));
+        let last = "!= stencil pointed(dim=1) :: a\nb(i) = x\n";
+        let text =
+            format!("subroutine s(a, b, c, n)\nreal a(n), b(n)\ndo i = 1, n\n{definitions}{uses}{last}end do\nend\n");
+        let printed = run_text("given_up.f90", text);
+        assert!(printed.contains("of 1501 array computations") && !printed.contains("S014"), "{printed}");
+        assert!(printed.contains("search-limit"), "{printed}");
+    }
+
+    /// Neither unchanged function arguments nor the ordering of roots use up the search budget.
+    #[test]
+    fn only_flowing_values_use_the_budget() {
+        for repeated in ["b(i) = a(i-1)*f(dt)\n", "if (dt > 0) t = t + a(i)\n"] {
+            let first = format!("do i = 2, n\nt = 0\n{}b(i) = t\nend do\n", repeated.repeat(1_500));
+            let second = "do i = 2, n\nu = u + c(i-1)\nend do\n";
+            let printed = run_text(
+                "budget.f90",
+                format!("subroutine s(a, b, c, n, dt)\nreal a(n), b(n), c(n)\n{first}{second}end\n"),
+            );
+            assert!(printed.contains("nonpointed) :: c") && !printed.contains("search-limit"), "{repeated}");
+        }
+    }
+
+    #[test]
+    fn deep_associates_of_one_name() {
+        let count = 50_000;
+        let (open, close) = ("associate (a => a)\nb(i) = a(i)\n".repeat(count), "end associate\n".repeat(count));
+        run_text(
+            "associates.f90",
+            format!("subroutine s(a, b, n)\nreal a(n), b(n)\ndo i = 1, n\n{open}{close}end do\nend\n"),
+        );
+    }
+
+    #[test]
+    fn deep_associates() {
+        let count = 50_000;
+        let open: String = (0..count).map(|n| format!("associate (x{n} => a({n} + 1))\n")).collect();
+        let body: String = (0..count).map(|n| format!("b({n} + 1) = x{n} + a(n)\n")).collect();
+        run_text(
+            "associates.f90",
+            format!("subroutine s(a, b, n)\nreal a(n), b(n)\n{open}{body}{}end\n", "end associate\n".repeat(count)),
+        );
+    }
+
+    #[test]
+    fn a_long_line() {
+        let printed = run_text("long.f90", crate::large_inputs::long_line(1_000_000));
+        assert!(printed.contains("stencil 2*value + diff2(dim=1) :: a"), "{printed}");
+    }
+
+    /// Tests every input shape that once scaled badly, at a size that exposes cubic time.
+    #[test]
+    fn odd_shapes() {
+        for (name, text) in crate::large_inputs::all(300) {
+            let extension = if text.contains("#define") || text.contains("#if") { "F90" } else { "f90" };
+            run_text(&format!("{name}.{extension}"), text);
+        }
+    }
+
+    #[test]
+    fn odd_shapes_have_obligations() {
+        let folder = tempfile::tempdir().unwrap();
+        let calls: String =
+            (0..1_000).map(|number| format!("if (m > {number}) then\ncall t(m, k)\nend if\n")).collect();
+        for (name, text) in crate::large_inputs::all(150).into_iter().chain([("calls_that_may_stop", calls + "end\n")])
+        {
+            let path = folder.path().join(format!("{name}.F90"));
+            std::fs::write(&path, text).unwrap();
+            for command in ["shapes", "requires", "inputs"] {
+                run_command(&[command, "--format=concise"], &path);
+            }
+        }
+    }
+
+    /// Each function is summarised once, however many call paths lead to it.
+    #[test]
+    fn functions_that_call_the_one_below_twice() {
+        run_text("chain.f90", function_chain(65, "g(a, i) + g(a, i)"));
+        run_text("chain.f90", function_chain(2_000, "g(a, i) + g(a, i)"));
+    }
 }

@@ -1,64 +1,18 @@
 //! `guard --same-results`: its verdicts on pairs of versions, its witnesses, and its options.
 
-use std::path::PathBuf;
-
-use rayon::prelude::*;
 use serde_json::Value;
 
-use crate::common::{Folder, Ran, git, root};
-
-fn versions(old: &str, new: &str) -> Folder {
-    Folder::with(&[("old/a.F90", old), ("new/a.F90", new), ("new/camfort.toml", "")])
-}
-
-fn guard(folder: &Folder, options: &[&str]) -> Ran {
-    folder.run_in("new", &[&["guard", "--base", "../old"], options].concat())
-}
+use crate::common::guarded::{guard, verdict, versions};
+use crate::common::{Folder, git};
 
 fn document(folder: &Folder) -> Value {
     let result = guard(folder, &["--same-results", "--format", "json"]);
     serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes))
 }
 
-/// Returns the worst verdict in a JSON document.
-fn verdict(document: &Value) -> &str {
-    let verdicts = Vec::from_iter(document["results"].as_array().unwrap().iter().map(|result| &result["verdict"]));
-    let mut worst_first = ["differs", "not-compared", "same-up-to-rounding", "same"].into_iter();
-    worst_first.find(|verdict| verdicts.iter().any(|own| own == verdict)).unwrap_or("unchanged")
-}
-
 /// Returns a subroutine with some usual arguments.
 fn kernel(body: &str) -> String {
     format!("subroutine step(n, m, c, a, b)\ninteger :: n, m, i, k\nreal(8) :: c, a(n), b(n)\n{body}\nend subroutine\n")
-}
-
-/// The first line of each new version gives the allowed verdicts, separated by `or`. A line that ends in `! guilty`
-/// must be blamed. Only the verdict `same` passes the gate. A pair that ends in `! long runs` needs an optimised
-/// build, and so is left to the long tests.
-#[test]
-fn each_pair_has_its_verdict() {
-    let cases = Vec::from_iter(
-        std::fs::read_dir(root().join("tests/fixtures/results")).unwrap().map(|entry| entry.unwrap().path()),
-    );
-    let failure = |case: &PathBuf| {
-        let [old, new] = ["old.f90", "new.f90"].map(|name| std::fs::read_to_string(case.join(name)).unwrap());
-        if new.ends_with("! long runs\n") && !cfg!(feature = "long-tests") {
-            return None;
-        }
-        let mut allowed = new.lines().next().unwrap().trim_start_matches("!expect ").split(" or ");
-        let result = guard(&versions(&old, &new), &["--same-results", "--format", "json"]);
-        let document: Value = serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes));
-        let blames = |line: usize| {
-            let mut findings = document["findings"].as_array().unwrap().iter();
-            findings.any(|own| own["difference"].is_object() && own["span"]["start"]["line"] == line + 1)
-        };
-        let is_right = allowed.any(|own| own.replace(' ', "-") == verdict(&document))
-            && result.status == i32::from(!matches!(verdict(&document), "same" | "unchanged"))
-            && new.lines().position(|line| line.ends_with("! guilty")).is_none_or(blames);
-        (!is_right).then(|| format!("{}: status {}, {document}", case.display(), result.status))
-    };
-    let failures: Vec<String> = cases.par_iter().filter_map(failure).collect();
-    assert!(failures.is_empty() && cases.len() > 20, "{failures:#?}");
 }
 
 #[test]
@@ -319,22 +273,6 @@ fn assumptions_exclude_impossible_inputs() {
 }
 
 #[test]
-fn runaway_code_is_not_compared() {
-    for (body, reason) in [
-        ("do\nk = 1\nend do", "executed statements"),
-        ("block\nreal, allocatable :: w(:,:)\nallocate(w(2000000000,2000000000))\nend block", "memory"),
-        (
-            "call down(1)\ncontains\nrecursive subroutine down(k)\ninteger :: k\ncall down(k + 1)\nend subroutine",
-            "nested calls",
-        ),
-    ] {
-        let document = document(&versions(&kernel("b = a"), &kernel(&format!("b = a\n{body}"))));
-        assert_eq!(verdict(&document), "not-compared");
-        assert!(document["results"][0]["reason"].as_str().unwrap().contains(reason), "{document}");
-    }
-}
-
-#[test]
 fn the_staged_version_is_run() {
     let folder = Folder::with(&[("a.f90", &kernel("b = max(a, c)"))]);
     for arguments in [&["init", "--quiet", "."][..], &["add", "."], &["commit", "--quiet", "--message", "First"]] {
@@ -422,4 +360,25 @@ fn code_for_an_argument_that_became_optional_is_left_to_reading() {
     let new = "optional c\nif (m == 1) then\nif (present(c)) then\nb(1) = c\nelse\nb(1) = 0\nend if\nend if";
     let text = findings_text("if (m == 1) then\nb(1) = c\nend if", new);
     assert!(text.contains("the optional argument 'c'") && !text.contains("assume"), "{text}");
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn runaway_code_is_not_compared() {
+        for (body, reason) in [
+            ("do\nk = 1\nend do", "executed statements"),
+            ("block\nreal, allocatable :: w(:,:)\nallocate(w(2000000000,2000000000))\nend block", "memory"),
+            (
+                "call down(1)\ncontains\nrecursive subroutine down(k)\ninteger :: k\ncall down(k + 1)\nend subroutine",
+                "nested calls",
+            ),
+        ] {
+            let document = document(&versions(&kernel("b = a"), &kernel(&format!("b = a\n{body}"))));
+            assert_eq!(verdict(&document), "not-compared");
+            assert!(document["results"][0]["reason"].as_str().unwrap().contains(reason), "{document}");
+        }
+    }
 }

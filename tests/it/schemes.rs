@@ -1,13 +1,11 @@
 //! Tests operators that are written before the code, the gallery, and the default selection of `infer`.
-//!
-//! The files in `tests/fixtures/schemes` have their operators already, and the edits that [`crate::origins`] describes.
 
 use std::collections::BTreeMap;
 use std::fs;
 
+use crate::common::fixtures::edits;
 use crate::common::random::Random;
 use crate::common::{Folder, Ran, fortran_files, root, setting};
-use crate::origins::edits;
 
 fn run(text: &str, arguments: &[&str]) -> Ran {
     Folder::with(&[("a.f90", text)]).run(arguments)
@@ -21,18 +19,6 @@ fn procedure(declarations: &str, body: &str) -> String {
     format!(
         "subroutine s(q, k, d, n, dx, c)\n{declarations}\nreal q(n), k(n), d(n)\ndo i = 3, n - 2\n{body}\nend do\nend\n"
     )
-}
-
-#[test]
-fn each_scheme_holds_and_each_slip_in_it_is_caught() {
-    for text in texts_in("tests/fixtures/schemes") {
-        let checked = run(&text, &["check"]);
-        assert!(checked.output.is_empty() && checked.notes.contains("all hold"), "{}", checked.output);
-        for (is_slip, old, edited) in edits(&text) {
-            let checked = run(&edited, &["check"]);
-            assert_eq!(checked.status, i32::from(is_slip), "{old}\n{edited}\n{}", checked.output);
-        }
-    }
 }
 
 #[test]
@@ -217,68 +203,76 @@ fn infer_omits_a_divisor_on_which_the_configurations_disagree() {
     assert_eq!(folder.run(&["check"]).status, 0);
 }
 
-/// Splits a text into its words and the other characters.
-fn tokens(text: &str) -> impl Iterator<Item = &str> {
-    let is_word = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_' || !byte.is_ascii();
-    text.as_bytes()
-        .chunk_by(move |left, right| is_word(left) && is_word(right))
-        .map(|token| str::from_utf8(token).unwrap())
-}
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
 
-/// Returns a new name for each variable that a text declares with `::`. Many look like spacings or numbers.
-fn random_names(text: &str, random: &mut Random) -> BTreeMap<String, String> {
-    const KEYWORDS: [&str; 12] =
-        ["value", "at", "dim", "depth", "order", "grid", "cells", "diff", "in", "out", "kind", "shape"];
-    let is_declaration = |head: &str| ["real", "integer", "double"].iter().any(|word| head.trim().starts_with(word));
-    let declarations = text.lines().filter_map(|line| line.split('!').next()?.split_once("::"));
-    let mut names: Vec<&str> = Vec::new();
-    for (_, entities) in declarations.filter(|(head, _)| is_declaration(head)) {
-        let mut depth = 0;
-        for entity in entities.split(|character| {
-            depth += i32::from("([".contains(character)) - i32::from(")]".contains(character));
-            character == ',' && depth == 0
-        }) {
-            names.extend(tokens(entity.trim()).next().filter(|name| !KEYWORDS.contains(name) && *name != "&"));
-        }
+    /// Splits a text into its words and the other characters.
+    fn tokens(text: &str) -> impl Iterator<Item = &str> {
+        let is_word = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_' || !byte.is_ascii();
+        text.as_bytes()
+            .chunk_by(move |left, right| is_word(left) && is_word(right))
+            .map(|token| str::from_utf8(token).unwrap())
     }
-    let stems = ["dx", "dt", "h", "half", "one", "w", "delta", "r", "zz", "a"];
-    let mut new_names: Vec<String> =
-        (0..names.len()).flat_map(|number| stems.map(|stem| format!("{stem}{}", "_".repeat(number)))).collect();
-    new_names.retain(|new| !tokens(text).any(|token| token.eq_ignore_ascii_case(new)));
-    new_names.truncate(names.len() + stems.len());
-    random.shuffle(&mut new_names);
-    names.into_iter().map(str::to_owned).zip(new_names).collect()
-}
 
-#[test]
-fn no_verdict_and_no_comment_depends_on_the_names_of_variables() {
-    let mut random = Random(setting("CAMFORT_SEED").unwrap_or(1));
-    let folders = ["tests/fixtures/schemes", "tests/fixtures/edits/weights", "corpus/schemes"];
-    for text in folders.into_iter().flat_map(texts_in).filter(|text| text.contains("implicit none")) {
-        let names = random_names(&text, &mut random);
-        let renamed =
-            |text: &str| String::from_iter(tokens(text).map(|token| names.get(token).map_or(token, String::as_str)));
-        let (original, changed) = (Folder::with(&[]), Folder::with(&[]));
-        let mut versions = Vec::from_iter(edits(&text).into_iter().map(|(.., edited)| edited));
-        random.shuffle(&mut versions);
-        for (number, version) in versions.into_iter().take(1).chain([text.clone()]).enumerate() {
-            let name = format!("{number}.f90");
-            fs::write(original.path(&name), &version).unwrap();
-            fs::write(changed.path(&name), renamed(&version)).unwrap();
-            let verdicts = |folder: &Folder| folder.run(&["check", "--isolated", &name]).notes;
-            assert_eq!(verdicts(&original), verdicts(&changed), "{}", renamed(&version));
-            // Comments list arrays and factors in alphabetical order.
-            let comments = |folder: &Folder, rename: &dyn Fn(&str) -> String| {
-                folder.run(&["infer", "--remove", "--isolated", &name]);
-                let report = folder.run(&["infer", "--report", "--format", "concise", "--isolated", &name]).output;
-                let comments =
-                    report.lines().filter_map(|line| line.split_once(": stencil ").or(line.split_once(": access ")));
-                let comments = rename(&Vec::from_iter(comments.map(|(_, comment)| comment)).join("\n"));
-                let mut tokens = Vec::from_iter(tokens(&comments).map(str::to_owned));
-                tokens.sort();
-                tokens
+    /// Returns a new name for each variable that a text declares with `::`. Many look like spacings or numbers.
+    fn random_names(text: &str, random: &mut Random) -> BTreeMap<String, String> {
+        const KEYWORDS: [&str; 12] =
+            ["value", "at", "dim", "depth", "order", "grid", "cells", "diff", "in", "out", "kind", "shape"];
+        let is_declaration =
+            |head: &str| ["real", "integer", "double"].iter().any(|word| head.trim().starts_with(word));
+        let declarations = text.lines().filter_map(|line| line.split('!').next()?.split_once("::"));
+        let mut names: Vec<&str> = Vec::new();
+        for (_, entities) in declarations.filter(|(head, _)| is_declaration(head)) {
+            let mut depth = 0;
+            for entity in entities.split(|character| {
+                depth += i32::from("([".contains(character)) - i32::from(")]".contains(character));
+                character == ',' && depth == 0
+            }) {
+                names.extend(tokens(entity.trim()).next().filter(|name| !KEYWORDS.contains(name) && *name != "&"));
+            }
+        }
+        let stems = ["dx", "dt", "h", "half", "one", "w", "delta", "r", "zz", "a"];
+        let mut new_names: Vec<String> =
+            (0..names.len()).flat_map(|number| stems.map(|stem| format!("{stem}{}", "_".repeat(number)))).collect();
+        new_names.retain(|new| !tokens(text).any(|token| token.eq_ignore_ascii_case(new)));
+        new_names.truncate(names.len() + stems.len());
+        random.shuffle(&mut new_names);
+        names.into_iter().map(str::to_owned).zip(new_names).collect()
+    }
+
+    #[test]
+    fn no_verdict_and_no_comment_depends_on_the_names_of_variables() {
+        let mut random = Random(setting("CAMFORT_SEED").unwrap_or(1));
+        let folders = ["tests/fixtures/schemes", "tests/fixtures/edits/weights", "corpus/schemes"];
+        for text in folders.into_iter().flat_map(texts_in).filter(|text| text.contains("implicit none")) {
+            let names = random_names(&text, &mut random);
+            let renamed = |text: &str| {
+                String::from_iter(tokens(text).map(|token| names.get(token).map_or(token, String::as_str)))
             };
-            assert_eq!(comments(&original, &renamed), comments(&changed, &str::to_owned), "{}", renamed(&version));
+            let (original, changed) = (Folder::with(&[]), Folder::with(&[]));
+            let mut versions = Vec::from_iter(edits(&text).into_iter().map(|(.., edited)| edited));
+            random.shuffle(&mut versions);
+            for (number, version) in versions.into_iter().take(1).chain([text.clone()]).enumerate() {
+                let name = format!("{number}.f90");
+                fs::write(original.path(&name), &version).unwrap();
+                fs::write(changed.path(&name), renamed(&version)).unwrap();
+                let verdicts = |folder: &Folder| folder.run(&["check", "--isolated", &name]).notes;
+                assert_eq!(verdicts(&original), verdicts(&changed), "{}", renamed(&version));
+                // Comments list arrays and factors in alphabetical order.
+                let comments = |folder: &Folder, rename: &dyn Fn(&str) -> String| {
+                    folder.run(&["infer", "--remove", "--isolated", &name]);
+                    let report = folder.run(&["infer", "--report", "--format", "concise", "--isolated", &name]).output;
+                    let comments = report
+                        .lines()
+                        .filter_map(|line| line.split_once(": stencil ").or(line.split_once(": access ")));
+                    let comments = rename(&Vec::from_iter(comments.map(|(_, comment)| comment)).join("\n"));
+                    let mut tokens = Vec::from_iter(tokens(&comments).map(str::to_owned));
+                    tokens.sort();
+                    tokens
+                };
+                assert_eq!(comments(&original, &renamed), comments(&changed, &str::to_owned), "{}", renamed(&version));
+            }
         }
     }
 }

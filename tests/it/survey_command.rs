@@ -107,19 +107,6 @@ fn rows_add_up_and_percentages_are_of_the_same_whole() {
     }
 }
 
-#[cfg(feature = "schema")]
-#[test]
-fn the_document_is_as_its_schema_says() {
-    let folder = two_packages();
-    let schema = fs::read_to_string(root().join("docs/schemas/survey.schema.json")).unwrap();
-    let schema: serde_json::Value = serde_json::from_str(&schema).unwrap();
-    let outcome = folder.run(&["survey", "--format", "json", "one", "two"]);
-    let study: serde_json::Value = serde_json::from_str(&outcome.output).unwrap();
-    let validator = jsonschema::validator_for(&schema).unwrap();
-    let errors: Vec<String> = validator.iter_errors(&study).map(|error| error.to_string()).collect();
-    assert!(errors.is_empty(), "{errors:?}");
-}
-
 #[test]
 fn packages_are_the_directories_that_are_named() {
     let folder = Folder::with(&[
@@ -370,4 +357,21 @@ fn rows_are_what_the_tables_count() {
     assert_eq!(folder.run(&["survey", "--format", "rows", "--partial", "a", "one"]).status, 2);
     folder.run(&["survey", "--partial", "a", "one"]);
     assert_eq!(folder.run(&["survey", "merge", "--format", "rows", "a"]).status, 2);
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn the_document_is_as_its_schema_says() {
+        let folder = two_packages();
+        let schema = fs::read_to_string(root().join("docs/schemas/survey.schema.json")).unwrap();
+        let schema: serde_json::Value = serde_json::from_str(&schema).unwrap();
+        let outcome = folder.run(&["survey", "--format", "json", "one", "two"]);
+        let study: serde_json::Value = serde_json::from_str(&outcome.output).unwrap();
+        let validator = jsonschema::validator_for(&schema).unwrap();
+        let errors: Vec<String> = validator.iter_errors(&study).map(|error| error.to_string()).collect();
+        assert!(errors.is_empty(), "{errors:?}");
+    }
 }

@@ -1,11 +1,6 @@
-//! Tests the classification of the files in `tests/fixtures/survey`.
-//!
-//! Above each assignment, a line `!~ ARRAY key=value …` gives the expected classes for each array that it reads. Blanks
-//! in values are written as `_`. A file is named after the class that it shows, with `times` for `*`. A file that
-//! begins with `! --paper` is surveyed with that option.
+//! Tests that `survey` has a fixture for each class, agrees with inference, and can read every file.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
@@ -15,98 +10,14 @@ use camfort_stencil::infer::Reason;
 use camfort_stencil::infer::{DraftCache, infer};
 use camfort_survey::render::tables::{StudyTables, TableTotal};
 use camfort_survey::{
-    Action, ArrayRow, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass,
-    SpecificationOutcome, Survey, SurveyOptions,
+    Action, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass, SpecificationOutcome,
+    Survey, SurveyOptions,
 };
 
 use crate::common::{fortran_files, root};
 
 fn fixtures() -> Vec<PathBuf> {
     fortran_files(&root().join("tests/fixtures/survey"))
-}
-
-/// Returns all properties of a computation that a mark can state.
-fn facts(assignment: &Assignment, row: &ArrayRow) -> BTreeMap<&'static str, String> {
-    let category = row.category;
-    let or_dash = |name: Option<&str>| name.unwrap_or("-").to_owned();
-    let yes_or_no = |is_true: bool| if is_true { "yes" } else { "no" }.to_owned();
-    let first = row.specifications.first();
-    let facts = [
-        ("left", category.left.name().to_owned()),
-        ("right", category.right.name().to_owned()),
-        ("contiguity", or_dash(category.contiguity.map(Contiguity::name))),
-        ("position", or_dash(category.position.map(Position::name))),
-        ("reuse", or_dash(category.reuse.map(Reuse::name))),
-        ("relation", or_dash(category.relation.map(Relation::name))),
-        ("relativised", yes_or_no(category.relativised)),
-        ("dims", row.dimensionality.to_string()),
-        ("refs", row.reference_count.to_string()),
-        ("flow", assignment.flow_length.to_string()),
-        ("shape", or_dash(row.shape.as_deref())),
-        ("outcome", row.outcome.name().to_owned()),
-        ("action", or_dash(first.map(|class| class.action.name()))),
-        ("products", or_dash(first.map(|class| class.products.to_string()).as_deref())),
-        ("sums", or_dash(first.map(|class| class.sums.to_string()).as_deref())),
-        ("hole", or_dash(first.map(|class| yes_or_no(class.has_hole)).as_deref())),
-    ];
-    facts.into_iter().map(|(key, value)| (key, value.replace(' ', "_"))).collect()
-}
-
-/// Returns the expected properties of each array, from the marks above a line.
-fn stated<'t>(lines: &[&'t str], line: u32) -> BTreeMap<&'t str, Vec<(&'t str, &'t str)>> {
-    let above = lines[..line as usize - 1].iter().rev();
-    let marked = above.map_while(|line| line.trim().strip_prefix("!~ "));
-    let statement = |text: &'t str| {
-        let mut words = text.split_whitespace();
-        let array = words.next().unwrap();
-        (array, words.map(|word| word.split_once('=').unwrap()).collect())
-    };
-    marked.map(statement).collect()
-}
-
-fn check(path: &Path) -> Vec<String> {
-    let text = std::fs::read_to_string(path).unwrap();
-    let lines: Vec<&str> = text.lines().collect();
-    let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
-    let paper = lines.first() == Some(&"! --paper");
-    let survey = analyse::<Survey>(&project.view(path, text.as_bytes()), SurveyOptions { paper });
-    let mut mismatches = Vec::new();
-    let mut matched_marks = 0;
-    for assignment in &survey.assignments {
-        let marks = stated(&lines, assignment.line);
-        matched_marks += marks.len();
-        let arrays: Vec<&str> = assignment.arrays.iter().map(|row| row.array.as_str()).collect();
-        let mut expected: Vec<&str> = marks.keys().copied().collect();
-        expected.sort_by_key(|array| arrays.iter().position(|candidate| candidate == array));
-        if arrays != expected {
-            mismatches.push(format!(
-                "{}:{}: {arrays:?} are read, stated are {expected:?}",
-                path.display(),
-                assignment.line
-            ));
-            continue;
-        }
-        for row in &assignment.arrays {
-            let facts = facts(assignment, row);
-            for (key, value) in &marks[row.array.as_str()] {
-                if facts.get(key).map(String::as_str) != Some(*value) {
-                    let line = assignment.line;
-                    mismatches.push(format!("{}:{line}: {key}={value} stated of {facts:?}", path.display()));
-                }
-            }
-        }
-    }
-    let marked = lines.iter().filter(|line| line.trim().starts_with("!~ ")).count();
-    if matched_marks != marked {
-        mismatches.push(format!("{}: {marked} statements, {matched_marks} stand above computations", path.display()));
-    }
-    mismatches
-}
-
-#[test]
-fn classes_are_as_stated() {
-    let mismatches: Vec<String> = fixtures().iter().flat_map(|path| check(path)).collect();
-    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }
 
 /// Every class has a file that states it.
@@ -185,28 +96,32 @@ fn the_survey_agrees_with_inference() {
     }
 }
 
-/// Every file can be surveyed, whatever it contains, and its tables add up.
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn every_file_has_a_survey() {
-    let files = fortran_files(&root().join("tests/fixtures"));
-    assert!(files.len() > 150, "{} files", files.len());
-    let project = Project::load(&files, SourceOptions::default());
-    for path in files {
-        let counts = Counts::from_file(&analyse::<Survey>(&project.read(&path).unwrap(), SurveyOptions::default()));
-        assert_eq!(counts.outcomes.values().sum::<u64>(), counts.computations(), "{}", path.display());
-        assert_eq!(
-            counts.arrays.iter().map(|(&arrays, count)| u64::from(arrays) * count).sum::<u64>(),
-            counts.computations()
-        );
-        assert!(counts.sizes.understood_files <= 1 && counts.sizes.physical_lines <= counts.sizes.raw_lines);
-        for table in StudyTables::new(&counts).tables {
-            let expected_total = match table.whole {
-                TableTotal::Computations => counts.computations(),
-                TableTotal::Assignments => counts.assignments,
-                TableTotal::Specifications => counts.specifications.values().sum(),
-            };
-            assert_eq!(table.total, expected_total, "{} of {}", table.id, path.display());
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    /// Every file can be surveyed, whatever it contains, and its tables add up.
+    #[test]
+    fn every_file_has_a_survey() {
+        let files = fortran_files(&root().join("tests/fixtures"));
+        assert!(files.len() > 150, "{} files", files.len());
+        let project = Project::load(&files, SourceOptions::default());
+        for path in files {
+            let counts = Counts::from_file(&analyse::<Survey>(&project.read(&path).unwrap(), SurveyOptions::default()));
+            assert_eq!(counts.outcomes.values().sum::<u64>(), counts.computations(), "{}", path.display());
+            assert_eq!(
+                counts.arrays.iter().map(|(&arrays, count)| u64::from(arrays) * count).sum::<u64>(),
+                counts.computations()
+            );
+            assert!(counts.sizes.understood_files <= 1 && counts.sizes.physical_lines <= counts.sizes.raw_lines);
+            for table in StudyTables::new(&counts).tables {
+                let expected_total = match table.whole {
+                    TableTotal::Computations => counts.computations(),
+                    TableTotal::Assignments => counts.assignments,
+                    TableTotal::Specifications => counts.specifications.values().sum(),
+                };
+                assert_eq!(table.total, expected_total, "{} of {}", table.id, path.display());
+            }
         }
     }
 }

@@ -36,18 +36,6 @@ fn a_subscript_that_is_written_through_another_scalar_gets_no_fix() {
     assert!(outcome.output.contains("T001") && !outcome.output.contains("help"), "{}", outcome.output);
 }
 
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn one_slip_is_found_among_thousands_of_siblings() {
-    let line = |slot: usize| {
-        format!("total({slot}) = total({slot}) + rate*sample({})\n", if slot == 9_000 { slot - 1 } else { slot })
-    };
-    let lines: String = (1..=20_000).map(line).collect();
-    let text = format!("subroutine add(total, sample, rate)\nreal :: total(*), sample(*), rate\n{lines}end\n");
-    let outcome = Folder::with(&[("a.f90", &text)]).run(&["lint", "--select", "T", "--format", "concise"]);
-    assert!(outcome.output.lines().count() == 1 && outcome.output.contains("a.f90:9002:"), "{}", outcome.output);
-}
-
 /// Returns the report on four running sums, and the third sum after `--fix-code`. `NUMBER` in `line` stands for the
 /// slot that is written, and `SLOT` for the one that is read, which is wrong in the third sum.
 fn fixed_sum(line: &str) -> (String, String) {
@@ -84,4 +72,20 @@ fn arguments_with_different_keywords_are_not_twins() {
     };
     assert!(calls("own").contains("T002"));
     assert_eq!(calls("cross"), "");
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn one_slip_is_found_among_thousands_of_siblings() {
+        let line = |slot: usize| {
+            format!("total({slot}) = total({slot}) + rate*sample({})\n", if slot == 9_000 { slot - 1 } else { slot })
+        };
+        let lines: String = (1..=20_000).map(line).collect();
+        let text = format!("subroutine add(total, sample, rate)\nreal :: total(*), sample(*), rate\n{lines}end\n");
+        let outcome = Folder::with(&[("a.f90", &text)]).run(&["lint", "--select", "T", "--format", "concise"]);
+        assert!(outcome.output.lines().count() == 1 && outcome.output.contains("a.f90:9002:"), "{}", outcome.output);
+    }
 }

@@ -3,8 +3,8 @@
 //! Entry point: [`compare_versions`]; result: [`GuardOutcome`].
 
 pub(crate) mod by_array;
-#[cfg(all(test, feature = "schema"))]
-mod schema_tests;
+#[cfg(feature = "schema")]
+pub(crate) mod document_schema;
 
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::{Finding, Location, Severity, Suppressions, sort_findings};

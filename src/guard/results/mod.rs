@@ -63,7 +63,7 @@ use rustc_hash::FxHashSet;
 use self::procedures::ChangedProcedure;
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 use self::versions::{NEW, OLD, ProgramPair, Surroundings};
-#[cfg(all(test, feature = "schema"))]
+#[cfg(feature = "schema")]
 pub(crate) use self::witness::DifferenceRecord;
 use crate::compare::ProgramComparison;
 use crate::record::words::{WordCache, WordScanner};

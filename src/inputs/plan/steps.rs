@@ -316,14 +316,3 @@ pub struct PlanNeed {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_approximate: bool,
 }
-
-#[cfg(all(test, feature = "schema"))]
-mod tests {
-    use super::Plan;
-    use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
-
-    #[test]
-    fn the_schema_is_documented() {
-        assert_up_to_date("schemas/inputs.schema.json", &schema_of::<Plan>());
-    }
-}

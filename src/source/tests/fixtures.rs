@@ -1,5 +1,5 @@
 //! Tests the cooked text of the files in `tests/fixtures/parse`, which contain constructs that often break Fortran
-//! tools. `tests/it/parse_cases.rs` tests their findings.
+//! tools. `tests/dynamic/parse_cases.rs` tests their findings.
 
 use std::io;
 use std::path::{Path, PathBuf};

@@ -40,13 +40,8 @@ pub fn render(study: &Study) -> String {
     text.expect("records of texts, numbers and lists can always be written") + "\n"
 }
 
-#[cfg(all(test, feature = "schema"))]
-mod tests {
-    use super::*;
-    use camfort_diagnostics::documented::{assert_up_to_date, schema_of};
-
-    #[test]
-    fn the_documented_schema_is_that_of_the_records() {
-        assert_up_to_date("schemas/survey.schema.json", &schema_of::<StudyDocument<'static>>());
-    }
+/// Returns the JSON Schema of `survey --format json`.
+#[cfg(feature = "schema")]
+pub fn document_schema() -> String {
+    camfort_diagnostics::documented::schema_of::<StudyDocument<'static>>()
 }

@@ -503,36 +503,6 @@ fn long_document(procedures: usize) -> String {
     (0..procedures).map(procedure).collect()
 }
 
-/// A measurement for release builds: `cargo test --release --test it server -- --ignored`.
-#[cfg(target_os = "linux")]
-#[test]
-#[ignore = "it measures, and takes its time"]
-fn memory_is_flat_over_10_000_edits() {
-    let resident = |editor: &Editor| -> u64 {
-        let status = fs::read_to_string(format!("/proc/{}/status", editor.server.id())).unwrap();
-        let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap();
-        line.split_whitespace().nth(1).unwrap().parse().unwrap()
-    };
-    let folder = Folder::with(&[]);
-    let path = folder.path("short.f90");
-    let mut editor = Editor::start(&folder, Value::Null);
-    editor.open(&path, &long_document(10));
-    let mut after = Vec::new();
-    for version in 2..10_002 {
-        // Insert and delete a line alternately.
-        match version % 2 {
-            0 => editor.insert(&path, version, 8, "b(i,j) = a(i-1,j)\n"),
-            _ => editor.change(&path, version, &long_document(10)),
-        }
-        editor.diagnostics(&path, version);
-        if version % 1000 == 1 {
-            after.push(resident(&editor));
-        }
-    }
-    editor.stop();
-    assert!(after[9] < after[0] + after[0] / 10, "{after:?}");
-}
-
 /// Frames the body of a message.
 fn framed(body: &str) -> String {
     format!("Content-Length: {}\r\n\r\n{body}", body.len())
@@ -624,4 +594,37 @@ fn findings_of_shapes_move_with_their_lines_until_they_are_replaced() {
     assert_eq!(lines(editor.diagnostics(&path, 2)), [3]);
     assert!(editor.diagnostics(&path, 2).is_empty());
     editor.stop();
+}
+
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn memory_is_flat_over_10_000_edits() {
+        let resident = |editor: &Editor| -> u64 {
+            let status = fs::read_to_string(format!("/proc/{}/status", editor.server.id())).unwrap();
+            let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap();
+            line.split_whitespace().nth(1).unwrap().parse().unwrap()
+        };
+        let folder = Folder::with(&[]);
+        let path = folder.path("short.f90");
+        let mut editor = Editor::start(&folder, Value::Null);
+        editor.open(&path, &long_document(10));
+        let mut after = Vec::new();
+        for version in 2..10_002 {
+            // Insert and delete a line alternately.
+            match version % 2 {
+                0 => editor.insert(&path, version, 8, "b(i,j) = a(i-1,j)\n"),
+                _ => editor.change(&path, version, &long_document(10)),
+            }
+            editor.diagnostics(&path, version);
+            if version % 1000 == 1 {
+                after.push(resident(&editor));
+            }
+        }
+        editor.stop();
+        assert!(after[9] < after[0] + after[0] / 10, "{after:?}");
+    }
 }

@@ -6,7 +6,6 @@ use camfort_diagnostics::Finding;
 use rayon::prelude::*;
 
 use crate::common::random::Random;
-use crate::common::round_size;
 use generator::{check_generated, check_within};
 
 /// Returns a product of sums in seven dimensions. After each factor, it has fewer products than the limit on these.
@@ -90,13 +89,18 @@ fn the_limit_on_operations_is_enforced() {
     check_within(1_000, &diffusion());
 }
 
-#[test]
-fn generated_specifications_stay_within_the_limit() {
-    (0..round_size(40)).into_par_iter().for_each(|seed| {
-        let mut random = Random(seed);
-        let outcome = check_generated(&Vec::from_iter((0..1024).map(|_| random.below(256) as u8)));
-        let is_misspelt =
-            |finding: &&Finding| finding.rule.code.starts_with('F') || finding.message.contains("Expected");
-        assert_eq!(outcome.findings.iter().find(is_misspelt).map(|finding| &finding.message), None, "seed {seed}");
-    });
+#[cfg(feature = "long-tests")]
+mod long {
+    use super::*;
+
+    #[test]
+    fn generated_specifications_stay_within_the_limit() {
+        (0..40).into_par_iter().for_each(|seed| {
+            let mut random = Random(seed);
+            let outcome = check_generated(&Vec::from_iter((0..1024).map(|_| random.below(256) as u8)));
+            let is_misspelt =
+                |finding: &&Finding| finding.rule.code.starts_with('F') || finding.message.contains("Expected");
+            assert_eq!(outcome.findings.iter().find(is_misspelt).map(|finding| &finding.message), None, "seed {seed}");
+        });
+    }
 }

@@ -1,0 +1,25 @@
+//! Runs that must end with status 0 or 1, without a panic, and with output of a reasonable size.
+
+use std::path::Path;
+use std::process::Command;
+
+use super::limited::run_limited;
+
+/// Runs inference on a file, and returns the output.
+pub fn run(path: &Path) -> String {
+    run_command(&["infer", "--annotate", "neighbours", "--report", "--why"], path)
+}
+
+/// Runs a command on a file, and returns the output.
+pub fn run_command(command: &[&str], path: &Path) -> String {
+    let mut program = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
+    program.args(command).arg(path);
+    let outcome = run_limited(program, "");
+    let (printed, status) = (outcome.output + &outcome.notes, outcome.status);
+    let excerpt: String = printed.chars().take(2_000).collect();
+    assert!(!printed.contains("panicked"), "{}: {excerpt}", path.display());
+    assert!(matches!(status, 0 | 1), "{}: {status}, {excerpt}", path.display());
+    let size = std::fs::metadata(path).unwrap().len() as usize;
+    assert!(printed.len() < 20_000 + 12 * size, "{}: prints {} bytes", path.display(), printed.len());
+    printed
+}

@@ -1,0 +1,30 @@
+//! The long tests that stand alone: random programs that gfortran or a model judges, mutants, and public packages.
+
+mod cmake;
+mod data_random;
+mod definitions_oracle;
+mod fixes_oracle;
+mod guard_agreement;
+mod guard_refactorings;
+mod inputs_namelists;
+mod inputs_oracle;
+mod inputs_reader;
+mod inputs_soundness;
+mod interpreter_oracle;
+mod layout_oracle;
+mod mutants;
+mod mutated_fixtures;
+mod oracle;
+mod parallel_oracle;
+mod preserving;
+mod records;
+mod requires_oracle;
+mod results_mutants;
+mod results_oracle;
+mod results_self;
+mod schemas;
+mod shapes_oracle;
+mod shapes_slips;
+mod stencil_oracle;
+mod undefined_oracle;
+mod weights_oracle;
