@@ -138,30 +138,6 @@ fn queries_are_remembered_whatever_the_order() {
     assert_eq!(query_count, 1);
 }
 
-/// Returns the largest absolute offset in generated ranges. It is smaller for higher ranks, so that all points can be
-/// tried.
-fn max_offset(rank: usize) -> i64 {
-    match rank {
-        1 | 2 => 3,
-        3 => 2,
-        _ => 1,
-    }
-}
-
-/// Generates a few ranges within `reach` of the origin, or the set of all integers.
-fn component(reach: i64) -> impl Strategy<Value = Component<IntegerSet>> {
-    let range = (-reach..=reach, 0i64..=2).prop_map(move |(first, length)| (first, (first + length).min(reach)));
-    prop_oneof![
-        1 => Just(Component::Unconstrained),
-        5 => prop::collection::vec(range, 1..=2).prop_map(|ranges| Component::Within(IntegerSet::from_ranges(ranges).expect("not empty"))),
-    ]
-}
-
-fn union(rank: usize) -> impl Strategy<Value = UnionNormalForm<IntegerSet>> {
-    let scheme = prop::collection::vec(component(max_offset(rank)), rank).prop_map(Scheme::new);
-    prop::collection::vec(scheme, 0..=4).prop_map(move |schemes| UnionNormalForm::new(rank, schemes))
-}
-
 /// Generates a union of array reads with every kind of index.
 fn array_reads(rank: usize) -> impl Strategy<Value = UnionNormalForm<IntegerSet>> {
     let direction = prop_oneof![Just(Direction::Usual), Just(Direction::Along(2)), Just(Direction::Free)];
@@ -175,19 +151,6 @@ fn array_reads(rank: usize) -> impl Strategy<Value = UnionNormalForm<IntegerSet>
     let component = prop_oneof![1 => Just(Component::Unconstrained), 8 => code];
     let read = prop::collection::vec(component, rank).prop_map(SubscriptScheme::new);
     prop::collection::vec(read, 0..=6).prop_map(move |reads| UnionNormalForm::new(rank, reads).to_index())
-}
-
-/// Returns the points on which a test compares sets by brute force. They extend one step beyond the generated ranges,
-/// so that an unconstrained dimension differs from a full range.
-fn test_points(rank: usize) -> Vec<Vec<i64>> {
-    let radius = max_offset(rank) + 1;
-    let mut points = vec![Vec::new()];
-    for _ in 0..rank {
-        let extensions =
-            |point: &Vec<i64>| (-radius..=radius).map(|last| [point.as_slice(), &[last]].concat()).collect::<Vec<_>>();
-        points = points.iter().flat_map(extensions).collect();
-    }
-    points
 }
 
 proptest! {
@@ -210,6 +173,44 @@ proptest! {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+
+    /// Returns the largest absolute offset in generated ranges. It is smaller for higher ranks, so that all points can
+    /// be tried.
+    fn max_offset(rank: usize) -> i64 {
+        match rank {
+            1 | 2 => 3,
+            3 => 2,
+            _ => 1,
+        }
+    }
+
+    /// Generates a few ranges within `reach` of the origin, or the set of all integers.
+    fn component(reach: i64) -> impl Strategy<Value = Component<IntegerSet>> {
+        let range = (-reach..=reach, 0i64..=2).prop_map(move |(first, length)| (first, (first + length).min(reach)));
+        prop_oneof![
+            1 => Just(Component::Unconstrained),
+            5 => prop::collection::vec(range, 1..=2).prop_map(|ranges| Component::Within(IntegerSet::from_ranges(ranges).expect("not empty"))),
+        ]
+    }
+
+    fn union(rank: usize) -> impl Strategy<Value = UnionNormalForm<IntegerSet>> {
+        let scheme = prop::collection::vec(component(max_offset(rank)), rank).prop_map(Scheme::new);
+        prop::collection::vec(scheme, 0..=4).prop_map(move |schemes| UnionNormalForm::new(rank, schemes))
+    }
+
+    /// Returns the points on which a test compares sets by brute force. They extend one step beyond the generated
+    /// ranges, so that an unconstrained dimension differs from a full range.
+    fn test_points(rank: usize) -> Vec<Vec<i64>> {
+        let radius = max_offset(rank) + 1;
+        let mut points = vec![Vec::new()];
+        for _ in 0..rank {
+            let extensions = |point: &Vec<i64>| {
+                (-radius..=radius).map(|last| [point.as_slice(), &[last]].concat()).collect::<Vec<_>>()
+            };
+            points = points.iter().flat_map(extensions).collect();
+        }
+        points
+    }
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(10_000))]

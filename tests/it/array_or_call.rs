@@ -14,7 +14,7 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{ArgumentValue, Reference};
 use rayon::prelude::*;
 
-use crate::common::{fortran_files, public_package, root};
+use crate::common::{fortran_files, root};
 
 /// The kind of a name, according to its declarations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -481,6 +481,7 @@ fn arrays_of_the_corpus_are_arrays() {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+    use crate::common::public_package;
 
     fn arrays_of_package_are_arrays(name: &str, least_arrays: usize, least_calls: usize) {
         let (arrays, calls) = judged(&public_package(name));

@@ -3,23 +3,14 @@
 
 use std::fmt::Write;
 use std::fs;
-use std::path::{Path, PathBuf};
 
-use rayon::prelude::*;
 use regex::Regex;
 
-use crate::common::random::Random;
-use crate::common::{Folder, git, root, setting};
-
-/// The topics of `tests/fixtures/marked` whose cases with several files are edited.
-const TOPICS: [&str; 9] =
-    ["axes", "branches", "calls", "effects", "facts", "false_alarms", "modules", "parallel", "undefined"];
+use crate::common::{Folder, git};
 
 /// A project in the folder `code`, with its own cache.
 struct EditedProject {
     folder: Folder,
-    /// The name and first text of each source file and included file.
-    sources: Vec<(String, String)>,
 }
 
 impl EditedProject {
@@ -29,8 +20,7 @@ impl EditedProject {
         git(&folder, "code", &["init", "--quiet"], "");
         git(&folder, "code", &["add", "."], "");
         git(&folder, "code", &["commit", "--quiet", "--message", "Before"], "");
-        files.retain(|(name, _)| ![".toml", ".json"].iter().any(|extension| name.ends_with(extension)));
-        EditedProject { folder, sources: files }
+        EditedProject { folder }
     }
 
     /// Returns standard output and standard error.
@@ -53,68 +43,6 @@ impl EditedProject {
         assert!(text.contains(old), "{text}");
         fs::write(self.folder.path(&name), text.replacen(old, new, 1)).unwrap();
     }
-
-    /// Makes a random edit, and describes it.
-    fn edit(&self, random: &mut Random) -> String {
-        let (name, first) = random.pick(&self.sources);
-        let path = self.folder.path(name);
-        match fs::read_to_string(&path) {
-            Ok(_) if random.chance(4) => fs::remove_file(path).map(|()| format!("{name}: removed")),
-            Ok(text) if random.chance(85) => {
-                let (text, change) = edit_line(&text, random);
-                fs::write(path, text).map(|()| format!("{name}:{change}"))
-            }
-            _ => fs::write(path, first).map(|()| format!("{name}: restored")),
-        }
-        .unwrap()
-    }
-
-    /// Compares the outputs after each of some random edits. Returns how many edits changed the output of `lint`.
-    fn survive_edits(&self, seed: u64, count: u64) -> usize {
-        let (mut random, mut history) = (Random(seed), format!("the seed {seed}\n"));
-        let lint = ["lint", "--format", "json", "--select", "A,F,L,P,R,S,T,U,X"];
-        let mut outputs = vec![self.compare(&lint, &history)];
-        for _ in 0..count {
-            history += &(self.edit(&mut random) + "\n");
-            outputs.push(self.compare(&lint, &history));
-            let commands: [&[&str]; 4] =
-                [&["lint", "--pedantic"], &["lint", "--pedantic", "--since", "HEAD"], &["shapes", "-v"], &["requires"]];
-            self.compare(commands[random.below(4) as usize], &history);
-        }
-        outputs.windows(2).filter(|pair| pair[0] != pair[1]).count()
-    }
-}
-
-/// Changes a number or a name in a random line of code, or removes, copies or moves the line down. Returns the new text
-/// and a description.
-fn edit_line(text: &str, random: &mut Random) -> (String, String) {
-    let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    let code: Vec<usize> = (0..lines.len()).filter(|&index| !lines[index].starts_with('!')).collect();
-    if code.is_empty() {
-        return (text.to_owned(), "0: unchanged".to_owned());
-    }
-    let index = *random.pick(&code);
-    let line = lines[index].clone();
-    let pattern = Regex::new(if random.chance(60) { r"\b\d+\b" } else { r"\b[a-z]\w{0,3}\b" }).unwrap();
-    let (tokens, replacements) = (Vec::from_iter(pattern.find_iter(&line)), Vec::from_iter(pattern.find_iter(text)));
-    lines[index] = match random.below(10) {
-        0 => String::new(),
-        1 => format!("{line}\n{line}"),
-        _ if tokens.is_empty() => format!("\n{line}"),
-        _ => {
-            let old = random.pick(&tokens);
-            [&line[..old.start()], random.pick(&replacements).as_str(), &line[old.end()..]].concat()
-        }
-    };
-    (lines.join("\n") + "\n", format!("{}: {:?} for {line:?}", index + 1, lines[index]))
-}
-
-/// Returns the relative path and the text of each file below a folder.
-fn files_below(folder: &Path) -> Vec<(String, String)> {
-    let entries = walkdir::WalkDir::new(folder).sort_by_file_name().into_iter().flatten();
-    let read =
-        |path: &Path| Some((path.strip_prefix(folder).ok()?.to_str()?.to_owned(), fs::read_to_string(path).ok()?));
-    entries.filter_map(|entry| read(entry.path())).collect()
 }
 
 /// A module of `count` procedures, every fourth of which calls the one before it, and a program that calls the last.
@@ -261,7 +189,89 @@ fn a_new_caller_in_any_language_raises_a_finding_in_an_unchanged_file() {
 
 #[cfg(feature = "long-tests")]
 mod long {
+    use std::path::{Path, PathBuf};
+
+    use rayon::prelude::*;
+
     use super::*;
+    use crate::common::random::Random;
+    use crate::common::{root, setting};
+
+    /// The topics of `tests/fixtures/marked` whose cases with several files are edited.
+    const TOPICS: [&str; 9] =
+        ["axes", "branches", "calls", "effects", "facts", "false_alarms", "modules", "parallel", "undefined"];
+
+    impl EditedProject {
+        /// Makes a random edit, and describes it. `sources` has the name and first text of each file.
+        fn edit(&self, sources: &[(String, String)], random: &mut Random) -> String {
+            let (name, first) = random.pick(sources);
+            let path = self.folder.path("code").join(name);
+            match fs::read_to_string(&path) {
+                Ok(_) if random.chance(4) => fs::remove_file(path).map(|()| format!("{name}: removed")),
+                Ok(text) if random.chance(85) => {
+                    let (text, change) = edit_line(&text, random);
+                    fs::write(path, text).map(|()| format!("{name}:{change}"))
+                }
+                _ => fs::write(path, first).map(|()| format!("{name}: restored")),
+            }
+            .unwrap()
+        }
+
+        /// Compares the outputs after each of some random edits. Returns how many edits changed the output of `lint`.
+        fn survive_edits(&self, seed: u64, count: u64) -> usize {
+            let mut sources = files_below(&self.folder.path("code"));
+            sources
+                .retain(|(name, _)| !name.starts_with(".git") && !name.ends_with(".toml") && !name.ends_with(".json"));
+            let (mut random, mut history) = (Random(seed), format!("the seed {seed}\n"));
+            let lint = ["lint", "--format", "json", "--select", "A,F,L,P,R,S,T,U,X"];
+            let mut outputs = vec![self.compare(&lint, &history)];
+            for _ in 0..count {
+                history += &(self.edit(&sources, &mut random) + "\n");
+                outputs.push(self.compare(&lint, &history));
+                let commands: [&[&str]; 4] = [
+                    &["lint", "--pedantic"],
+                    &["lint", "--pedantic", "--since", "HEAD"],
+                    &["shapes", "-v"],
+                    &["requires"],
+                ];
+                self.compare(commands[random.below(4) as usize], &history);
+            }
+            outputs.windows(2).filter(|pair| pair[0] != pair[1]).count()
+        }
+    }
+
+    /// Changes a number or a name in a random line of code, or removes, copies or moves the line down. Returns the new
+    /// text and a description.
+    fn edit_line(text: &str, random: &mut Random) -> (String, String) {
+        let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
+        let code: Vec<usize> = (0..lines.len()).filter(|&index| !lines[index].starts_with('!')).collect();
+        if code.is_empty() {
+            return (text.to_owned(), "0: unchanged".to_owned());
+        }
+        let index = *random.pick(&code);
+        let line = lines[index].clone();
+        let pattern = Regex::new(if random.chance(60) { r"\b\d+\b" } else { r"\b[a-z]\w{0,3}\b" }).unwrap();
+        let (tokens, replacements) =
+            (Vec::from_iter(pattern.find_iter(&line)), Vec::from_iter(pattern.find_iter(text)));
+        lines[index] = match random.below(10) {
+            0 => String::new(),
+            1 => format!("{line}\n{line}"),
+            _ if tokens.is_empty() => format!("\n{line}"),
+            _ => {
+                let old = random.pick(&tokens);
+                [&line[..old.start()], random.pick(&replacements).as_str(), &line[old.end()..]].concat()
+            }
+        };
+        (lines.join("\n") + "\n", format!("{}: {:?} for {line:?}", index + 1, lines[index]))
+    }
+
+    /// Returns the relative path and the text of each file below a folder.
+    fn files_below(folder: &Path) -> Vec<(String, String)> {
+        let entries = walkdir::WalkDir::new(folder).sort_by_file_name().into_iter().flatten();
+        let read =
+            |path: &Path| Some((path.strip_prefix(folder).ok()?.to_str()?.to_owned(), fs::read_to_string(path).ok()?));
+        entries.filter_map(|entry| read(entry.path())).collect()
+    }
 
     /// Set `CAMFORT_SEED` and `CAMFORT_EDITS` for a longer search.
     #[test]

@@ -13,7 +13,7 @@ use camfort_stencil::{Infer, InferOptions};
 use camfort_syntax::print::unparse;
 use rayon::prelude::*;
 
-use crate::common::{fortran_files, public_package, root};
+use crate::common::{fortran_files, root};
 
 /// Inserts specifications into a file and checks that nothing else changed. Removing the lines must restore the
 /// original, the program must be the same, and a second run must add nothing. Returns the faults and the number of
@@ -91,6 +91,7 @@ fn unparsed_corpus_programs_compile() {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+    use crate::common::public_package;
 
     #[test]
     fn insertion_is_neutral_on_lapack() {

@@ -3,7 +3,6 @@
 
 use std::fs;
 
-use crate::common::guarded::OPENING;
 use crate::common::{Folder, Ran, git, root};
 
 fn fixture(name: &str) -> String {
@@ -80,6 +79,7 @@ fn an_unchanged_file_is_repaired_within_its_columns() {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+    use crate::common::guarded::OPENING;
 
     #[test]
     fn a_long_procedure_is_compared() {

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::Value;
 
 use crate::common::Folder;
-use crate::common::requires::{cases, folder, run};
+use crate::common::requires::{folder, run};
 
 /// Undecided requirements are counted, and listed on request.
 #[test]
@@ -349,6 +349,7 @@ fn requires_compares_a_real_constant_with_a_large_integer() {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+    use crate::common::requires::cases;
 
     #[test]
     fn schemas_are_valid_and_judge_the_valuations() {

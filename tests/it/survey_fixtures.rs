@@ -8,10 +8,9 @@ use camfort_stencil::StencilOptions;
 use camfort_stencil::computations::{NoLibrary, survey_computations};
 use camfort_stencil::infer::Reason;
 use camfort_stencil::infer::{DraftCache, infer};
-use camfort_survey::render::tables::{StudyTables, TableTotal};
 use camfort_survey::{
-    Action, Assignment, Contiguity, Counts, LeftClass, Position, Relation, Reuse, RightClass, SpecificationOutcome,
-    Survey, SurveyOptions,
+    Action, Assignment, Contiguity, LeftClass, Position, Relation, Reuse, RightClass, SpecificationOutcome, Survey,
+    SurveyOptions,
 };
 
 use crate::common::{fortran_files, root};
@@ -98,6 +97,9 @@ fn the_survey_agrees_with_inference() {
 
 #[cfg(feature = "long-tests")]
 mod long {
+    use camfort_survey::Counts;
+    use camfort_survey::render::tables::{StudyTables, TableTotal};
+
     use super::*;
 
     /// Every file can be surveyed, whatever it contains, and its tables add up.

@@ -14,7 +14,7 @@ use camfort_syntax::print::unparse;
 use camfort_syntax::{NameTable, StatementKind, Tree, nesting};
 use rayon::prelude::*;
 
-use crate::common::{fortran_files, public_package, root};
+use crate::common::{fortran_files, root};
 
 /// Parses free-form text with the name table of another tree. A name on its own may be a macro.
 fn parse_again(text: Vec<u8>, names: &NameTable) -> Tree {
@@ -185,6 +185,7 @@ fn a_second_type_is_no_macro() {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+    use crate::common::public_package;
 
     #[test]
     fn lapack_round_trips() {

@@ -107,14 +107,6 @@ impl Editor {
         self.tell("textDocument/didChange", json!({"textDocument": document, "contentChanges": [{"text": text}]}));
     }
 
-    /// Types a text at the start of a line.
-    fn insert(&mut self, path: &Path, version: i32, line: u32, text: &str) {
-        let position = json!({"line": line, "character": 0});
-        let change = json!({"range": {"start": position, "end": position}, "text": text});
-        let document = json!({"uri": uri(path), "version": version});
-        self.tell("textDocument/didChange", json!({"textDocument": document, "contentChanges": [change]}));
-    }
-
     /// Waits for the diagnostics of a version of a document.
     fn diagnostics(&mut self, path: &Path, version: i32) -> Vec<Value> {
         let uri = uri(path);
@@ -488,21 +480,6 @@ fn findings_in_the_baseline_are_not_published() {
     editor.stop();
 }
 
-/// Returns a document of procedures with 20 lines each.
-fn long_document(procedures: usize) -> String {
-    let procedure = |number: usize| {
-        format!(
-            "subroutine step{number}(a, b, c, n)\n  integer :: n, i, j\n  real :: a(n,n), b(n,n), c(n)\n  real :: sum\n\
-             do j = 2, n - 1\n  do i = 2, n - 1\n\
-             != stencil readOnce, centered(depth=1, dim=1)*pointed(dim=2) :: a\n\
-             b(i,j) = a(i-1,j) + a(i,j) + a(i+1,j)\n  end do\n  end do\n  sum = 0\n  do i = 1, n\n\
-             sum = sum + c(i)\n  end do\n  if (sum > 0) then\n    call step{number}(b, a, c, n)\n  end if\n\
-             do i = 2, n\n  c(i) = c(i-1) + b(i,1)\n  end do\nend subroutine\n"
-        )
-    };
-    (0..procedures).map(procedure).collect()
-}
-
 /// Frames the body of a message.
 fn framed(body: &str) -> String {
     format!("Content-Length: {}\r\n\r\n{body}", body.len())
@@ -599,6 +576,31 @@ fn findings_of_shapes_move_with_their_lines_until_they_are_replaced() {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+
+    impl Editor {
+        /// Types a text at the start of a line.
+        fn insert(&mut self, path: &Path, version: i32, line: u32, text: &str) {
+            let position = json!({"line": line, "character": 0});
+            let change = json!({"range": {"start": position, "end": position}, "text": text});
+            let document = json!({"uri": uri(path), "version": version});
+            self.tell("textDocument/didChange", json!({"textDocument": document, "contentChanges": [change]}));
+        }
+    }
+
+    /// Returns a document of procedures with 20 lines each.
+    fn long_document(procedures: usize) -> String {
+        let procedure = |number: usize| {
+            format!(
+                "subroutine step{number}(a, b, c, n)\n  integer :: n, i, j\n  real :: a(n,n), b(n,n), c(n)\n  real :: sum\n\
+                 do j = 2, n - 1\n  do i = 2, n - 1\n\
+                 != stencil readOnce, centered(depth=1, dim=1)*pointed(dim=2) :: a\n\
+                 b(i,j) = a(i-1,j) + a(i,j) + a(i+1,j)\n  end do\n  end do\n  sum = 0\n  do i = 1, n\n\
+                 sum = sum + c(i)\n  end do\n  if (sum > 0) then\n    call step{number}(b, a, c, n)\n  end if\n\
+                 do i = 2, n\n  c(i) = c(i-1) + b(i,1)\n  end do\nend subroutine\n"
+            )
+        };
+        (0..procedures).map(procedure).collect()
+    }
 
     #[cfg(target_os = "linux")]
     #[test]
