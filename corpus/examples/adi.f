@@ -36,8 +36,7 @@ c= stencil value + diff2(dim=2) :: t
                   dp(i,j) = rhs/(1.0d0 + 2.0d0*lam)
                else
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp
-c= stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: dp
-c= stencil value + diff2(dim=2) :: t
+c= stencil value(dim=1, at=-1) :: dp; value + diff2(dim=2) :: t
                   dp(i,j) = (rhs + lam*dp(i-1,j))
      &                    /(1.0d0 + 2.0d0*lam + lam*cp(i-1))
                end if
@@ -45,8 +44,7 @@ c= stencil value + diff2(dim=2) :: t
 c= stencil readOnce, pointed(dim=2) :: dp
             half(n-1,j) = dp(n-1,j)
             do 35 i = n - 2, 1, -1
-c= stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed :: half
-c= stencil readOnce, pointed :: cp, dp
+c= stencil -value(dim=1, at=1) :: half; readOnce, pointed :: cp, dp
                half(i,j) = dp(i,j) - cp(i)*half(i+1,j)
    35       continue
    40    continue
@@ -60,8 +58,7 @@ c= stencil value + diff2(dim=1) :: half
                   dp(i,j) = rhs/(1.0d0 + 2.0d0*lam)
                else
 c= stencil readOnce, backward(along=2, depth=1, dim=1, nonpointed) :: cp
-c= stencil readOnce, backward(depth=1, dim=2, nonpointed)*pointed :: dp
-c= stencil value + diff2(dim=1) :: half
+c= stencil value(dim=2, at=-1) :: dp; value + diff2(dim=1) :: half
                   dp(i,j) = (rhs + lam*dp(i,j-1))
      &                    /(1.0d0 + 2.0d0*lam + lam*cp(j-1))
                end if
@@ -69,8 +66,8 @@ c= stencil value + diff2(dim=1) :: half
 c= stencil readOnce, pointed(dim=1) :: dp
             t(i,n-1) = dp(i,n-1)
             do 55 j = n - 2, 1, -1
-c= stencil readOnce, pointed(along=2, dim=1) :: cp; readOnce, pointed :: dp
-c= stencil readOnce, forward(depth=1, dim=2, nonpointed)*pointed :: t
+c= stencil readOnce, pointed(along=2, dim=1) :: cp; -value(dim=2, at=1) :: t
+c= stencil readOnce, pointed :: dp
                t(i,j) = dp(i,j) - cp(j)*t(i,j+1)
    55       continue
    60    continue

@@ -40,7 +40,7 @@ program biharmonic
     do i = 1, n - 1
       wxx = (w(i+1, j) - 2d0*w(i, j) + w(i-1, j))/h**2
       wyy = (w(i, j+1) - 2d0*w(i, j) + w(i, j-1))/h**2
-      != stencil -diff2(dim=1)/h**2 - diff2(dim=2)/h**2 :: w
+      != stencil -diff2(dim=1)/h**2 - poisson*diff2(dim=2)/h**2 :: w
       mxx(i, j) = -(wxx + poisson*wyy)
       ! Only the four corners: nonpointed in both dimensions.
       != stencil -diff(dim=1)*diff(dim=2)/h**2 :: w

@@ -26,7 +26,7 @@ program burgers
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2) - 0.5*a*jump
     end do
     do i = 1, n
-      != stencil -diff(dim=1, at=-1/2)/dx :: flux; value + diff2(dim=1)/dx**2 :: u
+      != stencil -diff(dim=1, at=-1/2)/dx :: flux; value + nu*diff2(dim=1)/dx**2 :: u
       u_new(i) = u(i) - dt/dx*(flux(i) - flux(i-1)) + dt*nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n
@@ -55,7 +55,7 @@ program burgers
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2)
     end do
     do i = 1, n
-      != stencil diff2(dim=1)/dx**2 :: u
+      != stencil nu*diff2(dim=1)/dx**2 :: u
       visc(i) = nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n

@@ -31,13 +31,13 @@ program crank_nicolson
       pivot = 1d0 + 2d0*r + r*upper(i-1)
       != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: upper
       upper(i) = -r/pivot
-      != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: upper, w
+      != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: upper; value(dim=1, at=-1) :: w
       != stencil readOnce, pointed :: rhs
       w(i) = (rhs(i) + r*w(i-1))/pivot
     end do
     u(n-1) = w(n-1)
     do i = n - 2, 1, -1
-      != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: u; readOnce, pointed :: upper, w
+      != stencil -value(dim=1, at=1) :: u; readOnce, pointed :: upper, w
       u(i) = w(i) - upper(i)*u(i+1)
     end do
   end do

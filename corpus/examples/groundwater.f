@@ -82,7 +82,7 @@ c= stencil readOnce, pointed :: HN
       HMIN = 1.0E6
       DO 10 J = 2, NY - 1
 C        Flow over the eastern rim: two absolute columns.
-c= access readOnce, (fixed(at=NX, dim=1) + fixed(at=NX-1, dim=1))*pointed :: H
+c= access -diff(dim=1, at=-1/2) :: H
 c= access readOnce, fixed(at=NX-1, dim=1)*pointed(dim=2) :: TX
          OUT = OUT + TX(NX-1,J)*(H(NX-1,J) - H(NX,J))
          DO 10 I = 2, NX - 1

@@ -23,7 +23,7 @@ program heat_2d
       do i = 2, nx - 1
         d2x = (temp(i+1, j) - 2.0*temp(i, j) + temp(i-1, j))/dx**2
         d2y = (temp(i, j+1) - 2.0*temp(i, j) + temp(i, j-1))/dy**2
-        != stencil value + diff2(dim=1)/dx**2 + diff2(dim=2)/dy**2 :: temp
+        != stencil value + dt*kappa*diff2(dim=1)/dx**2 + dt*kappa*diff2(dim=2)/dy**2 :: temp
         temp_new(i, j) = temp(i, j) + dt*kappa*(d2x + d2y)
       end do
     end do

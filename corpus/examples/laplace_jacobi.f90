@@ -45,7 +45,7 @@ program laplace_jacobi
   ! Heat that enters through the lid: one-sided difference between two absolute rows.
   heat_in = 0.0
   do i = 2, nx - 1
-    != access readOnce, (fixed(at=ny, dim=2) + fixed(at=ny-1, dim=2))*pointed :: phi
+    != access diff(dim=2, at=-1/2) :: phi
     heat_in = heat_in + phi(i, ny) - phi(i, ny-1)
   end do
 

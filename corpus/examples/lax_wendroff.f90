@@ -20,7 +20,7 @@ program lax_wendroff
     do i = 1, n - 1
       first = 0.5*nu*(q(i+1) - q(i-1))
       second = 0.5*nu**2*(q(i+1) - 2.0*q(i) + q(i-1))
-      != stencil value - diff(dim=1) + 1/2*diff2(dim=1) :: q
+      != stencil value - nu*diff(dim=1) + 1/2*nu**2*diff2(dim=1) :: q
       qn(i) = q(i) - first + second
     end do
     do i = 1, n - 1
@@ -33,11 +33,11 @@ program lax_wendroff
   ! Two half steps: half(i) lives between the points i and i+1.
   do step = 1, steps
     do i = 0, n - 1
-      != stencil interp(dim=1, at=1/2) - 1/2*diff(dim=1, at=1/2) :: q
+      != stencil interp(dim=1, at=1/2) - 1/2*nu*diff(dim=1, at=1/2) :: q
       half(i) = 0.5*(q(i) + q(i+1)) - 0.5*nu*(q(i+1) - q(i))
     end do
     do i = 1, n - 1
-      != stencil -diff(dim=1, at=-1/2) :: half; readOnce, pointed :: q
+      != stencil -nu*diff(dim=1, at=-1/2) :: half; readOnce, pointed :: q
       q(i) = q(i) - nu*(half(i) - half(i-1))
     end do
   end do
@@ -46,7 +46,7 @@ program lax_wendroff
   ! Beam-Warming looks upwind only.
   do step = 1, 40
     do i = 1, n
-      != stencil value - diff(dim=1, order=2, points=-2..0) + 1/2*diff2(dim=1, at=-1) :: q
+      != stencil value - nu*diff(dim=1, order=2, points=-2..0) + 1/2*nu**2*diff2(dim=1, at=-1) :: q
       qn(i) = q(i) - 0.5*nu*(3.0*q(i) - 4.0*q(i-1) + q(i-2)) + 0.5*nu**2*(q(i) - 2.0*q(i-1) + q(i-2))
     end do
     do i = 1, n

@@ -54,7 +54,7 @@ contains
           east = mask(i+1, j)*(c(i+1, j, k) - c(i, j, k))
           south = mask(i, j-1)*(c(i, j-1, k) - c(i, j, k))
           north = mask(i, j+1)*(c(i, j+1, k) - c(i, j, k))
-          != stencil value + diff2(dim=1) + diff2(dim=2) :: c
+          != stencil value + dt*kh*diff2(dim=1) + dt*kh*diff2(dim=2) :: c
           != stencil readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: mask
           c_new(i, j, k) = c(i, j, k) + dt*kh*mask(i, j)*(west + east + south + north)
         end do
@@ -68,7 +68,7 @@ contains
     do j = 1, jm
       do i = 1, im
         do k = 1, km
-          != stencil value + diff2(dim=3) :: c; readOnce, backward(along=3, depth=1, dim=1) :: kz
+          != stencil value + dt*diff2(dim=3) :: c; readOnce, backward(along=3, depth=1, dim=1) :: kz
           c_new(i, j, k) = c(i, j, k) + dt*(kz(k)*(c(i, j, k+1) - c(i, j, k)) - kz(k-1)*(c(i, j, k) - c(i, j, k-1)))
         end do
       end do

@@ -22,7 +22,7 @@ program periodic_ghosts
     do i = 1, n
       mean = (u(i+1) + u(i) + u(i-1))/3d0
       third = (u(i+2) - 2d0*u(i+1) + 2d0*u(i-1) - u(i-2))/(2d0*dx**3)
-      != stencil -2*diff(dim=1)/dx - 2*diff3(dim=1)/dx**3 :: u; readOnce, pointed :: u_old
+      != stencil -2*dt*diff(dim=1)/dx - 2*delta2*dt*diff3(dim=1)/dx**3 :: u; readOnce, pointed :: u_old
       u_new(i) = u_old(i) - 2d0*dt*(mean*(u(i+1) - u(i-1))/(2d0*dx) + delta2*third)
     end do
     ! Ghost cells one by one, at fixed indices.
@@ -75,7 +75,7 @@ program periodic_ghosts
       do i = 1, n
         dqdx = (8d0*(q(i+1, j) - q(i-1, j)) - q(i+2, j) + q(i-2, j))/12d0
         dqdy = (8d0*(q(i, j+1) - q(i, j-1)) - q(i, j+2) + q(i, j-2))/12d0
-        != stencil value - diff(dim=1, order=4) - diff(dim=2, order=4) :: q
+        != stencil value - nu*diff(dim=1, order=4) - nu*diff(dim=2, order=4) :: q
         q_new(i, j) = q(i, j) - nu*(dqdx + dqdy)
       end do
     end do

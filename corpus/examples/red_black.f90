@@ -24,7 +24,8 @@ program red_black
       do j = 2, m - 1
         do i = 2 + mod(j + colour, 2), m - 1, 2
           star = t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1)
-          != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; readOnce, pointed :: q
+          != stencil value + 1/4*omega*diff2(dim=1) + 1/4*omega*diff2(dim=2) :: t
+          != stencil readOnce, pointed :: q
           t(i, j) = (1.0 - omega)*t(i, j) + 0.25*omega*(star + q(i, j))
         end do
       end do

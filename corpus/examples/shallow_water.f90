@@ -44,7 +44,7 @@ contains
     do j = 1, ny
       do i = 1, nx - 1
         v_here = 0.25*(v(i, j) + v(i+1, j) + v(i, j-1) + v(i+1, j-1))
-        != stencil -diff(dim=1, at=1/2)/dx :: eta; interp(dim=1, at=1/2)*interp(dim=2, at=-1/2) :: v
+        != stencil -dt*grav*diff(dim=1, at=1/2)/dx :: eta; cor*dt*interp(dim=1, at=1/2)*interp(dim=2, at=-1/2) :: v
         != stencil readOnce, pointed :: u
         u(i, j) = u(i, j) + dt*(cor*v_here - grav*(eta(i+1, j) - eta(i, j))/dx)
       end do
@@ -52,7 +52,7 @@ contains
     do j = 1, ny - 1
       do i = 1, nx
         u_here = 0.25*(u(i, j) + u(i-1, j) + u(i, j+1) + u(i-1, j+1))
-        != stencil -diff(dim=2, at=1/2)/dx :: eta; -interp(dim=1, at=-1/2)*interp(dim=2, at=1/2) :: u
+        != stencil -dt*grav*diff(dim=2, at=1/2)/dx :: eta; -cor*dt*interp(dim=1, at=-1/2)*interp(dim=2, at=1/2) :: u
         != stencil readOnce, pointed :: v
         v(i, j) = v(i, j) - dt*(cor*u_here + grav*(eta(i, j+1) - eta(i, j))/dx)
       end do
@@ -67,8 +67,8 @@ contains
         west = 0.5*(depth(i-1, j) + depth(i, j))*u(i-1, j)
         north = 0.5*(depth(i, j) + depth(i, j+1))*v(i, j)
         south = 0.5*(depth(i, j-1) + depth(i, j))*v(i, j-1)
-        != stencil -diff(dim=1)/dx - diff(dim=2)/dx :: depth; -diff(dim=1, at=-1/2)/dx :: u; readOnce, pointed :: eta
-        != stencil -diff(dim=2, at=-1/2)/dx :: v
+        != stencil -dt*diff(dim=1)/dx - dt*diff(dim=2)/dx :: depth; -dt*diff(dim=1, at=-1/2)/dx :: u
+        != stencil -dt*diff(dim=2, at=-1/2)/dx :: v; readOnce, pointed :: eta
         eta(i, j) = eta(i, j) - dt*(east - west + north - south)/dx
       end do
     end do

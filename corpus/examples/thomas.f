@@ -24,15 +24,14 @@ c     Elimination. Both results share the denominator.
 c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp
 c= stencil readOnce, pointed :: a, b, c
          cp(i) = c(i)/denom
-c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp, dp
-c= stencil pointed :: a; readOnce, pointed :: b, d
+c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp; pointed :: a
+c= stencil -value(dim=1, at=-1) :: dp; readOnce, pointed :: b, d
          dp(i) = (d(i) - a(i)*dp(i-1))/denom
    20 continue
 c     Back substitution.
       x(n) = dp(n)
       do 30 i = n - 1, 1, -1
-c= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: x
-c= stencil readOnce, pointed :: cp, dp
+c= stencil -value(dim=1, at=1) :: x; readOnce, pointed :: cp, dp
          x(i) = dp(i) - cp(i)*x(i+1)
    30 continue
 c     Residual.
@@ -60,7 +59,8 @@ c= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: b
 c= stencil readOnce, forward(depth=1, dim=1) :: c
          cr(i) = gamma*c(i+1)
 c= stencil readOnce, centered(depth=1, dim=1, nonpointed) :: b
-c= stencil readOnce, centered(depth=1, dim=1) :: d; readOnce, pointed :: a, c
+c= stencil value + value(dim=1, at=-1) + value(dim=1, at=1) :: d
+c= stencil readOnce, pointed :: a, c
          dr(i) = d(i) + alpha*d(i-1) + gamma*d(i+1)
    50 continue
 c     What remains couples every second unknown: a gap on both sides of

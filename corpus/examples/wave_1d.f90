@@ -24,13 +24,13 @@ program wave_1d
 
   ! The level before the first is eliminated by symmetry.
   do i = 1, nx - 1
-    != stencil interp(dim=2, at=-1) + 1/2*diff2(dim=1)*interp(dim=2, at=-1) :: u
+    != stencil (value + 1/2*courant2*diff2(dim=1))*value(dim=2, at=-1) :: u
     u(i, 1) = u(i, 0) + 0.5*courant2*(u(i+1, 0) - 2.0*u(i, 0) + u(i-1, 0))
   end do
 
   do k = 1, nt - 1
     do i = 1, nx - 1
-      != stencil interp(dim=2, order=2, points=-2..-1) + diff2(dim=1)*interp(dim=2, at=-1) :: u
+      != stencil interp(dim=2, order=2, points=-2..-1) + courant2*diff2(dim=1)*value(dim=2, at=-1) :: u
       u(i, k+1) = 2.0*(1.0 - courant2)*u(i, k) + courant2*(u(i+1, k) + u(i-1, k)) - u(i, k-1)
     end do
   end do
@@ -40,7 +40,7 @@ program wave_1d
   do i = 1, nx
     slope = u(i, nt) - u(i-1, nt)
     speed = u(i, nt) - u(i, nt-1)
-    != access (backward(depth=1, dim=1)*fixed(at=nt, dim=2) + fixed(at=nt-1, dim=2))*pointed :: u
+    != access (backward(depth=1, dim=1) + backward(depth=1, dim=2))*pointed :: u
     energy = energy + 0.5*(slope**2 + speed**2)
   end do
 

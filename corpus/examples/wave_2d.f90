@@ -38,7 +38,8 @@ program wave_2d
       do i = 1, n - 1
         lap = now(i-1, j) + now(i+1, j) + now(i, j-1) + now(i, j+1) - 4.0*now(i, j)
         loss = 0.5*sponge(i)
-        != stencil 2*value + diff2(dim=1) + diff2(dim=2) :: now; readOnce, pointed :: before, sponge
+        != stencil 2*value + c2*diff2(dim=1) + c2*diff2(dim=2) :: now
+        != stencil readOnce, pointed :: before, sponge
         after(i, j) = (2.0*now(i, j) - (1.0 - loss)*before(i, j) + c2*lap)/(1.0 + loss)
       end do
     end do

@@ -29,7 +29,8 @@ program wave_3d
           sum_x = p(i-1, j, k) + p(i+1, j, k)
           sum_y = p(i, j-1, k) + p(i, j+1, k)
           sum_z = p(i, j, k-1) + p(i, j, k+1)
-          != stencil 2*value + diff2(dim=1) + diff2(dim=2) + diff2(dim=3) :: p; readOnce, pointed :: p_old
+          != stencil 2*value + lambda2*diff2(dim=1) + lambda2*diff2(dim=2) + lambda2*diff2(dim=3) :: p
+          != stencil readOnce, pointed :: p_old
           p_new(i, j, k) = (2.0 - 6.0*lambda2)*p(i, j, k) - p_old(i, j, k) + lambda2*(sum_x + sum_y + sum_z)
         end do
       end do

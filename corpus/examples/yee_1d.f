@@ -33,7 +33,7 @@ c= stencil backward(depth=1, dim=1) :: e
          e(n) = eright - 0.6*(e(n-1) - e(n))
          e(40) = e(40) + exp(-((k - 40.0)/12.0)**2)
          do 30 i = 0, n - 1
-c= stencil -diff(dim=1, at=1/2) :: e; readOnce, pointed :: h
+c= stencil -cn*diff(dim=1, at=1/2) :: e; readOnce, pointed :: h
             h(i) = h(i) - cn*(e(i+1) - e(i))
    30    continue
   100 continue

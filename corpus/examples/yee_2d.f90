@@ -39,7 +39,7 @@ program yee_2d
     do j = 1, ny - 1
       do i = 1, nx - 1
         curl = ex(i, j) - ex(i, j-1) - ey(i, j) + ey(i-1, j)
-        != stencil diff(dim=2, at=-1/2) :: ex; -diff(dim=1, at=-1/2) :: ey; readOnce, pointed :: hz
+        != stencil courant*diff(dim=2, at=-1/2) :: ex; -courant*diff(dim=1, at=-1/2) :: ey; readOnce, pointed :: hz
         hz(i, j) = hz(i, j) + courant*curl
       end do
     end do

@@ -19,7 +19,7 @@ contains
     integer, intent(in) :: m
     integer :: i
     do i = 2, n - 1
-      != stencil interp(dim=2, at=-1)*(value + r*diff2(dim=1)) :: u
+      != stencil value(dim=2, at=-1)*(value + r*diff2(dim=1)) :: u
       u(i,m+1) = u(i,m) + r*(u(i-1,m) - 2*u(i,m) + u(i+1,m))
     end do
   end subroutine levels

@@ -3,10 +3,10 @@
 
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::{Contents, Finding, Report, Severity, edit, rules};
-use camfort_project::analysis::{Analysis, Session};
+use camfort_project::analysis::{Analysis, Session, analyse};
 use camfort_project::workspace::FileView;
 use camfort_stencil::attach::may_have_checked_comments;
-use camfort_stencil::{Check, CheckCounts, CheckOptions, CheckOutcome};
+use camfort_stencil::{Check, CheckCounts, CheckOptions, CheckOutcome, StencilOptions, Verdict};
 use clap::Args;
 
 use super::Exit;
@@ -23,7 +23,7 @@ use super::terminal::Terminal;
 pub(super) const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
-  camfort-rs check --require schemes src/       also report missing specifications
+  camfort-rs check src/ --require               also report missing specifications
   camfort-rs check --diff --fix-code a.f90      show the repairs of the code that are certain
   camfort-rs check --since main src/            report only the findings that this branch added
   camfort-rs check --baseline known.txt src/    hide known findings (see --write-baseline)
@@ -108,7 +108,7 @@ pub(super) trait FindingCommand: Sync {
 /// The advice for a user who expects `check` to look for bugs in code without specifications.
 const NO_SPECIFICATIONS_ADVICE: &str = "\
 help: `check` only verifies stencil specifications, and found none
-      `camfort-rs lint` finds bugs without them, and `camfort-rs infer --diff` proposes some";
+      `camfort-rs infer` inserts them (--diff shows them first), and `camfort-rs lint` finds bugs without them";
 
 const UPDATE_ADVICE: &str = "help: if the code is right, `camfort-rs infer --update` rewrites the comments";
 
@@ -131,19 +131,38 @@ impl FindingCommand for CheckOptions {
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
         let CheckOutcome { findings, verdicts, .. } = session.analyse(view);
-        (findings, verdicts.into())
+        let may_need_paper = !self.stencils.paper
+            && !verdicts.has_short_forms
+            && verdicts.count(Verdict::Holds) < verdicts.specification_count;
+        let paper_files = usize::from(may_need_paper && holds_as_in_paper(view, &self.stencils));
+        (findings, CheckCounts { paper_files, ..verdicts.into() })
     }
 
     fn summary_text(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {
-        let sentence = summary.sentence(&summary.counts.summary());
-        match summary.counts {
-            CheckCounts { checked_count: 0, .. } => format!("{sentence}\n{NO_SPECIFICATIONS_ADVICE}"),
-            CheckCounts { has_stale_claims: true, .. } if summary.findings.count_with_severity(Severity::Error) > 0 => {
-                format!("{sentence}\n{UPDATE_ADVICE}")
-            }
-            _ => sentence,
+        let CheckCounts { checked_count, has_stale_claims, paper_files, .. } = summary.counts;
+        let has_errors = summary.findings.count_with_severity(Severity::Error) > 0;
+        let mut lines = vec![summary.sentence(&summary.counts.summary())];
+        if checked_count == 0 {
+            lines.push(NO_SPECIFICATIONS_ADVICE.to_owned());
         }
+        if has_errors && paper_files > 0 {
+            lines.push(format!(
+                "help: the comments in {} hold only with `--paper`; use it if CamFort or `infer --paper` wrote them",
+                counted(paper_files, "file")
+            ));
+        }
+        if has_errors && has_stale_claims {
+            lines.push(UPDATE_ADVICE.to_owned());
+        }
+        lines.join("\n")
     }
+}
+
+/// Returns whether all specifications of a file hold with `--paper`.
+fn holds_as_in_paper(view: &FileView<'_>, options: &StencilOptions) -> bool {
+    let stencils = StencilOptions { paper: true, finds_hints: false, ..options.clone() };
+    let verdicts = analyse::<Check>(view, CheckOptions { stencils, ..CheckOptions::default() }).verdicts;
+    verdicts.count(Verdict::Holds) == verdicts.specification_count
 }
 
 /// The findings of a file that are to be reported, and its counts.

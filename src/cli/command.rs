@@ -33,8 +33,8 @@ pub(super) struct Arguments {
 pub(super) enum Command {
     /// Infer stencil specifications and insert them as comments above their statements
     ///
-    /// By default, an array gets a specification if an assignment combines its elements to a scheme, such as a
-    /// difference or a mean. `--annotate neighbours` writes more comments, with which `check` catches more slips.
+    /// By default, every statement that reads a neighbour gets a comment. `--annotate schemes` writes fewer comments,
+    /// with which `check` catches fewer slips.
     ///
     /// Files are modified in place unless you pass --diff, --report or --output. Only comment lines change. A file
     /// whose existing specifications contradict its code is not modified, unless you pass --update.

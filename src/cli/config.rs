@@ -83,6 +83,8 @@ pub(super) struct Config {
     pub annotate: Option<Located<EnumValue<Annotation>>>,
     /// Whether `infer` also specifies fixed indices in a dimension where every read has a fixed index.
     pub fixed: Option<Located<bool>>,
+    /// Whether `infer` writes only regions, and no operators.
+    pub regions: Option<Located<bool>>,
     /// The character after the comment sign in inserted specifications.
     pub marker: Option<Located<EnumValue<MarkerArgument>>>,
     /// The maximum length of a comment line that `infer` inserts. By default, lines are not wrapped.
@@ -288,6 +290,7 @@ impl Config {
             paper: self.paper.or(other.paper),
             annotate: self.annotate.or(other.annotate),
             fixed: self.fixed.or(other.fixed),
+            regions: self.regions.or(other.regions),
             marker: self.marker.or(other.marker),
             line_length: self.line_length.or(other.line_length),
             rule_url: self.rule_url.or(other.rule_url),

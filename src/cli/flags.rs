@@ -30,6 +30,7 @@ pub(super) struct Flags {
     pub solver: Option<DecisionProcedure>,
     pub paper: bool,
     pub fixed: bool,
+    pub regions: bool,
     pub marker: Option<MarkerArgument>,
     pub line_length: Option<NonZeroUsize>,
     pub format: Option<Format>,

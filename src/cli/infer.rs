@@ -78,12 +78,15 @@ pub(super) struct InferArguments {
     /// Infer only for this array
     #[arg(long, value_name = "NAME", hide_short_help = true)]
     pub array: Option<String>,
-    /// Choose the arrays to annotate; --paper implies `all` [default: schemes]
+    /// Choose the arrays to annotate; --paper implies `all` [default: neighbours]
     #[arg(long, value_parser = Annotation::parser(), value_name = "LEVEL")]
     pub annotate: Option<Annotation>,
     /// Annotate every array computation, like `--annotate all`
     #[arg(long, conflicts_with = "annotate", hide_short_help = true)]
     pub all: bool,
+    /// Write only regions, which state the offsets that are read, and no operators, which also state their weights
+    #[arg(long)]
+    pub regions: bool,
     /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
     /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
     #[arg(long, hide_short_help = true)]
@@ -184,7 +187,7 @@ impl InferTask {
         let is_digest =
             mode == InferMode::Report && settings.format == Format::Full && !lists_every_specification(arguments);
         let selection = ReportSelection {
-            specifications: mode == InferMode::Report && !is_digest,
+            specifications: mode == InferMode::Report && !is_digest || settings.format == Format::Html,
             weights: arguments.list,
             reasons: arguments.why,
         };
@@ -199,6 +202,10 @@ impl InferTask {
             output_settings.output.lowest_severity = Severity::Note;
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
+        if let (true, Some(required)) = (arguments.update, settings.require) {
+            // An update must satisfy `check`.
+            infer_options.stencils.annotation = infer_options.stencils.annotation.max(required);
+        }
         infer_options.omits_pointwise = mode != InferMode::Report
             && arguments.array.is_none()
             && !(arguments.why || options.statistics || settings.format.includes_all_findings());
@@ -450,7 +457,11 @@ impl Task for InferTask {
             edits.push(FileEdit { path, old, new, insertion_count: 0, changed_claims });
         }
         edits.sort_by(|left, right| left.path.cmp(&right.path));
-        let mut outcome = FileOutcome { notes: self.revisions.take_notes(), ..FileOutcome::default() };
+        let mut outcome = FileOutcome::default();
+        let unchecked = self.revisions.take_unchecked();
+        if let Some(path) = unchecked.first().map(|finding| finding.location.path.clone()) {
+            outcome.report = self.output_settings.output.render(Report::from_findings(&path, None, unchecked));
+        }
         for edit in edits {
             if let Err(error) = self.write(edit, &mut outcome) {
                 outcome.failures.push(format!("{error:#}"));
@@ -481,6 +492,7 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
     let flags = Flags {
         annotate: arguments.annotate.or(arguments.all.then_some(Annotation::All)),
         fixed: arguments.fixed,
+        regions: arguments.regions,
         marker: arguments.marker,
         line_length: arguments.line_length,
         ..run::common_flags(paths, source, output_options)

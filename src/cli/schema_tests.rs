@@ -94,6 +94,7 @@ solver = "native"
 paper = true
 annotate = "neighbours"
 fixed = true
+regions = true
 marker = "!"
 line-length = 100
 rule-url = "https://example.org/rules/{code}.html"

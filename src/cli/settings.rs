@@ -149,12 +149,13 @@ impl Settings {
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
         let solver = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
         let paper = merge.switch("paper", flags.paper, &config.paper);
-        let annotation = merge.choice("annotate", flags.annotate, &config.annotate, Annotation::Schemes);
+        let annotation = merge.choice("annotate", flags.annotate, &config.annotate, Annotation::Neighbours);
         // The paper knows only one level.
         let effective = |level| if paper { Annotation::All } else { level };
         let required_level = flags.require.map(|level| level.unwrap_or(Some(annotation)));
         let require = merge.choice("require", required_level, &config.require, None).map(effective);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
+        let regions = merge.switch("regions", flags.regions, &config.regions);
         let marker = merge.choice("marker", flags.marker, &config.marker, MarkerArgument::Equals);
         let line_length = merge.line_length(flags.line_length, &config.line_length);
         let rule_url = merge.rule_url(&config.rule_url);
@@ -196,6 +197,7 @@ impl Settings {
                 paper,
                 annotation: effective(annotation),
                 fixed,
+                regions,
                 marker: marker.character(),
                 line_length,
                 lists_reads,

@@ -6,13 +6,16 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::ensure;
-use camfort_diagnostics::Location;
+use camfort_diagnostics::{Finding, sort_findings};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::check::StaleClaim;
 use camfort_stencil::infer::RequestedArrays;
 use camfort_stencil::upkeep::CommentedText;
 use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions, rules};
+
+const KEPT_ADVICE: &str = "The specification was kept. If it is true, write '! camfort: allow(S018)' above it; \
+                           otherwise delete it, and run `infer` again";
 
 /// The specifications that are deleted before inference.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -37,8 +40,8 @@ pub(super) struct Revision {
 #[derive(Debug, Default)]
 pub(super) struct Revisions {
     by_resolved_path: Mutex<BTreeMap<PathBuf, Revision>>,
-    /// The notes on the operators that were kept because they are only not checked.
-    notes: Mutex<BTreeMap<Location, BTreeSet<String>>>,
+    /// The findings for the specifications that were kept because they are only not checked.
+    unchecked: Mutex<Vec<Finding>>,
 }
 
 /// A file with specifications to delete, as one of its includers sees it.
@@ -70,7 +73,7 @@ impl Revisions {
         let mut candidates: BTreeMap<PathBuf, Candidate> = BTreeMap::new();
         let find = |_: &PathBuf, view: &FileView<'_>| {
             let outcome = (upkeep == Upkeep::Update).then(|| session.analyse(view));
-            outcome.iter().for_each(|outcome| self.note_unchecked_operators(outcome));
+            outcome.iter().for_each(|outcome| self.record_unchecked(outcome));
             find_candidates(outcome, view)
         };
         driver.for_each_file(project, files, PathBuf::as_path, find, |_, found| {
@@ -109,23 +112,19 @@ impl Revisions {
         Ok(has_changes.then(|| project.options().files.clone().with_overlay(overlay)))
     }
 
-    fn note_unchecked_operators(&self, outcome: &CheckOutcome) {
-        for (location, code, message) in &outcome.verdicts.unchecked_operators {
-            let (path, line) = (location.path.display(), location.start.line);
-            let note = format!(
-                "{path}:{line}: {message}. The operator was kept: if it is true, write '! camfort: allow({code})' above \
-                 it, and otherwise delete it"
-            );
-            self.notes.lock().unwrap_or_else(PoisonError::into_inner).entry(location.clone()).or_default().insert(note);
-        }
+    /// Records the findings of `check` that an update neither removes nor finds itself. Such a specification may be
+    /// true, and say more than any inferred one.
+    fn record_unchecked(&self, outcome: &CheckOutcome) {
+        let findings = outcome.findings.iter().filter(|finding| finding.rule == &rules::NOT_CHECKED);
+        let with_advice = findings.map(|finding| Finding { help: Some(KEPT_ADVICE.into()), ..finding.clone() });
+        self.unchecked.lock().unwrap_or_else(PoisonError::into_inner).extend(with_advice);
     }
 
-    /// Removes and returns the notes on the operators that were kept, in source order.
-    pub(super) fn take_notes(&self) -> Vec<String> {
-        std::mem::take(&mut *self.notes.lock().unwrap_or_else(PoisonError::into_inner))
-            .into_values()
-            .flatten()
-            .collect()
+    /// Removes and returns the findings for the specifications that were kept, in source order.
+    pub(super) fn take_unchecked(&self) -> Vec<Finding> {
+        let mut findings = std::mem::take(&mut *self.unchecked.lock().unwrap_or_else(PoisonError::into_inner));
+        sort_findings(&mut findings);
+        findings
     }
 
     /// Returns the arrays whose specifications were deleted.
@@ -133,7 +132,7 @@ impl Revisions {
         let arrays =
             |Revision { original, revised, .. }: &Revision| original.lost_arrays(&original.with_bytes(revised.clone()));
         let revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);
-        revisions.iter().map(|(path, revision)| (path.clone(), BTreeSet::from_iter(arrays(revision)))).collect()
+        revisions.iter().map(|(path, revision)| (path.clone(), arrays(revision))).collect()
     }
 
     /// Removes and returns the revision of a file.

@@ -226,9 +226,10 @@ fn computations(
     lines: impl Fn(Option<&InferredComputation>) -> Vec<LineInsertion>,
 ) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
+    let roots = input.inference.clone().selected(Annotation::All, covered_arrays, |_| Default::default());
     let inferences: HashMap<_, &InferredComputation> =
-        input.inference.computations.iter().map(|computation| (computation.id(), computation)).collect();
-    let selection = input.inference.clone().selected(level, covered_arrays, |_, _| false);
+        roots.computations.iter().map(|computation| (computation.id(), computation)).collect();
+    let selection = input.inference.clone().selected(level, covered_arrays, |_| Default::default());
     let selected: HashMap<_, &InferredComputation> = selection
         .computations
         .iter()
@@ -238,7 +239,7 @@ fn computations(
     let is_in_input_file =
         |computation: &&Computation| tree.source.texts.is_in_root(tree.statements[computation.statement].span);
     let describe = |computation: &Computation| {
-        let inference = inferences.get(&computation.id()).copied();
+        let inference = inferences.get(&computation.id()).or(selected.get(&computation.id())).copied();
         AssistedComputation {
             location: input.statement_location(computation.statement),
             unit: tree.unit_path(computation.unit),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use camfort_diagnostics::counts::{Additive, count_table, counted};
 
-use super::infer::{Inference, InferredComputation, Reason, UnspecifiedArray};
+use super::infer::{Inference, InferredComputation, Omission, Reason, UnspecifiedArray};
 use crate::check::{SpecificationVerdicts, Verdict};
 
 /// The numbers of specifications that `check` reports in its summary.
@@ -17,6 +17,8 @@ pub struct CheckCounts {
     pub unchecked_count: usize,
     /// Whether `infer --update` would replace or delete a specification.
     pub has_stale_claims: bool,
+    /// The number of files whose specifications fail, but all hold by the rules of the paper.
+    pub paper_files: usize,
 }
 
 impl Additive for CheckCounts {
@@ -25,6 +27,7 @@ impl Additive for CheckCounts {
         self.holding_count += other.holding_count;
         self.unchecked_count += other.unchecked_count;
         self.has_stale_claims |= other.has_stale_claims;
+        self.paper_files += other.paper_files;
     }
 }
 
@@ -35,6 +38,7 @@ impl From<SpecificationVerdicts> for CheckCounts {
             holding_count: verdicts.count(Verdict::Holds),
             unchecked_count: verdicts.count(Verdict::NotChecked),
             has_stale_claims: !verdicts.stale_claims.is_empty(),
+            paper_files: 0,
         }
     }
 }
@@ -73,6 +77,8 @@ pub struct InferenceCounts {
     specifications: usize,
     /// The number of arrays without a specification, for each reason.
     unspecified: BTreeMap<Reason, usize>,
+    /// The number of arrays that the level of annotation leaves without a specification, for each reason.
+    omitted: BTreeMap<Omission, usize>,
     /// The number of comment lines that were inserted, or would be inserted.
     pub insertions: usize,
     /// The number of claims that an update changed or deleted, or would.
@@ -94,6 +100,9 @@ impl Additive for InferenceCounts {
         for (&reason, count) in &other.unspecified {
             *self.unspecified.entry(reason).or_default() += count;
         }
+        for (&omission, count) in &other.omitted {
+            *self.omitted.entry(omission).or_default() += count;
+        }
     }
 }
 
@@ -105,6 +114,11 @@ impl InferenceCounts {
         for array in computations.iter().flat_map(|computation| &computation.unspecified) {
             *unspecified.entry(array.reason).or_default() += 1;
         }
+        let mut omitted = BTreeMap::new();
+        for array in computations.iter().flat_map(|computation| &computation.omitted) {
+            *omitted.entry(array.omission).or_default() += 1;
+        }
+        omitted.remove(&Omission::Elsewhere);
         let count = |accepts: fn(&InferredComputation) -> bool| {
             computations.iter().filter(|computation| accepts(computation)).count()
         };
@@ -115,8 +129,9 @@ impl InferenceCounts {
             linear_computations: count(|computation| !computation.unspecified.iter().any(is_not_linear)),
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
+            omitted,
             pointwise_computations: count(is_left_alone),
-            simple_computations: count(|computation| computation.has_no_scheme),
+            simple_computations: count(|computation| computation.omission() == Some(Omission::NoScheme)),
             omitted_arrays: computations
                 .iter()
                 .filter(|computation| !is_left_alone(computation))
@@ -172,12 +187,14 @@ impl InferenceCounts {
     /// Formats the number of arrays without a specification for each reason, the most frequent first.
     pub fn reason_table(&self) -> String {
         let reasons = self.unspecified.iter().map(|(reason, &count)| (count, reason.name(), reason.explanation()));
-        count_table("array", " without a specification", reasons.collect())
+        let omissions = self.omitted.iter().map(|(omission, &count)| (count, omission.name(), omission.explanation()));
+        count_table("array", " without a specification", reasons.chain(omissions).collect())
     }
 }
 
+/// Returns whether a computation has no comment because its own subscripts name no neighbour.
 fn is_left_alone(computation: &InferredComputation) -> bool {
-    computation.is_skipped || computation.is_pointwise && computation.specifications.is_empty()
+    matches!(computation.omission(), Some(Omission::NoNeighbour | Omission::Elsewhere))
 }
 
 /// Returns whether an array lacks a specification because it is read only at fixed indices, and so is not a stencil.

@@ -29,10 +29,12 @@ pub struct StencilOptions {
     /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
     /// docs/reference/semantics.md.
     pub paper: bool,
-    /// The arrays that `infer` annotates. The default is all of them, but that of the command is `schemes`.
+    /// The arrays that `infer` annotates. The default is all of them, but that of the command is `neighbours`.
     pub annotation: Annotation,
     /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
+    /// Whether to infer only regions, and no operators.
+    pub regions: bool,
     /// The marker of inserted comments: `=`, `!`, `>` or `<`.
     pub marker: char,
     /// The maximum length of an inserted line. By default, it follows the other lines of each file.
@@ -57,6 +59,7 @@ impl Default for StencilOptions {
             paper: false,
             annotation: Annotation::All,
             fixed: false,
+            regions: false,
             marker: '=',
             line_length: None,
             lists_reads: false,
@@ -176,9 +179,14 @@ impl Stencils {
             AnalysisDepth::Lines => Selection::SpecifiedLines,
             AnalysisDepth::Specified => Selection::SpecifiedUnits,
             AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
-            AnalysisDepth::Computations | AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
+            AnalysisDepth::Computations => Selection::Roots,
+            AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
         };
-        let request = Request { paper_mode, selection, is_wanted, library };
+        let operators =
+            file.specifications.attached.iter().filter(|comment| comment.specification.operator().is_some());
+        let operator_statements = BTreeSet::from_iter(operators.map(|comment| comment.statement));
+        let has_operator = &|statement| operator_statements.contains(&statement);
+        let request = Request { paper_mode, selection, is_wanted, has_operator, library };
         file.computations =
             computations::computations(analysed_view.tree(), analysed_view.names(), &specified_statements, request);
         let builds = (!paper_mode && !file.computations.is_empty())

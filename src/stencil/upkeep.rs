@@ -5,7 +5,7 @@
 //!
 //! The edits work on the lines of a file, so that they reach every preprocessor branch.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::edit::{LineChange, LineInsertion, apply_changes, apply_insertions};
 use camfort_source::c_comments;
@@ -184,14 +184,18 @@ impl CommentedText {
         old_claims.into_iter().filter_map(change).collect()
     }
 
-    /// Returns the arrays that have lost their specification in a revised text, each as the line of its statement in
-    /// that text and its lower-case name.
-    pub fn lost_arrays(&self, revised: &CommentedText) -> Vec<(u32, String)> {
+    /// Returns the lower-case names of the arrays that have lost their specification in a revised text, by the line of
+    /// their statement in that text.
+    pub fn lost_arrays(&self, revised: &CommentedText) -> BTreeMap<u32, BTreeSet<String>> {
         let key = |claim: Claim| (claim.anchor, claim.array.to_ascii_lowercase());
         let remaining: BTreeSet<_> = revised.claims().into_iter().map(key).collect();
-        let lost = self.claims().into_iter().map(key).filter(|key| !remaining.contains(key));
-        let statement_line = |anchor: u32| revised.code_lines[anchor as usize..].iter().find_map(|line| *line);
-        lost.filter_map(|(anchor, name)| Some((statement_line(anchor)?, name))).collect()
+        let mut lost = BTreeMap::<u32, BTreeSet<String>>::new();
+        for (anchor, name) in self.claims().into_iter().map(key).filter(|key| !remaining.contains(key)) {
+            if let Some(line) = revised.code_lines[anchor as usize..].iter().find_map(|line| *line) {
+                lost.entry(line).or_default().insert(name);
+            }
+        }
+        lost
     }
 
     /// Returns the claims in source order.

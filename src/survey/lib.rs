@@ -116,7 +116,9 @@ fn assignment(
         let other_length = array.as_ref().ok().and_then(|access| access.other_length).map(|_| Reason::SectionLength);
         let obstacle = insertion_points.obstacle(computation, spelling).or(other_length);
         let specifications = match (array, obstacle) {
-            (Ok(access), None) => outcome::specifications(access, Language { paper: paper_mode, fixed: false }),
+            (Ok(access), None) => {
+                outcome::specifications(access, Language { paper: paper_mode, ..Language::default() })
+            }
             _ => Vec::new(),
         };
         let outcome = match (array, obstacle) {

@@ -97,11 +97,11 @@ pub fn on_terminal(folder: &Folder, arguments: &str, answers: &str) -> (i32, Str
     (outcome.status, outcome.output)
 }
 
-/// Returns a text after `infer --annotate neighbours`. `check` must accept it, and require nothing more.
+/// Returns a text after `infer`. `check` must accept it, and require nothing more.
 pub fn annotated(text: &str) -> String {
     let folder = Folder::with(&[("a.f90", text)]);
-    assert_eq!(folder.run(&["infer", "--annotate", "neighbours"]).status, 0);
-    let checked = folder.run(&["check", "--require", "neighbours"]);
+    assert_eq!(folder.run(&["infer"]).status, 0);
+    let checked = folder.run(&["check", "--require"]);
     assert_eq!((checked.status, checked.output.as_str()), (0, ""));
     folder.text("a.f90")
 }

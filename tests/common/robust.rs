@@ -7,7 +7,7 @@ use super::limited::run_limited;
 
 /// Runs inference on a file, and returns the output.
 pub fn run(path: &Path) -> String {
-    run_command(&["infer", "--annotate", "neighbours", "--report", "--why"], path)
+    run_command(&["infer", "--report", "--why"], path)
 }
 
 /// Runs a command on a file, and returns the output.

@@ -2,7 +2,7 @@
 //! inserted again, and the result must equal the file.
 //!
 //! There is one test for each file in `corpus` and in these folders of `tests/fixtures`: `infer`, `paper` (with
-//! `--paper`) and `slips` (which have unparsable statements).
+//! `--paper`), `regions` (with `--regions`) and `slips` (which have unparsable statements).
 
 use std::path::{Path, PathBuf};
 
@@ -15,7 +15,13 @@ use libtest_mimic::{Failed, Trial};
 pub fn trials() -> Vec<Trial> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut trials = Vec::new();
-    for folder in ["tests/fixtures/infer", "tests/fixtures/paper", "tests/fixtures/slips", "corpus/examples"] {
+    for folder in [
+        "tests/fixtures/infer",
+        "tests/fixtures/paper",
+        "tests/fixtures/regions",
+        "tests/fixtures/slips",
+        "corpus/examples",
+    ] {
         for path in fortran_files(&root.join(folder)) {
             let name = path.strip_prefix(root).unwrap_or(&path).display().to_string();
             if folder == "corpus/examples" {
@@ -73,7 +79,8 @@ fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
 
 fn specified_file(path: &Path) -> Result<(), Failed> {
     let paper = path.parent().is_some_and(|parent| parent.ends_with("fixtures/paper"));
-    let stencils = StencilOptions { paper, ..StencilOptions::default() };
+    let regions = path.parent().is_some_and(|parent| parent.ends_with("fixtures/regions"));
+    let stencils = StencilOptions { paper, regions, ..StencilOptions::default() };
     specified(path, &std::fs::read(path)?, InferOptions { stencils, ..InferOptions::default() })
 }
 

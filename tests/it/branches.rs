@@ -162,16 +162,16 @@ end subroutine
 #[test]
 fn infer_annotates_the_statements_on_which_all_configurations_agree() {
     let folder = Folder::with(&[("s.F90", SCHEMES), ("smooth.h", "do i = 1, n\n  b(i) = a(i-1) + a(i)\nend do\n")]);
-    let report = folder.run(&["infer", "--annotate", "neighbours", "--report", "--why"]);
+    let report = folder.run(&["infer", "--all", "--report", "--why"]);
     assert_eq!(report.output.matches("configurations-differ").count(), 1, "{}", report.output);
-    assert_eq!(folder.run(&["infer", "--annotate", "neighbours"]).status, 0);
+    assert_eq!(folder.run(&["infer", "--all"]).status, 0);
     let comment = "    != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
     assert_eq!(folder.text("s.F90"), SCHEMES.replace("    c(i)", &format!("{comment}    c(i)")));
     assert!(folder.text("smooth.h").contains("(dim=1, at=-1/2) :: a"));
     let checked = folder.run(&["check", "--require", "all"]);
     assert_eq!((checked.output.as_str(), checked.status), ("", 0));
     assert!(checked.notes.contains("2 specifications, all hold"), "{}", checked.notes);
-    assert!(folder.run(&["infer"]).notes.contains("nothing to insert"));
+    assert!(folder.run(&["infer", "--all"]).notes.contains("nothing to insert"));
     let primary = folder.run(&["check", "--primary-only"]);
     assert_eq!((primary.output.as_str(), primary.status), ("", 0));
     assert!(primary.notes.contains("not checked"), "{}", primary.notes);
@@ -233,7 +233,7 @@ fn a_specification_is_not_rewritten_for_one_configuration() {
     assert!(outcome.status == 1 && outcome.output.contains("when AHEAD is defined"), "{}", outcome.output);
     assert!(!outcome.output.contains("\"changes\""), "{}", outcome.output);
     assert_eq!((folder.run(&["infer", "--update"]).status, folder.run(&["check"]).status), (0, 0));
-    assert!(!folder.text("s.F90").contains("backward"), "{}", folder.text("s.F90"));
+    assert!(!folder.text("s.F90").contains(comment), "{}", folder.text("s.F90"));
 }
 
 #[test]

@@ -75,7 +75,7 @@ fn the_first_command_of_the_readme_shows_comments_and_changes_no_file() {
     let result = Folder::with(&[]).run_in(root().to_str().unwrap(), &command.split_whitespace().collect::<Vec<_>>());
     assert_eq!(result.status, 0, "{}", result.notes);
     assert!(result.output.lines().filter(|line| line.starts_with('+') && line.contains("= stencil ")).count() >= 4);
-    assert!(result.output.contains("-diff("), "an operator");
+    assert!(result.output.contains("*diff("), "an operator");
     assert!(result.output.contains(" centered("), "a region");
     assert!(sources().eq(before));
 }

@@ -122,8 +122,8 @@ mod long {
         let mut variants = Vec::new();
         for number in 0..3000 {
             let mut variant = right.clone();
-            // Purely random variants are almost never close to the original. So some are permutations, some differ in one
-            // or two subscripts, and the rest are random.
+            // Purely random variants are almost never close to the original. So some are permutations, some differ in
+            // one or two subscripts, and the rest are random.
             for position in (1..variant.len()).rev() {
                 variant.swap(position, random(position as u64 + 1) as usize);
             }

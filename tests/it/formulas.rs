@@ -201,19 +201,19 @@ fn advice_is_given_only_if_it_is_plausible() {
 fn infer_states_the_spacing_or_nothing() {
     for (body, expected) in [
         ("d(i) = (q(i+1) - q(i))*rdx", "rdx*diff(dim=1, at=1/2) :: q"),
-        ("d(i) = (q(i+1) - q(i))*rdx/c", "diff(dim=1, at=1/2) :: q"),
+        ("d(i) = (q(i+1) - q(i))*rdx/c", "rdx*diff(dim=1, at=1/2) :: q"),
         ("d(i) = (q(i+1) - q(i))*u(i)/h(i)", "diff(dim=1, at=1/2) :: q"),
         ("d(i) = (q(i+1) - q(i))/n", "diff(dim=1, at=1/2) :: q"),
         ("e(i,j) = (p(i+1,j) - p(i,j))/h(j)", "diff(dim=1, at=1/2) :: p"),
         ("e(i,j) = (p(i+1,j) - p(i,j))*u(j)/h(i)", "diff(dim=1, at=1/2)/h :: p"),
-        ("k = int(u(i))\nd(i) = q(k) + c*(q(k+1) - q(k))", ""),
-        ("e(i,j) = p(j+1,i) - p(j,i)", ""),
+        ("k = int(u(i))\nd(i) = q(k) + c*(q(k+1) - q(k))", "value + diff(dim=1, free, at=1/2) :: q"),
+        ("e(i,j) = p(j+1,i) - p(j,i)", "diff(dim=1, along=2, at=1/2)*value(dim=2, along=1) :: p"),
         ("d(i) = p(i,n) - p(i,n-1)", "diff(dim=2, free, at=-1/2) :: p"),
         ("d(i) = 2*u(i)*q(i) + 4*c*dy*(q(i+1) - q(i-1))", "readOnce, centered(depth=1, dim=1) :: q"),
     ] {
         let text = procedure("real :: e(n,n)", "", body).replace("!= stencil \n", "");
         let folder = Folder::with(&[("a.f90", &text)]);
-        folder.run(&["infer", "--line-length", "120"]);
+        folder.run(&["infer", "--annotate", "schemes", "--line-length", "120"]);
         let text = folder.text("a.f90");
         assert_eq!(
             String::from_iter(text.lines().filter_map(|line| line.strip_prefix("!= stencil "))),

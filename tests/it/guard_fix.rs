@@ -78,7 +78,7 @@ fn an_operator_moves_with_its_dimensions_and_keeps_its_factors() {
             step,
             "0:n-1,m",
             "t(i-1,j) - dy*(t(i-1,j) - t(i-2,j))",
-            "interp(dim=1, at=-1) - dy*diff(dim=1, at=-1, points=-2..-1)",
+            "value(dim=1, at=-1) - dy*diff(dim=1, at=-1, points=-2..-1)",
         ),
     ] {
         let (before, after) = (text("n,m", operator, value), text(bounds, operator, new_value));
@@ -119,14 +119,17 @@ fn the_comment_of_a_statement_that_follows_gets_the_inferred_specification() {
     );
     assert_eq!(
         to("t(nz,nx,ny)", "b(i,j) = t(1,i,j) - t(1,i-1,j)"),
-        format!("{old}+!= stencil diff(dim=2, at=-1/2) :: t\n")
+        format!("{old}+!= stencil readOnce, backward(depth=1, dim=2)*pointed :: t\n")
     );
     // A dimension is removed.
-    assert_eq!(to("t(nx)", "b(i,j) = t(i) - t(i-1)"), format!("{old}+!= stencil diff(dim=1, at=-1/2) :: t\n"));
+    assert_eq!(
+        to("t(nx)", "b(i,j) = t(i) - t(i-1)"),
+        format!("{old}+!= stencil readOnce, backward(depth=1, dim=1) :: t\n")
+    );
     // A lower bound moves, and the loop stays the same.
     assert_eq!(
         to("t(0:nx-1,ny)", "b(i,j) = t(i-1,j) - t(i-2,j)"),
-        format!("{old}+!= stencil diff(dim=1, at=-3/2) :: t\n")
+        format!("{old}+!= stencil readOnce, backward(depth=2, dim=1, nonpointed)*pointed :: t\n")
     );
     // If the code has another fault, the specification is not changed to match it.
     let after = program("t(ny,nx)", "", ROW, "b(i,j) = t(j,i) - t(j,i+1)");
@@ -297,7 +300,7 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r :: t, u\n\
          +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t; \
-         diff(dim=2, at=-1/2) :: u\n"
+         readOnce, backward(depth=1, dim=2)*pointed :: u\n"
     );
 }
 
@@ -315,7 +318,7 @@ fn indices_that_moved_leave_a_region_variable_as_it_is() {
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r :: t\n\
-         +!= stencil diff(dim=1, at=-3/2) :: t\n"
+         +!= stencil readOnce, backward(depth=2, dim=1, nonpointed)*pointed :: t\n"
     );
 }
 

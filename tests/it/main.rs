@@ -45,6 +45,7 @@ mod included;
 mod inputs_fixtures;
 mod inputs_namelists;
 mod inputs_programs;
+#[cfg_attr(not(feature = "long-tests"), expect(dead_code, reason = "only the long tests use all of it"))]
 mod large_inputs;
 mod leaks;
 mod lint_command;
@@ -57,6 +58,7 @@ mod origins;
 mod parallel;
 mod positions;
 mod project;
+mod protection;
 mod reasons;
 mod requires_fixtures;
 mod robust;

@@ -1,4 +1,4 @@
-//! Tests `infer --annotate neighbours`, its short forms, and the origins other than DO variables.
+//! Tests `infer`, its short forms, and the origins other than DO variables.
 
 use std::path::Path;
 

@@ -55,7 +55,7 @@ fn many_labels() {
 fn values_that_flow_around_a_loop() {
     for text in [crate::large_inputs::ring(100), crate::large_inputs::accumulations(100)] {
         let printed = run_text("around.f90", &text);
-        assert!(printed.contains("stencil backward(depth=1, dim=1) :: a"), "{printed}");
+        assert!(printed.contains(" backward(depth=1, dim=1) :: a") && !printed.contains("search-limit"), "{printed}");
     }
 }
 

@@ -191,9 +191,7 @@ fn skipping_pointwise_statements_changes_no_comment() {
         ]);
     }
     for path in directories.into_iter().chain(["."]) {
-        let diff = |option: &str| {
-            folder.run(&["infer", "--annotate", "neighbours", "--diff", "--isolated", option, path]).output
-        };
+        let diff = |option: &str| folder.run(&["infer", "--diff", "--isolated", option, path]).output;
         let quick_diff = diff("--no-cache");
         assert!(quick_diff.lines().any(|line| line.starts_with('+') && line.contains("= stencil")), "{path}");
         assert_eq!(quick_diff, diff("--statistics"), "{path}");

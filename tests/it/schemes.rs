@@ -1,11 +1,8 @@
-//! Tests operators that are written before the code, the gallery, and the default selection of `infer`.
+//! Tests operators that are written before the code, the gallery, and the level `schemes` of `infer`.
 
-use std::collections::BTreeMap;
 use std::fs;
 
-use crate::common::fixtures::edits;
-use crate::common::random::Random;
-use crate::common::{Folder, Ran, fortran_files, root, setting};
+use crate::common::{Folder, Ran, fortran_files, root};
 
 fn run(text: &str, arguments: &[&str]) -> Ran {
     Folder::with(&[("a.f90", text)]).run(arguments)
@@ -164,7 +161,7 @@ fn a_wrong_factor_or_grid_is_explained() {
 }
 
 #[test]
-fn infer_writes_only_schemes_by_default_and_gives_them_no_false_name() {
+fn the_level_schemes_selects_two_elements_with_an_operator_or_three() {
     for (body, expected) in [
         ("d(i) = k(i)*(q(i+1) - q(i))/dx", "diff(dim=1, at=1/2)/dx :: q"),
         ("r = 1/dx\nd(i) = r*r*(q(i+1) - 2*q(i) + q(i-1))", "diff2(dim=1)/dx**2 :: q"),
@@ -175,19 +172,19 @@ fn infer_writes_only_schemes_by_default_and_gives_them_no_false_name() {
         ("d(i) = k(i)*(q(i+1) - q(i)) - k(i-1)*(q(i) - q(i-1))", "diff2(dim=1) :: q"),
         (
             "e = (k(i+1) + k(i))/2\nw = (k(i) + k(i-1))/2\nd(i) = e*(q(i+1) - q(i)) - w*(q(i) - q(i-1))",
-            "-interp(dim=1, at=-1/2) + interp(dim=1, at=1/2) :: k; diff2(dim=1) :: q",
+            "diff2(dim=1) :: q",
         ),
         ("d(i) = (q(i+1) - q(i))**2", ""),
-        ("d(i) = d(i) + d(i-1)", ""),
-        ("d(i) = ((q(i+1) + q(i))/2)**2", ""),
-        ("d(i) = (q(i+1) + q(i))/(k(i) + c)", ""),
+        ("d(i) = d(i) + d(i-1)", "value + value(dim=1, at=-1) :: d"),
+        ("d(i) = (q(i+1) + q(i))/(k(i) + c)", "2*interp(dim=1, at=1/2) :: q"),
         ("d(i) = q(i+1) + q(i)", "2*interp(dim=1, at=1/2) :: q"),
         ("d(i) = q(i+1)", ""),
+        ("d(i) = c - q(i+1)", ""),
         ("if (q(i+1) - 2*q(i) > q(i-1)) call f(k(i+1) - k(i))", ""),
     ] {
         let folder = Folder::with(&[("a.f90", &procedure("", body))]);
         assert_eq!(folder.run(&["check", "--require", "schemes"]).status, i32::from(!expected.is_empty()), "{body}");
-        folder.run(&["infer", "--line-length", "120"]);
+        folder.run(&["infer", "--annotate", "schemes", "--line-length", "120"]);
         let text = folder.text("a.f90");
         assert_eq!(String::from_iter(text.lines().filter_map(|line| line.strip_prefix("!= stencil "))), expected);
         assert_eq!(folder.run(&["check", "--require", "schemes"]).status, 0, "{text}");
@@ -205,7 +202,12 @@ fn infer_omits_a_divisor_on_which_the_configurations_disagree() {
 
 #[cfg(feature = "long-tests")]
 mod long {
+    use std::collections::BTreeMap;
+
     use super::*;
+    use crate::common::fixtures::edits;
+    use crate::common::random::Random;
+    use crate::common::setting;
 
     /// Splits a text into its words and the other characters.
     fn tokens(text: &str) -> impl Iterator<Item = &str> {

@@ -1,10 +1,8 @@
-//! Tests `infer --update` and `infer --remove`, the layout of comments, and the statement that gets them.
+//! Tests `infer --update` and `infer --remove`, and the layout of comments.
 
 use std::fs;
 
 use crate::common::{Folder, Ran};
-
-const NEIGHBOURS: (&str, &str) = ("camfort.toml", "annotate = \"neighbours\"\n");
 
 fn procedure(body: &str) -> String {
     format!(
@@ -15,7 +13,7 @@ fn procedure(body: &str) -> String {
 /// Updates the comments in a loop body, and returns the new body and the run. Afterwards, `check` must pass and a
 /// second update must change nothing.
 fn updated(body: &str) -> (String, Ran) {
-    let folder = Folder::with(&[("a.F90", &procedure(body)), NEIGHBOURS]);
+    let folder = Folder::with(&[("a.F90", &procedure(body))]);
     let diff = folder.run(&["infer", "--update", "--diff"]).output;
     assert_eq!(folder.text("a.F90"), procedure(body));
     let ran = folder.run(&["infer", "--update"]);
@@ -24,12 +22,6 @@ fn updated(body: &str) -> (String, Ran) {
     assert_eq!(folder.run(&["check"]).output, "", "{text}");
     assert!(folder.run(&["infer", "--update"]).notes.ends_with("nothing to update\n"), "{text}");
     (text.split_once("n - 1\n").unwrap().1.rsplit_once("\nend do").unwrap().0.to_owned(), ran)
-}
-
-fn inferred(body: &str) -> String {
-    let folder = Folder::with(&[("a.f90", &procedure(body)), NEIGHBOURS]);
-    assert_eq!(folder.run(&["infer"]).status, 0);
-    folder.text("a.f90")
 }
 
 #[test]
@@ -43,7 +35,7 @@ fn an_update_rewrites_only_the_stale_claims_and_lists_them() {
 #[test]
 fn an_update_keeps_the_true_comments_that_a_person_wrote() {
     let statement = "b(i) = a(i) + c(i+1)";
-    let new = "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: c\n";
+    let new = "!= stencil value(dim=1, at=1) :: c\n";
     for (comments, kept) in [
         ("!> STENCIL readOnce, Pointed :: a, c\n", "!> STENCIL readOnce, Pointed :: a\n"),
         ("!= stencil readOnce, pointed :: c, a ! why\n", "!= stencil readOnce, pointed :: a ! why\n"),
@@ -87,8 +79,12 @@ fn a_stranded_comment_is_explained_and_moved() {
         let message = format!("stranded above {position}: it seems to belong to line 7");
         assert!(checked.output.contains(&message) && checked.notes.contains("infer --update"), "{}", checked.output);
         let (body, ran) = updated(&body);
-        assert_eq!(body, format!("{before}{comment}{after}"));
-        assert!(ran.notes.ends_with("with 0 changes of meaning\n"), "{}", ran.notes);
+        if before.starts_with("if") {
+            assert_eq!(body, format!("{before}{comment}{after}"));
+            assert!(ran.notes.ends_with("with 0 changes of meaning\n"), "{}", ran.notes);
+        } else {
+            assert_eq!(body, format!("{}{before}{after}", comment.replace("stencil", "access")));
+        }
     }
 }
 
@@ -176,7 +172,7 @@ fn removal_restores_every_byte() {
     let original = b"\xef\xbb\xbf      subroutine s(a, b, n)\r\n      real a(n), b(n)\r\nc caf\xe9 = stencil\r\n\
         !> access to the grid :: all\r\n      do 10 i = 3, n\r\n#ifdef A\r\n      b(i) = max(a(i-1), a(i+2), a(i-3), a(1))\r\n\
         #else\r\n      b(i) = a(i-1)\r\n#endif\r\n10    continue\r\n      end";
-    let folder = Folder::with(&[("camfort.toml", "annotate = \"neighbours\"\n[rules]\nS001 = \"off\"\n")]);
+    let folder = Folder::with(&[("camfort.toml", "[rules]\nS001 = \"off\"\n")]);
     let without_look_alike = String::from_utf8_lossy(original).replace("!> access", "!> way");
     fs::write(folder.path("a.F"), &without_look_alike).unwrap();
     assert_eq!(folder.run(&["infer"]).status, 0);
@@ -193,13 +189,7 @@ fn comments_keep_the_width_of_the_file_or_the_option() {
     let longest_comment = |padding: usize, options: &[&str]| {
         let body = format!("!{}\nb(i) = max(a(i-1), a(i+2), a(i-3), a(1))*c(i+2)*b(i)", "-".repeat(padding));
         let folder = Folder::with(&[("a.f90", &procedure(&body))]);
-        assert_eq!(
-            (
-                folder.run(&[&["infer", "--annotate", "neighbours"], options].concat()).status,
-                folder.run(&["check"]).status
-            ),
-            (0, 0)
-        );
+        assert_eq!((folder.run(&[&["infer"], options].concat()).status, folder.run(&["check"]).status), (0, 0));
         folder.text("a.f90").lines().filter(|line| line.starts_with("!= ")).map(str::len).max().unwrap()
     };
     assert!((61..=80).contains(&longest_comment(0, &[])));
@@ -208,23 +198,38 @@ fn comments_keep_the_width_of_the_file_or_the_option() {
 }
 
 #[test]
-fn a_distant_array_is_specified_where_it_is_read() {
-    let body = |definitions: &str, distance: usize| {
-        format!("{definitions}\n{}b(i) = b(i) + t*r", "continue\n".repeat(distance))
-    };
-    let (slope, factor) = ("t = a(i+1) - a(i)", "r = c(i)");
-    let near = inferred(&body(&format!("{slope}\n{factor}"), 0));
-    assert!(near.contains("!= stencil diff(dim=1, at=1/2) :: a; readOnce, pointed :: b, c\nb(i) ="), "{near}");
-    let distant = inferred(&body(&format!("{slope}\n{factor}"), 7));
-    assert_eq!(distant, procedure(&body(&format!("!= access diff(dim=1, at=1/2) :: a\n{slope}\n{factor}"), 7)));
-    // Only the root shows the weights.
-    let split = inferred(&body("t = a(i+1)\nr = a(i)", 7).replace("t*r", "(t - r)"));
-    assert!(split.matches("!= ").count() == 1 && split.contains(":: a; readOnce, pointed :: b\nb(i) ="), "{split}");
-    let limited = inferred(&body("t = a(i+1)\nr = abs(a(i))*c(i)", 7));
-    assert!(
-        limited.matches("!= ").count() == 2 && limited.contains(":: a\nt =") && limited.contains(":: a\nr ="),
-        "{limited}"
-    );
+fn a_statement_keeps_a_comment_after_a_rename_at_any_level() {
+    for (specification, statement) in [
+        ("readOnce, pointed", "b(i) = a(i)"),
+        ("readOnce, backward(depth=1, dim=1, nonpointed)", "b(i) = a(i-1)"),
+        ("-value(dim=1, at=1)", "b(i) = -a(i+1)"),
+    ] {
+        let text = |array| procedure(&format!("!= stencil {specification} :: {array}\n{statement}"));
+        let folder = Folder::with(&[("a.f90", &text("old"))]);
+        assert_eq!(folder.run(&["infer", "--update", "--annotate", "schemes"]).status, 0);
+        assert_eq!(folder.text("a.f90"), text("a"));
+    }
+}
+
+#[test]
+fn an_update_fails_with_advice_if_check_would_still_fail() {
+    let limited = "!= stencil diff(dim=1, at=1/2) :: a\nb(i) = max(0.0, a(i+1) - a(i))";
+    let included = "k = i\ninclude 'missing.h'\n!= stencil readOnce, pointed :: a\nb(i) = a(k)";
+    for body in [limited, included] {
+        let folder = Folder::with(&[("a.f90", &procedure(body))]);
+        let ran = folder.run(&["infer", "--update"]);
+        assert!(ran.status == 1 && ran.output.contains("otherwise delete it"), "{}{}", ran.output, ran.notes);
+        assert_eq!(folder.text("a.f90"), procedure(body));
+        assert_eq!(folder.run(&["infer", "--update", "--ignore", "S018"]).status, 0);
+    }
+    updated(&format!("! camfort: allow(S018)\n{limited}"));
+}
+
+#[test]
+fn an_update_writes_the_specifications_that_check_requires() {
+    let folder = Folder::with(&[("a.f90", &procedure("b(i) = a(i)")), ("camfort.toml", "require = \"all\"")]);
+    assert_eq!(folder.run(&["check"]).status, 1);
+    assert_eq!((folder.run(&["infer", "--update"]).status, folder.run(&["check"]).status), (0, 0));
 }
 
 #[test]

@@ -190,7 +190,7 @@ fn byte_of_column(line: &str, column: u32) -> usize {
 
 /// Renders one entry: its location, its unit, its source lines and its results. Returns an empty string if it has no
 /// results.
-fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> String {
+pub(super) fn render_entry<E: Entry>(texts: &SourceTexts, entry: &E, palette: &Palette) -> String {
     let conclusions = entry.lines(texts, palette);
     if conclusions.is_empty() {
         return String::new();

@@ -232,7 +232,9 @@ impl Output {
                 render_each(&mut |finding| gitlab::issue(&self.root, finding, fingerprints.next_fingerprint(finding)))
             }
             Format::Html => {
-                DocumentContent::Pieces(html::render_findings(&self.root, report.texts, findings, &selection))
+                let mut pieces = html::render_findings(&self.root, report.texts, findings, &selection);
+                pieces.extend(html::render_listing(&self.root, &report));
+                DocumentContent::Pieces(pieces)
             }
             Format::Junit => {
                 let cases = selection.iter().map(|&number| (number, junit::test_case(&self.root, &findings[number])));

@@ -83,7 +83,9 @@ impl FootprintFormula {
             samples.iter_enumerated().filter(|(id, _)| self.elements[*id].name == array).map(read).collect();
         let has_one_rank = reads.iter().all(|read| read.offsets.len() == reads[0].offsets.len());
         let reads = Some(reads).filter(|reads| has_one_rank && !reads.is_empty())?;
-        ArrayWeights::new(&self.formula, &samples, reads, StatedNames::default()).operator().map(|name| name.sum)
+        let sum = ArrayWeights::new(&self.formula, &samples, reads, StatedNames::default()).operator()?.sum;
+        // A list of single elements says no more than the statement does.
+        sum.terms.iter().any(|term| !term.is_element()).then_some(sum)
     }
 }
 

@@ -71,9 +71,21 @@ impl Operator {
         Operator { derivative, dimension, direction: Direction::Usual, at, order, points, has_cells, grid }
     }
 
-    /// Returns the keyword: `interp`, `diff`, `diff2` and so on.
+    /// Creates `value(dim=…, at=…)`, which selects the element at an offset, in a dimension counted from 1.
+    pub fn shift(dimension: usize, offset: i64) -> Self {
+        Operator::new(0, dimension, i128::from(offset).into())
+    }
+
+    /// Returns whether the operator only selects one element, and so is written as `value(…)`.
+    pub fn is_shift(&self) -> bool {
+        let has_attributes = self.order.is_some() || self.points.is_some() || self.has_cells || self.grid.is_some();
+        self.derivative == 0 && self.at.is_integer() && !has_attributes
+    }
+
+    /// Returns the keyword: `value`, `interp`, `diff`, `diff2` and so on.
     pub fn name(&self) -> String {
         match self.derivative {
+            0 if self.is_shift() => "value".to_owned(),
             0 => "interp".to_owned(),
             1 => "diff".to_owned(),
             derivative => format!("diff{derivative}"),

@@ -24,6 +24,7 @@ pub use difference::{MAX_POINTS, Operator, OperatorError};
 pub use factors::NamedFactors;
 pub use grid::{Grid, GridKind, TRIAL_COUNT, TrialGrid};
 pub use matching::{Mismatch, PartialSums, WeightGroup};
+pub use naming::Vocabulary;
 pub use polynomial::{Monomial, Polynomial, Variable};
 pub use rational::{
     CheckedArithmetic, Rational, decimal_text, last_place, number_text, rounded_fraction, simple_rational,

@@ -7,26 +7,37 @@ use std::collections::BTreeSet;
 
 use super::{CheckedArithmetic, Operator, OperatorSum, Point, Rational, Term, WeightGroup, Weights};
 
+/// The terms that the name of an array's weights may have.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Vocabulary {
+    /// Differences, interpolations, and the element from which they start.
+    Schemes,
+    /// Also any single neighbours, such as `value(dim=1, at=1) - value(dim=2, at=1)`.
+    Elements,
+}
+
 impl OperatorSum {
     /// Returns the name of the groups of an array's weights, if each group has one. The terms state the powers of
-    /// `names`. There is no name if one operator would occur twice, because no reader could tell which term is which.
-    pub fn from_groups(groups: &[&WeightGroup], names: &[&str]) -> Option<Self> {
-        let mut terms: Vec<Term> = Vec::new();
+    /// `names`. There is no name if two terms would differ only in their numbers, because no reader could tell which
+    /// term is which.
+    pub fn from_groups(groups: &[&WeightGroup], names: &[&str], vocabulary: Vocabulary) -> Option<Self> {
         let required_groups = groups.iter().filter(|group| !group.is_optional);
         let parts =
             BTreeSet::from_iter(required_groups.map(|group| (&group.weights, group.factor.restricted_to(names))));
+        let mut terms: Vec<Term> = Vec::new();
         for (weights, names) in &parts {
-            // A shifted element is worth a name as the start of a blend: `f(k-1) + w*(f(k) - f(k-1))`.
-            let start_of_blend = || {
-                let (point, factor) = weights.entries().next().filter(|_| weights.len() == 1)?;
-                let [dimension] = weights.shifted_dimensions()[..] else { return None };
-                let is_slope = |other: &Weights| other.len() == 2 && other.total() == Some(Rational::ZERO);
-                let operator = Operator::new(0, dimension + 1, i128::from(point[dimension]).into());
-                let is_blend = parts.iter().any(|(other, _)| is_slope(other) && other.get(&point) != Rational::ZERO);
-                is_blend.then(|| vec![Term::new(factor, vec![operator])])
+            let name = match OperatorSum::from_weights(weights) {
+                Some(name) => name,
+                None if parts.iter().any(|(scheme, _)| is_start_of(weights, scheme)) => Self::from_elements(weights),
+                None if vocabulary == Vocabulary::Elements && differ_only_in_sign(weights) => {
+                    Self::from_elements(weights)
+                }
+                None => return None,
             };
-            for term in OperatorSum::from_weights(weights).map(|sum| sum.terms).or_else(start_of_blend)? {
-                let term = Some(term).filter(|term| terms.iter().all(|other| other.operators != term.operators))?;
+            for term in name.terms {
+                if terms.iter().any(|other| other.operators == term.operators && other.names == *names) {
+                    return None;
+                }
                 terms.push(Term { names: names.clone(), ..term });
             }
         }
@@ -34,13 +45,26 @@ impl OperatorSum {
         (!sum.terms.is_empty() && sum.validate().is_ok()).then_some(sum)
     }
 
+    /// Returns the sum that has one term for each weight.
+    pub fn from_elements(weights: &Weights) -> Self {
+        OperatorSum::sorted(weights.entries().map(|(point, weight)| Term::new(weight, shifts_to(&point))).collect())
+    }
+
     /// Returns the name of some weights, if they have one. A single shifted element has none.
     pub fn from_weights(weights: &Weights) -> Option<Self> {
-        let dimensions = weights.shifted_dimensions();
-        if weights.is_empty() || weights.len() == 1 && !dimensions.is_empty() {
+        let shift = common_offsets(weights)?;
+        let shifts = shifts_to(&shift);
+        if weights.len() == 1 && !shifts.is_empty() {
             return None;
         }
-        tensor_product(weights, &dimensions).or_else(|| sum_over_axes(weights, &dimensions)).map(OperatorSum::sorted)
+        let unshifted = |point: Point| point.iter().zip(&shift).map(|(offset, common)| offset - common).collect();
+        let weights = Weights::sum(weights.entries().map(|(point, weight)| (unshifted(point), weight)))?;
+        let dimensions = weights.shifted_dimensions();
+        let mut terms = tensor_product(&weights, &dimensions).or_else(|| sum_over_axes(&weights, &dimensions))?;
+        for term in &mut terms {
+            term.operators.extend_from_slice(&shifts);
+        }
+        Some(OperatorSum::sorted(terms))
     }
 
     /// Puts `value` first, and orders the other terms by their derivatives and then by their dimensions.
@@ -72,6 +96,33 @@ impl Term {
         });
         Some(Term::new(factor, vec![operators.into_iter().find(has_weights)?.abbreviated()]))
     }
+}
+
+/// Returns the offset that all points share in each dimension, such as that of a time level, or else 0. Returns `None`
+/// if there are no points.
+fn common_offsets(weights: &Weights) -> Option<Point> {
+    let rank = weights.entries().next()?.0.len();
+    let extents = (0..rank).map(|dimension| weights.extent(dimension));
+    extents.map(|extent| extent.map(|(first, last)| if first == last { first } else { 0 })).collect()
+}
+
+/// Returns the operators that select the element at a point.
+fn shifts_to(point: &Point) -> Vec<Operator> {
+    let offsets = (1..).zip(point).filter(|(_, offset)| **offset != 0);
+    offsets.map(|(dimension, &offset)| Operator::shift(dimension, offset)).collect()
+}
+
+/// Returns whether `element` is a single element to which the difference `scheme` is added. It is the centre of that
+/// difference in `u(i,m) + r*(u(i+1,m) - u(i-1,m))`, and one of its two ends in `f(k-1) + w*(f(k) - f(k-1))`.
+fn is_start_of(element: &Weights, scheme: &Weights) -> bool {
+    let [(point, _)] = &Vec::from_iter(element.entries())[..] else { return false };
+    let is_centre = common_offsets(scheme).as_ref() == Some(point);
+    let is_end = scheme.len() == 2 && scheme.get(point) != Rational::ZERO;
+    scheme.total() == Some(Rational::ZERO) && (is_centre || is_end)
+}
+
+fn differ_only_in_sign(weights: &Weights) -> bool {
+    BTreeSet::from_iter(weights.entries().map(|(_, weight)| weight.max(-weight))).len() == 1
 }
 
 /// Returns the weights on the line through a point, along a dimension, with the offset 0 in all other dimensions.

@@ -33,6 +33,11 @@ impl Term {
         self.operators.iter().map(|operator| operator.derivative).sum()
     }
 
+    /// Returns whether the term is a multiple of one element: `value`, or a product of shifts.
+    pub fn is_element(&self) -> bool {
+        self.operators.iter().all(Operator::is_shift)
+    }
+
     /// Returns the weights on a grid of unit spacing, for an array of a rank that includes the dimensions of all
     /// operators.
     ///
@@ -123,6 +128,13 @@ impl OperatorSum {
         Ok(())
     }
 
+    /// Returns the shift with which every term ends, if there are several terms.
+    fn common_shift(&self) -> Option<&Operator> {
+        let [first, _, ..] = &self.terms[..] else { return None };
+        let last = first.operators.last()?;
+        (last.is_shift() && self.terms.iter().all(|term| term.operators.last() == Some(last))).then_some(last)
+    }
+
     /// Checks that the loop variable and the grid of an operator agree with the rest of the sum.
     fn check_agreement(&self, operator: &Operator) -> Result<(), OperatorError> {
         if self.direction(operator.dimension) != Some(operator.direction) {
@@ -139,6 +151,15 @@ impl OperatorSum {
 
 impl Display for OperatorSum {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        // A time level is stated once: `(value + diff2(dim=1))*value(dim=2, at=-1)`.
+        if let Some(shift) = self.common_shift() {
+            let mut rest = self.clone();
+            for term in &mut rest.terms {
+                term.operators.pop();
+            }
+            let has_brackets = rest.common_shift().is_some();
+            return if has_brackets { write!(f, "{rest}*{shift}") } else { write!(f, "({rest})*{shift}") };
+        }
         for (index, Term { factor, names, operators }) in self.terms.iter().enumerate() {
             let is_negative = *factor < Rational::ZERO;
             f.write_str(match (index, is_negative) {

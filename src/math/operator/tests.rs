@@ -155,7 +155,7 @@ fn agree(sum: &OperatorSum, groups: &[WeightGroup], are_points_read: bool) -> bo
 #[test]
 fn every_group_and_every_term_needs_a_counterpart() {
     let group = |row| WeightGroup { weights: grid([-1, 0], &[row]), ..WeightGroup::default() };
-    let sum = OperatorSum::from_groups(&[&group("0 1 0"), &group("1 -2 1")], &[]).expect("a name");
+    let sum = OperatorSum::from_groups(&[&group("0 1 0"), &group("1 -2 1")], &[], Vocabulary::Schemes).expect("a name");
     let holds = |groups: &[WeightGroup]| agree(&sum, groups, true);
     assert!(holds(&[group("1 -1 1")]) && holds(&[group("1 -2 1"), group("0 1 0"), group("1 -2 1")]));
     assert!(!holds(&[group("1 -2 1")]) && !holds(&[group("0 1 0"), group("1 -2 1"), group("-1 2 -1")]));

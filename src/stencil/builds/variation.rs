@@ -266,6 +266,7 @@ impl<'v> Variations<'v> {
                 match form {
                     MacroForm::Element { .. } => None,
                     MacroForm::Alias => Some(VaryingText::Alias),
+                    MacroForm::Other if self.selects_precision(spelling, &text[..word.start], rest) => None,
                     MacroForm::Other => Some(VaryingText::Value),
                 }
             } else {
@@ -282,6 +283,17 @@ impl<'v> Variations<'v> {
             variation.texts.extend(openings.map(|brace| (span(brace - 1, brace + 1), VaryingText::Fypp)));
         }
         variation
+    }
+
+    /// Returns whether a macro between two texts only selects the precision of a literal. `0.5 _d 0` has the same value
+    /// whether `_d` stands for `D`, for `E` or for nothing.
+    fn selects_precision(&self, name: &[u8], before: &[u8], after: &[u8]) -> bool {
+        let letters = &self.macros[&*String::from_utf8_lossy(name)].inner_names;
+        let is_exponent_letter =
+            !letters.is_empty() && letters.iter().all(|letter| matches!(&letter[..], "d" | "e" | "q"));
+        let follows_fraction = before.trim_ascii_end().iter().rfind(|byte| !byte.is_ascii_digit()) == Some(&b'.');
+        let exponent = after.trim_ascii_start().iter().take_while(|byte| byte.is_ascii_digit());
+        is_exponent_letter && follows_fraction && exponent.eq(b"0")
     }
 
     fn name_variation(&self, id: StatementId, spelling: &[u8]) -> Option<&NameVariation> {

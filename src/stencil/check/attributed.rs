@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use camfort_diagnostics::{Finding, Location};
+use camfort_diagnostics::Finding;
 use camfort_syntax::StatementId;
 
 use super::verdict::StaleClaim;
@@ -82,11 +82,5 @@ impl AttributedFinding {
         self.finding.add_remark(advice);
         self.stale_claims.clear();
         self.is_unchecked_operator = true;
-    }
-
-    /// Returns the location, the code and the message, if the finding only says that an operator is not checked.
-    pub(super) fn unchecked_operator(&self) -> Option<(Location, String, String)> {
-        let Finding { location, rule, message, .. } = &self.finding;
-        self.is_unchecked_operator.then(|| (location.clone(), rule.code.to_owned(), message.clone()))
     }
 }

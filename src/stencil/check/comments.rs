@@ -100,7 +100,7 @@ pub(super) fn missing_specification_findings(
     let (tree, mut findings) = (input.scopes.tree, Vec::new());
     let Some(level) = request.require else { return findings };
     let style = LazyCell::new(|| CommentStyle::new(tree, request.options));
-    for computation in &input.inference.clone().selected(level, covered_arrays, |_, _| false).computations {
+    for computation in &input.inference.clone().selected(level, covered_arrays, |_| Default::default()).computations {
         let covered_names = covered_arrays.get(&computation.id());
         let requirements = &computation.specifications;
         let texts: Vec<String> =

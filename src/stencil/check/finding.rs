@@ -93,6 +93,11 @@ pub(super) fn violation_finding(
                 let message = format!("The weights of '{name}' do not match its specification");
                 finding = new_finding(&rules::WEIGHTS_DIFFER, message);
                 mark_specification(input, &mut finding, &claim.claim, "specifies the weights");
+                if let Some(named) = weights::with_constants_named(&claim.claim) {
+                    finding.add_remark(format!(
+                        "A PARAMETER that is a simple fraction counts with its value, unless it is named, as in {named}"
+                    ));
+                }
             } else {
                 finding = not_checked_finding(input, &claim.claim, &weights::unknowns_text(&disagreement.unknowns));
                 let words = || disagreement.unknowns.iter().flat_map(|text| camfort_source::words(text.as_bytes()));

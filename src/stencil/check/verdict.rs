@@ -59,9 +59,8 @@ pub struct SpecificationVerdicts {
     pub(super) attached: Vec<(Location, Verdict)>,
     /// The claims that cause an error and that `infer --update` replaces or deletes, each with the path of its file.
     pub stale_claims: BTreeSet<(PathBuf, StaleClaim)>,
-    /// The errors for operators that may be true, and that `infer --update` therefore keeps. Each has its location, the
-    /// code of its rule and its message.
-    pub unchecked_operators: BTreeSet<(Location, String, String)>,
+    /// Whether some specification has a [short form](crate::spec::Region::has_short_form).
+    pub has_short_forms: bool,
 }
 
 impl SpecificationVerdicts {
@@ -79,7 +78,7 @@ impl SpecificationVerdicts {
     /// configuration that contains it.
     pub fn add_configuration(&mut self, view: &FileView<'_>, other: SpecificationVerdicts) {
         self.stale_claims.extend(other.stale_claims);
-        self.unchecked_operators.extend(other.unchecked_operators);
+        self.has_short_forms |= other.has_short_forms;
         let mut unmatched_verdicts: FxHashMap<Location, Verdict> = other.attached.iter().cloned().collect();
         for (location, verdict) in &mut self.attached {
             *verdict = unmatched_verdicts.remove(location).unwrap_or(Verdict::Holds).max(*verdict);

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::Finding;
+use camfort_math::Budget;
 use camfort_math::operator::{
     CheckedArithmetic, MAX_POINTS, Mismatch, NamedFactors, Operator, OperatorSum, Point, Rational, Term, WeightGroup,
     Weights,
@@ -12,7 +13,7 @@ use camfort_source::join_with_and;
 use super::claim::Claim;
 use super::input::CheckInput;
 use crate::attach::{RegionScopes, finding, whole_span};
-use crate::formula::{Disagreement, base_name};
+use crate::formula::{Disagreement, MAX_SEARCH_STEPS, base_name};
 use crate::rules;
 
 /// The maximum number of offsets in a table of weights. Of more, only those that differ are shown.
@@ -53,6 +54,13 @@ pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> 
         finding.add_remark(format!("The code uses '{similar}'"));
     }
     Some(finding)
+}
+
+/// Returns the operator of a claim with some named constants as factors, if it holds in that form.
+pub(super) fn with_constants_named(claim: &Claim<'_>) -> Option<OperatorSum> {
+    let sum = claim.attached.specification.operator()?;
+    let weights = claim.formula().ok()?.weights(claim.array.access.ok()?, sum.into()).ok()?;
+    weights.with_constants_named(sum, &mut Budget::new(MAX_SEARCH_STEPS))
 }
 
 /// Completes a finding with both sets of weights and a sentence on what the code computes instead.

@@ -53,13 +53,13 @@ impl UnitContext<'_> {
                 continue;
             }
             let kind = if has_user[position.index()] { RootKind::Accumulation } else { RootKind::Assignment };
-            let (mut root, sources) = search.contributions(position);
+            let mut root = search.contributions(position);
             if !is_within_limits(&root) {
                 root.contributions.retain(|contribution| contribution.position == position);
             } else {
                 let is_spliced = |&source: &FlowPosition| may_be_spliced(values, position, source);
-                has_user.extend(sources.iter().map(|source| source.index()));
-                is_in_formula.extend(sources.into_iter().filter(is_spliced).map(FlowPosition::index));
+                has_user.extend(root.parts.iter().map(|source| source.index()));
+                is_in_formula.extend(root.parts.iter().copied().filter(is_spliced).map(FlowPosition::index));
             }
             visit(&root, kind);
         }

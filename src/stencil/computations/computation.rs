@@ -15,9 +15,6 @@ use super::{GridFormula, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
 
-/// The greatest distance, in statements, at which a read is near enough to be described by the comment of another one.
-const MAX_NEARBY_STATEMENTS: u32 = 6;
-
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
 /// [`camfort_math::region::DecodedIndex`]), or `None` if it is unconstrained.
 pub type Offsets = Vec<Option<i64>>;
@@ -88,13 +85,6 @@ impl ArrayAccess {
     /// Returns whether some read is of a neighbour.
     pub fn reads_neighbour(&self) -> bool {
         self.reads.iter().any(|read| read.is_neighbour)
-    }
-
-    /// Returns whether all reads are far from a statement, in the same iteration.
-    pub fn is_distant_from(&self, statement: StatementId) -> bool {
-        self.reads
-            .iter()
-            .all(|read| !read.is_carried && read.statement.raw().abs_diff(statement.raw()) > MAX_NEARBY_STATEMENTS)
     }
 
     /// Returns the dimensions, from 0, whose subscripts vary with a loop that the left side lacks, while it has no
@@ -186,6 +176,11 @@ pub struct Computation {
     /// section, or reads a neighbour or two elements of one array. Any other statement is described only at the
     /// caller's request.
     pub is_root: bool,
+    /// Whether the statement assigns a scalar that flows to a root, and may get a comment in place of that root.
+    pub is_part: bool,
+    /// The assignments to the scalars that flow to this statement, in source order. The list is empty if it would be
+    /// too long.
+    pub parts: Vec<StatementId>,
     /// Whether the statement is a root although no read of it varies with a DO variable or a section.
     pub is_origin_root: bool,
     /// Whether the computation is a root that evidently reads no neighbour, is the only computation on its line,
@@ -195,13 +190,14 @@ pub struct Computation {
     pub is_detailed: bool,
     /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,
+    /// The positions in `arrays` of the arrays that are read as in a boundary rule, such as `a(0) = a(n)`.
+    pub boundary_arrays: Vec<usize>,
     /// The enclosing induction variables, innermost first, each with the statements of its loop. The list is empty
     /// unless the caller asked for specific statements, as `check` does.
     pub loops: Vec<(SymbolId, RangeInclusive<StatementId>)>,
     /// The arrays, in the order of their first reads.
     pub arrays: Vec<Description>,
-    /// The arithmetic of the assignment. It is recorded only if an array is read at several elements, or the caller
-    /// requested the statement.
+    /// The arithmetic of the assignment. It is recorded only if an array may have an operator.
     pub formula: Result<Box<GridFormula>, Obstacle>,
     /// The positions in `arrays` of the arrays that `infer` does not mention, because another specification implies
     /// them. An example is `list` in `i = list(p)`, which only supplies an origin.
@@ -214,13 +210,6 @@ pub struct Computation {
 impl Computation {
     pub fn id(&self) -> ComputationId {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
-    }
-
-    /// Returns the statements in which a root reads the distant arrays that it reads at a neighbour.
-    pub fn distant_parts(&self) -> impl Iterator<Item = StatementId> {
-        let is_distant =
-            |access: &&ArrayAccess| self.is_root && access.reads_neighbour() && access.is_distant_from(self.statement);
-        self.arrays.iter().flatten().filter(is_distant).flat_map(|access| &access.reads).map(|read| read.statement)
     }
 
     /// Returns whether the array at a position in `arrays` has a `stencil` or an `access`.

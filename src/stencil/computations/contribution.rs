@@ -46,6 +46,8 @@ pub struct Root {
     pub has_carried_history: bool,
     /// Number of other assignments whose values flow to this assignment.
     pub contributing_assignments: usize,
+    /// The positions of the *parts*: the assignments whose reads, and all reads that flow to them, belong to the root.
+    pub parts: Vec<FlowPosition>,
     /// Whether a call with unknown reads flows to the root.
     pub has_unknown_call: bool,
     /// The variables whose values on entry to the procedure may flow to the root. Procedure summaries use this list.

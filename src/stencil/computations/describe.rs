@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::{FlowPosition, names_in_text};
 use camfort_semantics::names::SymbolId;
-use camfort_source::Span;
+use camfort_source::{Span, limits};
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
@@ -23,6 +23,9 @@ use super::{
 };
 use crate::formula::{ElementId, Obstacle};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
+
+/// The maximum number of parts of a statement that are described. Each may depend on all the earlier ones.
+const MAX_PARTS: usize = 256;
 
 /// The reads of one array that flow to a root. There is at least one.
 type ArrayReads<'r> = Vec<&'r Contribution>;
@@ -80,7 +83,7 @@ fn defined_scalars(unit: &UnitContext<'_>, position: FlowPosition) -> impl Itera
 }
 
 /// Returns whether some array may be read at two elements.
-pub(super) fn may_have_operator(by_array: &[ArrayReads<'_>]) -> bool {
+pub(super) fn may_combine_elements(by_array: &[ArrayReads<'_>]) -> bool {
     by_array.iter().filter(|reads| reads.len() > 1).any(|reads| {
         reads.iter().any(|read| !read.distance.is_empty()) || has_two_elements(reads.iter().map(|read| &*read.read))
     })
@@ -171,6 +174,7 @@ pub(super) fn describe(
     };
     let rows = grids.map(|grids| grids.rows(&left, arrays_with_reads())).unwrap_or_default();
     let mut reads_neighbour = false;
+    let mut boundary_arrays = Vec::new();
     let mut arrays: Vec<Description> = Vec::with_capacity(reads.len());
     for (contributions, reads) in by_array.iter().zip(&reads) {
         let first = &contributions[0].read;
@@ -185,6 +189,7 @@ pub(super) fn describe(
             is_boundary_rule && is_named || access.reads.iter().any(|read| read.is_neighbour && counts(read))
         };
         reads_neighbour |= !first.is_alias && description.as_ref().is_ok_and(has_neighbour);
+        boundary_arrays.extend(is_boundary_rule.then_some(arrays.len()));
         arrays.push(description);
     }
     for ((description, contributions), reads) in arrays.iter_mut().zip(by_array).zip(reads) {
@@ -211,7 +216,11 @@ pub(super) fn describe(
             || is_elsewhere
                 && (!root.is_assignment || has_origins && is_in_place && supplies_origins(unit, root, &by_array[index]))
     });
+    let parts = if limits::exceeds!(root.parts.len(), MAX_PARTS) { &[][..] } else { &root.parts };
     Computation {
+        is_part: false,
+        parts: parts.iter().map(|&part| unit.values.flow.statements[part]).collect(),
+        boundary_arrays,
         statement,
         is_assignment: root.is_assignment,
         unit: unit.values.flow.unit,

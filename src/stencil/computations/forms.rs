@@ -55,7 +55,7 @@ pub struct SurveyComputation {
 /// Describes the computation of a root assignment, and determines the form of each of its subscripts.
 pub(super) fn survey_computation(unit: &UnitContext<'_>, root: &Root) -> SurveyComputation {
     let by_array = describe::group_by_array(unit, root);
-    let formula = describe::plain_formula(unit, root, describe::may_have_operator(&by_array));
+    let formula = describe::plain_formula(unit, root, describe::may_combine_elements(&by_array));
     let computation = describe::describe(unit, None, root, &by_array, formula);
     let forms = |contribution: &&Contribution| survey_reads(unit, root.position, &computation.left, contribution);
     let reads = by_array.iter().map(|contributions| contributions.iter().flat_map(forms).collect()).collect();

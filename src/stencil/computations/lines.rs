@@ -13,7 +13,7 @@ pub fn statements_on_line(tree: &Tree, statement: StatementId) -> Range<Statemen
     first_on_line(tree, statement)..statement + later.count() + 1
 }
 
-fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId {
+pub(super) fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId {
     StatementId::from_raw(statement.raw().saturating_sub(tree.source.statements[statement.index()].position_on_line))
 }
 
@@ -48,26 +48,31 @@ fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize
         return;
     }
     let mut interpretation = Interpretation::default();
-    let mut is_mentioned = false;
+    let (mut is_in_root, mut is_in_part) = (false, false);
     for &(other, other_index) in [(number, index)].iter().chain(&members) {
         line[other].arrays[other_index].iter().for_each(|access| interpretation.join(&access.interpretation));
-        let is_own = line[other].is_root && !line[other].implied_arrays.contains(&other_index);
-        line[number].reads_neighbour |= is_own && line[other].reads_neighbour;
+        let Computation { is_root, is_part, reads_neighbour, .. } = line[other];
+        if (is_root || is_part) && !line[other].implied_arrays.contains(&other_index) {
+            line[number].reads_neighbour |= reads_neighbour;
+            is_in_root |= is_root;
+            is_in_part |= is_part;
+        }
         line[other].implied_arrays.push(other_index);
-        is_mentioned |= is_own;
     }
     let shared =
         members.iter().map(|&(other, index)| (line[other].left.clone(), line[other].arrays[index].clone())).collect();
     let first = &mut line[number];
     first.shared_arrays.insert(index, shared);
     first.arrays[index] = first.describe(index, &interpretation);
-    if is_mentioned {
-        if !first.is_root {
-            first
-                .implied_arrays
-                .extend((0..first.arrays.len()).filter(|other| !first.shared_arrays.contains_key(other)));
-            (first.is_root, first.is_origin_root) = (true, true);
-        }
-        first.implied_arrays.retain(|&implied| implied != index);
+    if !is_in_root && !is_in_part {
+        return;
     }
+    if !first.is_root && !first.is_part {
+        first.implied_arrays.extend((0..first.arrays.len()).filter(|other| !first.shared_arrays.contains_key(other)));
+    }
+    if is_in_root && !first.is_root {
+        (first.is_root, first.is_origin_root) = (true, true);
+    }
+    first.is_part |= is_in_part;
+    first.implied_arrays.retain(|&implied| implied != index);
 }

@@ -1,6 +1,7 @@
 //! Array computations: the elements of each array that an assignment reads, relative to its left side.
 //!
 //! - *root*: a statement that depends on an array read that varies with a loop, or on a neighbour of another origin;
+//! - *part*: an assignment to a scalar whose reads flow to a root;
 //! - *neighbourhood index*: `i + c` for an induction variable `i`;
 //! - *absolute index*: an index that has no induction variable and is invariant in the loops;
 //! - *origin*: the value from which an offset counts. It is usually an induction variable;
@@ -88,9 +89,11 @@ pub enum Selection {
     SpecifiedLines,
     /// The roots of the program units that hold a specification.
     SpecifiedUnits,
+    /// All roots.
+    Roots,
     /// Like `All`, but the arrays of a root are omitted if it [is pointwise](Computation::is_pointwise).
     Stencils,
-    /// All roots, and their distant parts.
+    /// All roots, and the parts of those that are not pointwise.
     All,
 }
 
@@ -101,14 +104,21 @@ pub struct Request<'r> {
     pub selection: Selection,
     /// Returns whether a program unit, given as `module::procedure`, is analysed even if it has no specification.
     pub is_wanted: &'r dyn Fn(&str) -> bool,
+    /// Returns whether the comments above a statement state an operator.
+    pub has_operator: &'r dyn Fn(StatementId) -> bool,
     /// The summaries of the procedures in other files.
     pub library: &'r dyn SummaryLibrary,
 }
 
 impl Request<'_> {
     /// The request for all computations of a file on its own.
-    pub const ALL: Self =
-        Request { paper_mode: false, selection: Selection::All, is_wanted: &|_| true, library: &NoLibrary };
+    pub const ALL: Self = Request {
+        paper_mode: false,
+        selection: Selection::All,
+        is_wanted: &|_| true,
+        has_operator: &|_| false,
+        library: &NoLibrary,
+    };
 }
 
 /// Returns the requested computations of a file in source order. `specified_statements` have a specification.
@@ -116,13 +126,14 @@ pub fn computations(
     tree: &Tree,
     resolved: &Resolved,
     specified_statements: &BTreeSet<StatementId>,
-    Request { paper_mode, selection, is_wanted, library }: Request<'_>,
+    request: Request<'_>,
 ) -> Vec<Computation> {
+    let Request { paper_mode, selection, is_wanted, library, .. } = request;
     let may_be_root =
         |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
     let is_needed = |unit, statements: &[StatementId]| {
         statements.iter().any(|id| specified_statements.contains(id))
-            || selection >= Selection::Stencils
+            || selection >= Selection::Roots
                 && is_wanted(&tree.unit_path(unit))
                 && statements.iter().any(|&id| may_be_root(id))
     };
@@ -130,7 +141,7 @@ pub fn computations(
     let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
     let model = if paper_mode { Model::Paper } else { Model::Origins };
     for_each_unit(tree, resolved, model, library, is_needed, |unit| {
-        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, selection);
+        let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, request);
         if specified_statements.is_empty() {
             unit_computations.iter_mut().for_each(Computation::forget_unneeded_reads);
         }
@@ -174,21 +185,27 @@ fn enclosing_loops(unit: &UnitContext<'_>, position: FlowPosition) -> Vec<(Symbo
 }
 
 /// Returns the roots of a unit, and the other computations on their lines, on those of `specified_statements`, and
-/// optionally on those of their distant parts.
+/// optionally on those of their parts.
 fn unit_computations(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     specified_statements: &BTreeSet<StatementId>,
-    selection: Selection,
+    Request { selection, has_operator, .. }: Request<'_>,
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let describe = |root: &Root| {
         let loops = if specified_statements.is_empty() { Vec::new() } else { enclosing_loops(unit, root.position) };
         let by_array = describe::group_by_array(unit, root);
-        // An operator on a single element is rare enough to wait for the analysis of the whole unit.
-        let is_specified =
-            selection != Selection::SpecifiedLines && specified_statements.contains(&flow.statements[root.position]);
-        let needs_formula = !paper_mode && (is_specified || describe::may_have_operator(&by_array));
+        let statement = flow.statements[root.position];
+        let needs_formula = match selection {
+            _ if paper_mode => false,
+            _ if has_operator(lines::first_on_line(tree, statement)) => true,
+            Selection::SpecifiedLines => false,
+            Selection::Roots if !specified_statements.contains(&statement) => describe::may_combine_elements(&by_array),
+            Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
+                !describe::is_pointwise(unit, root)
+            }
+        };
         let formula = describe::plain_formula(unit, root, needs_formula);
         Computation { loops, ..describe::describe(unit, grids, root, &by_array, formula) }
     };
@@ -220,10 +237,12 @@ fn unit_computations(
     let range = flow.statements.first().zip(flow.statements.last());
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
+    let mut parts = BTreeSet::<StatementId>::new();
     if !paper_mode {
-        statements.extend(
-            computations.iter().filter(|_| selection >= Selection::Stencils).flat_map(Computation::distant_parts),
-        );
+        if selection >= Selection::Stencils {
+            parts.extend(computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts));
+        }
+        statements.extend(&parts);
         let is_alone =
             |computation: &&Computation| computation.is_assignment && is_alone_on_line(computation.statement);
         statements.extend(
@@ -243,9 +262,13 @@ fn unit_computations(
             .filter(|&is_assignment| !roots.contains(&ComputationId { statement, is_assignment }));
         let non_roots =
             missing.filter_map(|is_assignment| unit.non_root(&mut search, flow.position(statement)?, is_assignment));
-        computations.extend(
-            non_roots.filter(|root| root.is_assignment || !root.contributions.is_empty()).map(|root| describe(&root)),
-        );
+        for root in non_roots {
+            let has_reads = !root.contributions.is_empty();
+            let is_part = root.is_assignment && parts.contains(&statement);
+            if has_reads || root.is_assignment && (!is_part || specified_statements.contains(&statement)) {
+                computations.push(Computation { is_part, ..describe(&root) });
+            }
+        }
     }
     computations.sort_by_key(Computation::id);
     if !paper_mode {

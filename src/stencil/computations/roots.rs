@@ -45,8 +45,8 @@ impl UnitContext<'_> {
             if in_root.contains(position.index()) {
                 return;
             }
-            let (root, absorbed_positions) = search.contributions(position);
-            let absorbed_indices = absorbed_positions.into_iter().map(FlowPosition::index);
+            let root = search.contributions(position);
+            let absorbed_indices = root.parts.iter().map(|part| part.index());
             let is_relative =
                 |contribution: &Contribution| self.is_relative(position, contribution.position, &contribution.read);
             if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
@@ -95,16 +95,16 @@ impl UnitContext<'_> {
             if covered_positions.contains(position.index()) {
                 continue;
             }
-            let (root, absorbed_positions) = search.contributions(position);
+            let root = search.contributions(position);
             if root.is_incomplete || root.contributions.is_empty() {
-                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
+                covered_positions.extend(root.parts.iter().map(|part| part.index()));
                 continue;
             }
             let computation = describe(&root);
             // A part can reveal a neighbour only in an array that could not be described as a whole.
             let mut undescribed_arrays = computation.arrays.iter().filter_map(|array| array.as_ref().err());
             if computation.reads_neighbour || undescribed_arrays.all(|array| array.reason == Reason::AbsoluteOnly) {
-                covered_positions.extend(absorbed_positions.into_iter().map(FlowPosition::index));
+                covered_positions.extend(root.parts.iter().map(|part| part.index()));
             }
             if computation.reads_neighbour
                 || has_two_elements(root.contributions.iter().map(|contribution| &*contribution.read))
@@ -165,7 +165,7 @@ impl UnitContext<'_> {
     ) -> Option<Root> {
         let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;
         let root = if is_assignment {
-            self.values.assignment(position).map(|_| search.contributions(position).0)
+            self.values.assignment(position).map(|_| search.contributions(position))
         } else {
             let has_operands = !self.values.paper_mode && has_specifiable_operands(kind);
             has_operands.then(|| search.operand_reads(position, lower_operands(self, position, false)))

@@ -205,7 +205,7 @@ impl<'t> ReadSummaries<'t> {
         }
         let summary = self.with_unit_context(unit, effects, |context| {
             let mut search = FlowSearch::new(context);
-            let roots = return_positions(context).map(|position| search.contributions(position).0);
+            let roots = return_positions(context).map(|position| search.contributions(position));
             self.result_reads(unit, context, &dummies, roots, returned_formula(context, result_symbol))
         });
         // A function's arguments are read at the reference, whatever it does with them.

@@ -38,20 +38,48 @@ impl ArrayDefinition {
     /// `dz(m)` in the definition of `rdz(m)`, given `k+1`. The subscripts are `?` if one cannot be translated.
     fn translated(&self, reference: &str, subscripts: &str) -> String {
         let index = |text: &str| {
-            let (name, offset) = split_index(text)?;
-            let follows = |own: &String| split_index(own).filter(|own| own.0 == name).map(|own| own.1);
-            let found =
-                self.subscripts.iter().zip(subscripts.split(',')).find_map(|(own, new)| Some((follows(own)?, new)));
-            let Some((own_offset, new)) = found.filter(|_| !name.is_empty()) else {
-                return name.is_empty().then(|| text.to_owned());
-            };
-            let (name, start) = split_index(new)?;
-            Some(index_text(name, start.checked_add(offset)?.checked_sub(own_offset)?))
+            if let ("", _) = split_index(text)? {
+                return Some(text.to_owned());
+            }
+            let (dimension, distance) = self.distance_from_left(text)?;
+            let (name, start) = split_index(subscripts.split(',').nth(dimension)?)?;
+            Some(index_text(name, start.checked_add(distance)?))
         };
         let list = reference.strip_suffix(')').and_then(|rest| rest.split_once('('));
         let indices: Option<Vec<String>> = list.and_then(|(_, list)| list.split(',').map(index).collect());
         format!("{}({})", base_name(reference), indices.map_or("?".to_owned(), |indices| indices.join(",")))
     }
+
+    /// Returns the position that a reference in the definition has for one `element` of the defined array, if all its
+    /// subscripts follow the left side. The result has no field yet.
+    fn placed(&self, reference: &str, element: &Sample) -> Option<Sample> {
+        let (array, list) = reference.strip_suffix(')')?.split_once('(')?;
+        let mut sample = Sample { array: array.into(), subscripts: ["?".into(), "?".into()], ..Sample::default() };
+        for subscript in list.split(',') {
+            let (dimension, distance) = self.distance_from_left(subscript)?;
+            sample.origins.push(*element.origins.get(dimension)?);
+            sample.offsets.push(element.offsets.get(dimension)?.checked_add(distance)?);
+        }
+        Some(sample)
+    }
+
+    /// Returns the dimension of the left side (from 0) that has the same variable as a subscript, and the constant by
+    /// which the subscript exceeds it.
+    fn distance_from_left(&self, subscript: &str) -> Option<(usize, i64)> {
+        let (name, offset) = split_index(subscript).filter(|(name, _)| !name.is_empty())?;
+        self.subscripts.iter().enumerate().find_map(|(dimension, left)| {
+            let (_, left_offset) = split_index(left).filter(|(left_name, _)| *left_name == name)?;
+            Some((dimension, offset.checked_sub(left_offset)?))
+        })
+    }
+}
+
+/// Adds a sample, in the field of the others of its array that have the same origins, or else in a new one.
+fn add_sample(samples: &mut IndexVec<ElementId, Sample>, sample: Sample) -> ElementId {
+    let neighbour =
+        samples.iter().find(|other| other.array.eq_ignore_ascii_case(&sample.array) && other.origins == sample.origins);
+    let field = neighbour.map_or(samples.len(), |neighbour| neighbour.field);
+    samples.push(Sample { field, ..sample })
 }
 
 /// Splits a subscript such as `k+1` into its name, which is empty for a number, and its offset.
@@ -86,7 +114,7 @@ impl ArrayWeights<'_> {
                 definition.formula.nodes.iter().filter_map(Node::name).any(|text| self.needs_subscripts(text));
             let value = *values
                 .entry((field, is_exact.then_some(offsets)))
-                .or_insert_with(|| self.add_definition(definition, sample, node.span, &mut nodes));
+                .or_insert_with(|| self.add_definition(definition, sample, node.span, &mut nodes, &mut samples));
             let mut factors = smallvec![(
                 nodes.push(Node::new(Operation::Named(array.to_ascii_lowercase().into(), value), node.span, false)),
                 1
@@ -112,17 +140,21 @@ impl ArrayWeights<'_> {
         sample: &Sample,
         span: Span,
         nodes: &mut IndexVec<NodeId, Node>,
+        samples: &mut IndexVec<ElementId, Sample>,
     ) -> NodeId {
         let (start, is_frozen) = (nodes.len(), !definition.has_subtraction());
-        for own in &definition.formula.nodes {
-            let mut copy = Node { span, is_foreign: true, ..own.with_operands(|operand| operand + start) };
-            if let Operation::Symbol(text) = &own.operation {
+        for node in &definition.formula.nodes {
+            let mut copy = Node { span, is_foreign: true, ..node.with_operands(|operand| operand + start) };
+            if let Operation::Symbol(text) = &node.operation {
                 if self.needs_subscripts(text) {
-                    let text = definition.translated(text, &sample.subscripts[0]);
-                    // Only the elements that the statement reads too have values on the trial grids.
-                    let element = self.samples.position(|own| own.is_named(&text));
-                    (copy.operation, copy.identity) =
-                        (element.map_or_else(|| Operation::Symbol(text.into()), Operation::Element), 0);
+                    let translated = definition.translated(text, &sample.subscripts[0]);
+                    let mut element = self.samples.position(|other| other.is_named(&translated));
+                    // In `near(k) = 2/(h(k) + h(k+1))`, the widths need their values on the trial grids.
+                    if element.is_none() && self.names.is_grid(text) && !node.is_outdated {
+                        element = definition.placed(text, sample).map(|placed| add_sample(samples, placed));
+                    }
+                    copy.operation = element.map_or_else(|| Operation::Symbol(translated.into()), Operation::Element);
+                    copy.identity = 0;
                 } else if is_frozen && text.contains('(') && definition.translated(text, "?").ends_with("(?)") {
                     (copy.operation, copy.identity) = (Operation::Symbol(base_name(text).into()), 0);
                 }

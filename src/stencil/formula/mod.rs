@@ -18,6 +18,7 @@
 
 mod changes;
 mod coefficients;
+mod constants;
 mod derivatives;
 mod fingerprint;
 mod masks;
@@ -30,6 +31,7 @@ mod weights;
 
 pub use changes::{CoefficientChange, TokenEdit};
 pub use coefficients::{ArrayDefinition, ArrayDefinitions};
+pub use constants::ConstantKind;
 pub use fingerprint::text_hash;
 pub use names::StatedNames;
 pub use naming::{NamedWeights, OperatorCache};
@@ -82,6 +84,8 @@ pub struct Node {
     pub is_outdated: bool,
     /// Whether the node is an associate name, and so the same variable as its definition.
     pub is_alias: bool,
+    /// The kind of the named constant that the node is, if its value is a known number.
+    pub constant: Option<ConstantKind>,
     /// A number that distinguishes symbols, or opaque operations, that have the same text but may have different
     /// values: in another scope, after an assignment, or in another iteration. It means nothing outside one formula.
     pub identity: u64,
@@ -101,6 +105,7 @@ impl Node {
             is_argument,
             is_outdated,
             is_alias,
+            constant: None,
             identity,
         }
     }

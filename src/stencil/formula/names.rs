@@ -30,6 +30,18 @@ impl<'f> From<&'f OperatorSum> for StatedNames<'f> {
 }
 
 impl<'f> StatedNames<'f> {
+    /// Records that some term has a factor to a power. The power 0 adds nothing.
+    pub(super) fn add_factor(&mut self, name: &'f str, power: i32) {
+        if power == 0 {
+            return;
+        }
+        for names in [&mut self.factors, &mut self.by_direction[usize::from(power < 0)]] {
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+    }
+
     /// Returns whether an array is a factor, with or without subscripts, or a grid.
     pub(super) fn mentions(&self, array: &str) -> bool {
         self.is_grid(array) || self.factors.iter().any(|name| base_name(name).eq_ignore_ascii_case(array))

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_math::Budget;
-use camfort_math::operator::{OperatorSum, Rational, Term, WeightGroup, Weights};
+use camfort_math::operator::{Operator, OperatorSum, Rational, Term, Vocabulary, WeightGroup, Weights};
 use camfort_project::workspace::{OnceMap, digest};
 use rustc_hash::FxHashMap;
 
@@ -12,8 +12,8 @@ use super::spacing::is_reciprocal_spacing;
 use super::structure::name_in;
 use super::weights::Groups;
 use super::{
-    ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Reading, Sample, StatedNames,
-    WrittenGroup,
+    ArrayWeights, ConstantKind, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Reading, Sample,
+    StatedNames, WrittenGroup,
 };
 use crate::spec::is_factor_name;
 
@@ -27,14 +27,14 @@ const NAMING_STEPS: usize = 20;
 #[derive(Clone, Debug)]
 pub struct NamedWeights {
     pub sum: OperatorSum,
-    /// Whether the number of an interpolation may mislead, because a factor that is not stated may cancel it or the
-    /// interpolation is squared. A weighted mean of two elements is `2*interp`, for example.
-    pub may_mislead: bool,
+    /// The operator with only the factors that it needs, which are its named constants.
+    pub plain: OperatorSum,
 }
 
 /// The operator of an array in one reading.
 struct Candidate<'f> {
     sum: OperatorSum,
+    vocabulary: Vocabulary,
     reading: Reading,
     weights: Groups<'f>,
 }
@@ -71,10 +71,11 @@ impl<'f> ArrayWeights<'f> {
                 is_argument,
                 is_outdated,
                 is_alias,
+                constant,
                 identity,
             } = node;
             let flags = [is_term, is_integer, is_foreign, is_argument, is_outdated, is_alias];
-            (coefficient.into_raw(), literal.to_bits(), operation, flags, renumber(*identity))
+            (coefficient.into_raw(), literal.to_bits(), operation, flags, constant, renumber(*identity))
         }));
         let samples = Vec::from_iter(self.samples.iter().map(
             |Sample { array, field, offsets, origins, subscripts: _, is_in_inner_loop }| {
@@ -87,45 +88,40 @@ impl<'f> ArrayWeights<'f> {
         digest(&(nodes, samples, reads, &self.names))
     }
 
-    /// Returns the operator that describes the weights, if there is one. It states the spacing of each derivative, and
-    /// the scalar that probably makes up for a numeric factor.
+    /// Returns the operator that describes the weights, if there is one. It states the spacing of each derivative, the
+    /// scalar that probably makes up for a numeric factor, and the named constants that stay symbolic.
     pub fn operator(&self) -> Option<NamedWeights> {
-        let plain = self.shortest_candidate(&mut Budget::new(MAX_SEARCH_STEPS))?;
-        // `check` tries other readings before this one, and must not run out of steps on them.
-        let budget = &mut Budget::new(MAX_WEIGHT_STEPS / 10);
-        let named = self.with_names(&plain, budget).filter(|sum| self.agrees_with(sum, budget));
-        let sum =
-            named.or_else(|| (plain.reading == 0 || self.agrees_with(&plain.sum, budget)).then_some(plain.sum))?;
-        let is_scaled_mean = |term: &Term| {
-            term.derivative() == 0
-                && !term.operators.is_empty()
-                && magnitude(term) > Rational::ONE
-                && term.names.is_empty()
-        };
-        // In `2*value + 8*diff`, each number is only a part of its coefficient.
-        let has_partial_number = |group: &WrittenGroup| {
-            let has_number = |own: OperatorSum| own.terms.iter().any(|term| magnitude(term) > Rational::ONE);
-            group.monomial.variables().next().is_some()
-                && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_number)
-        };
-        let has_other_numbers = sum.terms.iter().any(|term| magnitude(term) != magnitude(&sum.terms[0]));
-        let has_two_numbers = sum.terms.iter().filter(|term| magnitude(term) > Rational::ONE).count() > 1;
-        if has_other_numbers
-            && has_two_numbers
-            && plain.weights.groups.iter().filter(|group| has_partial_number(group)).count() > 1
-        {
+        // `r*u(i-1) + (1 - 2*r)*u(i) + r*u(i+1)` is three elements in its first reading, but a scheme in a later one.
+        let candidate = [Vocabulary::Schemes, Vocabulary::Elements]
+            .into_iter()
+            .find_map(|vocabulary| self.shortest_candidate(vocabulary, &mut Budget::new(MAX_SEARCH_STEPS)))?;
+        if has_partial_numbers(&candidate) {
             return None;
         }
-        let has_factor = plain.weights.groups.iter().any(|group| group.monomial.variables().next().is_some());
-        Some(NamedWeights { may_mislead: has_factor && sum.terms.iter().any(is_scaled_mean), sum })
+
+        // `check` tries other readings before this one, and must not run out of steps on them.
+        let budget = &mut Budget::new(MAX_WEIGHT_STEPS / 10);
+        let is_first_reading = candidate.reading == 0 && self.structure.symbolic_constants(0).next().is_none();
+        let plain = if is_first_reading { candidate.sum.clone() } else { self.verified(&candidate.sum, budget)? };
+        let named = self.with_names(&candidate, budget).and_then(|sum| self.verified(&sum, budget));
+        Some(NamedWeights { sum: named.unwrap_or_else(|| plain.clone()), plain })
+    }
+
+    /// Returns an operator in a form that `check` accepts, if possible with the names of its constants.
+    fn verified(&self, sum: &OperatorSum, budget: &mut Budget) -> Option<OperatorSum> {
+        self.with_constants_named(sum, budget).or_else(|| self.agrees_with(sum, budget).then(|| sum.clone()))
     }
 
     /// Returns the operator of a candidate with its divisors and multipliers, if it has any. Without the other names,
     /// the parts of the formula are different and groups may merge, so the result need not hold.
     fn with_names(&self, plain: &Candidate<'f>, budget: &mut Budget) -> Option<OperatorSum> {
-        // An integer is a count, and no spacing.
+        // An integer is a count, and `two` is a number.
+        let may_be_spacing = |id: &&NodeId| {
+            let node = &self.formula.nodes[**id];
+            !node.is_integer && node.constant != Some(ConstantKind::Numeral)
+        };
         let named = |ids: &[NodeId], is_wanted: fn(&str) -> bool| {
-            let names = ids.iter().filter(|&&id| !self.formula.nodes[id].is_integer).filter_map(|&id| self.name_of(id));
+            let names = ids.iter().filter(may_be_spacing).filter_map(|&id| self.name_of(id));
             Vec::from_iter(BTreeSet::from_iter(names.filter(|name| is_wanted(name))))
         };
         let (divisors, reciprocals) =
@@ -139,11 +135,13 @@ impl<'f> ArrayWeights<'f> {
         let by_direction = [[&multipliers[..], &reciprocals].concat(), divisors.clone()];
         names.extend(multipliers.iter().filter(|name| !names.contains(name)).collect::<Vec<_>>());
         let names = StatedNames { factors: names, by_direction, grids: Vec::new() };
-        let named = ArrayWeights::new(self.formula, self.samples, self.reads.clone(), names);
+        let named = self.with_stated_names(names);
         let mut best: Option<(usize, OperatorSum)> = None;
         for reading in named.structure.readings_like(&self.structure, plain.reading) {
             let Ok(weights) = named.groups_in(reading, &Setting::default(), budget) else { break };
-            let Some(Candidate { sum, .. }) = named.candidate(reading, weights, budget) else { continue };
+            let Some(Candidate { sum, .. }) = named.candidate(plain.vocabulary, reading, weights, budget) else {
+                continue;
+            };
             let count = sum.terms.iter().filter_map(spacing_of).count();
             let is_as_simple = sum.terms.len() == plain.sum.terms.len()
                 && sum.terms.iter().zip(&plain.sum.terms).all(|(term, other)| magnitude(term) == magnitude(other));
@@ -161,11 +159,19 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns the best candidate with the fewest replaced sums, unless it gets shorter if the coefficients are frozen.
     /// The two fluxes of a diffusion step then make one `diff2`.
-    fn shortest_candidate(&self, budget: &mut Budget) -> Option<Candidate<'f>> {
+    fn shortest_candidate(&self, vocabulary: Vocabulary, budget: &mut Budget) -> Option<Candidate<'f>> {
+        let has_terms = match vocabulary {
+            Vocabulary::Schemes => self.structure.has_sum,
+            // The region says everything about a copy such as `b(i) = a(i+1)`.
+            Vocabulary::Elements => self.structure.has_sign,
+        };
+        if !has_terms {
+            return None;
+        }
         let mut best: Option<Candidate<'f>> = None;
         let rank = |Candidate { sum, .. }: &Candidate<'f>| (sum.terms.len(), !has_unit_factors(sum));
-        for base in self.structure.has_sum.then(|| self.structure.bases())? {
-            let other = self.best_candidate(base, budget);
+        for base in self.structure.bases() {
+            let other = self.best_candidate(vocabulary, base, budget);
             best = best.into_iter().chain(other).min_by_key(rank);
             if best.as_ref().is_some_and(|best| rank(best) == (1, false)) {
                 break;
@@ -176,13 +182,20 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns the operator with the fewest replaced scalars in which all factors are 1 or -1, or else the one with the
     /// fewest replaced scalars. `base` has the other parts that are replaced.
-    fn best_candidate(&self, base: Reading, budget: &mut Budget) -> Option<Candidate<'f>> {
-        let mut first = None;
-        for (index, reading) in self.structure.readings_from(base).into_iter().enumerate() {
+    fn best_candidate(&self, vocabulary: Vocabulary, base: Reading, budget: &mut Budget) -> Option<Candidate<'f>> {
+        let (numerals, tunable_constants) = (self.structure.numerals(), self.structure.tunable_constants());
+        let mut first: Option<Candidate<'f>> = None;
+        for (index, reading) in self.structure.readings_from(base | numerals).into_iter().enumerate() {
             // Replacing more scalars removes no obstacle.
             let Ok(weights) = self.groups_in(reading, &Setting::default(), budget) else { break };
-            let Some(candidate) = self.candidate(reading, weights, budget) else { continue };
+            let Some(candidate) = self.candidate(vocabulary, reading, weights, budget) else { continue };
             let terms = &candidate.sum.terms;
+            // `dt = 0.5` completes `dt*(q(i+1) - q(i-1))` by chance, but `a = 9.0/8` joins two differences to one.
+            let is_as_short =
+                |first: &Candidate<'f>| first.sum.terms.len() <= terms.len() && !has_partial_numbers(first);
+            if reading & tunable_constants != 0 && first.as_ref().is_some_and(is_as_short) {
+                continue;
+            }
             // A scalar that multiplies only some derivatives, as a Courant number does, is a parameter of the scheme.
             let has_parameter = index == 0
                 && terms.len() == candidate.weights.groups.len()
@@ -191,18 +204,28 @@ impl<'f> ArrayWeights<'f> {
                 return Some(candidate);
             }
             // Other fractions come from tuned constants, whose values a comment must not record.
-            let is_simple = reading == 0 || terms.iter().all(|term| COMMON_DENOMINATOR % term.factor.denom() == 0);
+            let is_simple =
+                reading & !numerals == 0 || terms.iter().all(|term| COMMON_DENOMINATOR % term.factor.denom() == 0);
             first = first.or(is_simple.then_some(candidate));
         }
         first
     }
 
     /// Returns the operator in one reading, if each group has a name and no reference cancels.
-    fn candidate(&self, reading: Reading, weights: Groups<'f>, budget: &mut Budget) -> Option<Candidate<'f>> {
+    fn candidate(
+        &self,
+        vocabulary: Vocabulary,
+        reading: Reading,
+        weights: Groups<'f>,
+        budget: &mut Budget,
+    ) -> Option<Candidate<'f>> {
         let cost = weights.groups.iter().map(|group| NAMING_STEPS * group.merged.weights.len()).sum();
         budget.spend(cost).ok().filter(|()| weights.uses_all_reads)?;
+        if vocabulary == Vocabulary::Elements && !weights.groups.iter().all(|group| self.is_added(group, &weights)) {
+            return None;
+        }
         let groups: Vec<&WeightGroup> = weights.groups.iter().map(|group| &group.merged).collect();
-        let sum = OperatorSum::from_groups(&groups, &self.names.factors)?;
+        let sum = OperatorSum::from_groups(&groups, &self.names.factors, vocabulary)?;
         // Terms that add up to nothing describe nothing.
         Weights::sum(groups.iter().flat_map(|group| group.weights.entries())).filter(|total| !total.is_empty())?;
         // By the product rule, a coefficient between two differences is differentiated too. No author would say so.
@@ -214,11 +237,33 @@ impl<'f> ArrayWeights<'f> {
         let is_chance = |term: &Term| {
             magnitude(term) != Rational::ONE && term.operators.iter().any(|operator| *operator.at.denom() > 2)
         };
-        (!weights.groups.iter().any(is_coefficient) && !sum.terms.iter().any(is_chance)).then_some(Candidate {
-            sum,
-            reading,
-            weights,
-        })
+        // `(a(i) + a(i+2))/2` happens to be `value + diff(at=1)`.
+        let is_split_pair = matches!(groups[..], [group] if group.weights.len() == 2)
+            && sum.terms.len() > 1
+            && sum.operators().any(|operator| operator.derivative > 0 && operator.at != Rational::ZERO);
+        if is_split_pair
+            || weights.groups.iter().any(is_coefficient)
+            || sum.terms.iter().any(is_chance)
+            || sum.operators().any(is_contrived)
+        {
+            return None;
+        }
+        // Multiplying out `w(i-2)*(x - y) - w(i-1)*(u + y)` would give each element several terms.
+        let has_neighbour_term = sum.terms.iter().any(|term| term.is_element() && !term.operators.is_empty());
+        if has_neighbour_term && sum.terms.len() > self.reads.len() {
+            return None;
+        }
+        Some(Candidate { sum, vocabulary, reading, weights })
+    }
+
+    /// Returns whether the elements of a group are simply added or subtracted. The weight -1 of `x/a(i+1)` comes only
+    /// from linearising, and the sign of `a(i+1)*(x - y)` depends on how the difference is written.
+    fn is_added(&self, group: &WrittenGroup, weights: &Groups<'f>) -> bool {
+        let is_linear = !group.fields.iter().any(|&field| self.is_own_field(field));
+        let mut multipliers = group.monomial.variables().filter(|&variable| group.monomial.exponent(variable) > 0);
+        let multiplies_sum =
+            multipliers.any(|variable| matches!(weights.factors[variable as usize], Factor::WholeSum(..)));
+        is_linear && !group.has_gradient && !multiplies_sum
     }
 
     /// Returns the scalars without a known value that probably stand for numbers, as `half` does in
@@ -250,14 +295,19 @@ impl<'f> ArrayWeights<'f> {
         name_in(&self.formula.nodes[id], self.samples).filter(|name| is_factor_name(name))
     }
 
-    /// Returns the only one of the reciprocals and divisors that a derivative of order N has to the power N, unless it
-    /// varies along another axis.
+    /// Returns the only reciprocal, or else the only divisor, that a derivative of order N has to the power N, unless
+    /// it varies along another axis.
     fn spacing_of(&self, term: &Term, [reciprocals, divisors]: [&[&'f str]; 2]) -> Option<&'f str> {
         let order = i32::try_from(term.derivative()).ok().filter(|order| *order > 0)?;
         let with_power = |names: &[&'f str], power| {
             Vec::from_iter(names.iter().copied().filter(|name| term.names.power(name) == power))
         };
-        let [name] = [with_power(reciprocals, order), with_power(divisors, -order)].concat()[..] else { return None };
+        let (name, is_reciprocal) = match (&with_power(reciprocals, order)[..], &with_power(divisors, -order)[..]) {
+            // In `rdx*(p(i+1) - p(i))/rho`, the divisor is not the spacing.
+            (&[name], _) => (name, true),
+            ([], &[name]) => (name, false),
+            _ => return None,
+        };
         let is_differentiated =
             |dimension: usize| term.operators.iter().any(|own| own.derivative > 0 && own.dimension == dimension);
         let axes = (1..).zip(&self.samples[self.reads[0].element].origins);
@@ -272,8 +322,27 @@ impl<'f> ArrayWeights<'f> {
         let is_rival =
             |other: &'f str| !reciprocals.contains(&other) && elements(other).next().is_some() && !is_across(other);
         let has_rival = divisors.contains(&name) && elements(name).next().is_some() && arrays.any(is_rival);
-        (!is_across(name) && !has_rival && !self.structure.has_divisor_sum).then_some(name)
+        (!is_across(name) && (is_reciprocal || !has_rival && !self.structure.has_divisor_sum)).then_some(name)
     }
+}
+
+/// Returns whether several numbers of an operator are only parts of their coefficients, as in `2*value + 8*diff`.
+fn has_partial_numbers(Candidate { sum, weights, .. }: &Candidate<'_>) -> bool {
+    let number_count = |sum: &OperatorSum| sum.terms.iter().filter(|term| magnitude(term) > Rational::ONE).count();
+    let has_other_numbers = sum.terms.iter().any(|term| magnitude(term) != magnitude(&sum.terms[0]));
+    let symbolic_groups = weights.groups.iter().filter(|group| group.monomial.variables().next().is_some());
+    let names = symbolic_groups.filter_map(|group| OperatorSum::from_weights(&group.merged.weights));
+    has_other_numbers && number_count(sum) > 1 && names.filter(|name| number_count(name) > 0).count() > 1
+}
+
+/// Returns whether an operator acts at a position that its author can hardly have meant. `-2*f(i-2) + 3*f(i-1) - f(i)`
+/// happens to be `diff(at=-5/2, points=-2..0)`. Outside its points, a scheme extrapolates only to the assigned element,
+/// or extrapolates a value by at most one step.
+fn is_contrived(operator: &Operator) -> bool {
+    let Some((first, last)) = operator.points else { return false };
+    let reach = i128::from(operator.derivative == 0);
+    let positions = Rational::from(i128::from(first) - reach)..=Rational::from(i128::from(last) + reach);
+    operator.at != Rational::ZERO && !positions.contains(&operator.at)
 }
 
 fn has_unit_factors(sum: &OperatorSum) -> bool {

@@ -1,7 +1,8 @@
 //! The role of each node of a formula for the weights of one array, and the readings of the formula.
 //!
 //! The code cannot tell `half = 0.5` from `dt = 0.5`, and a name must not decide. So each *part* may stay whole, as a
-//! symbolic factor, or be replaced by its definition. Every such reading is a true description of the code.
+//! symbolic factor, or be replaced by its definition. Every such reading is a true description of the code. Only a
+//! [named constant](super::constants) that is a simple fraction is always replaced in a comparison.
 
 use std::hash::BuildHasher;
 
@@ -12,7 +13,9 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 
 use super::fingerprint::Values;
 use super::masks::branches;
-use super::{ElementId, Formula, Node, NodeId, Obstacle, Operation, POWER, START, Sample, StatedNames, base_name};
+use super::{
+    ConstantKind, ElementId, Formula, Node, NodeId, Obstacle, Operation, POWER, START, Sample, StatedNames, base_name,
+};
 
 /// The maximum number of parts for which every reading is tried.
 const MAX_FREE_PARTS: usize = 8;
@@ -65,16 +68,19 @@ struct Part {
     /// Whether the part is a scalar or in the definition of one, and not a sum that the statement shows.
     is_scalar: bool,
     has_stated_name: bool,
+    constant: Option<ConstantKind>,
 }
 
 /// The roles of all nodes of a formula for one array and the names of one operator.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(super) struct Structure {
     pub roles: IndexVec<NodeId, Role>,
     /// The parts, each before those in its definition.
     parts: Vec<Part>,
     /// Whether some sum has two terms that depend on the array.
     pub has_sum: bool,
+    /// Whether the array is in a term of a sum, or has a minus sign.
+    pub has_sign: bool,
     /// The symbols, scalars and elements that divide a weight, directly or through the definition of a multiplier.
     pub divisors: Vec<NodeId>,
     /// The symbols and elements that multiply a weight.
@@ -172,8 +178,7 @@ impl Structure {
             }
             roles.push(role);
         }
-        let (parts, has_sum, divisors, multipliers, has_divisor_sum, hidden_factor) = Default::default();
-        let mut structure = Structure { roles, parts, has_sum, divisors, multipliers, has_divisor_sum, hidden_factor };
+        let mut structure = Structure { roles, ..Structure::default() };
         structure.find_parts(formula, samples, names);
         structure
     }
@@ -191,6 +196,8 @@ impl Structure {
         for (id, node) in formula.nodes.iter_enumerated().rev() {
             let (mut usage, role) = (usages[id], self.roles[id]);
             usage.is_differentiated &= role.varies;
+            let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
+            self.has_sign |= usage.is_differentiated && (is_sum || node.coefficient < Rational::ZERO);
             // A total may start with that of another loop, but not with a further term of this stencil.
             let is_start = usage.is_differentiated
                 && role.has_varying_sum
@@ -214,7 +221,14 @@ impl Structure {
                 let has_stated_name = role.stated_powers != [false; 2];
                 let is_scalar = identity.is_ok() || role.is_number || usage.is_in_scalar;
                 let index = *indices.entry(identity).or_insert(self.parts.len());
-                let part = Part { node: id, parents: 0, is_outermost: is_start, is_scalar, has_stated_name };
+                let part = Part {
+                    node: id,
+                    parents: 0,
+                    is_outermost: is_start,
+                    is_scalar,
+                    has_stated_name,
+                    constant: node.constant,
+                };
                 self.parts.extend((index == self.parts.len()).then_some(part));
                 self.parts[index].parents |= usage.parents;
                 self.parts[index].is_outermost |= usage.is_outermost;
@@ -332,11 +346,39 @@ impl Structure {
 
     /// Returns the readings that a comparison tries, with the fewest replaced parts first.
     pub(super) fn readings(&self) -> Vec<Reading> {
-        let mut readings = tried_subsets(self.parts_with(|_| true));
-        if limits::exceeds!(self.parts.len(), MAX_FREE_PARTS) {
-            readings.extend(self.bases().into_iter().flat_map(|base| self.readings_from(base)));
+        self.readings_replacing(self.fractions())
+    }
+
+    /// Returns the readings that replace at least the given parts, with the fewest replaced parts first.
+    pub(super) fn readings_replacing(&self, replaced: Reading) -> Vec<Reading> {
+        let free_parts = self.parts_with(|_| true) & !replaced;
+        let mut readings = tried_subsets(free_parts);
+        if limits::exceeds!(free_parts.count_ones() as usize, MAX_FREE_PARTS) {
+            readings.extend(self.bases().into_iter().flat_map(|base| self.readings_from(base | replaced)));
         }
-        self.in_order(readings)
+        self.in_order(readings.into_iter().map(|reading| reading | replaced).collect())
+    }
+
+    /// Returns the parts that are named constants and simple fractions.
+    pub(super) fn fractions(&self) -> Reading {
+        self.parts_with(|part| matches!(part.constant, Some(ConstantKind::Numeral | ConstantKind::Fraction)))
+    }
+
+    /// Returns the parts that are constants such as `half`.
+    pub(super) fn numerals(&self) -> Reading {
+        self.parts_with(|part| part.constant == Some(ConstantKind::Numeral))
+    }
+
+    /// Returns the parts that are constants such as `dt = 0.5`: not numerals, and not derived from other names.
+    pub(super) fn tunable_constants(&self) -> Reading {
+        let derived = self.parts.iter().fold(0, |parents, part| parents | part.parents);
+        self.parts_with(|part| part.constant.is_some()) & !self.numerals() & !derived
+    }
+
+    /// Returns the nodes of the named constants that a reading does not replace.
+    pub(super) fn symbolic_constants(&self, reading: Reading) -> impl Iterator<Item = NodeId> {
+        let constants = self.parts.iter().filter(|part| part.constant.is_some()).map(|part| part.node);
+        constants.filter(move |&node| self.roles[node].part & reading == 0)
     }
 
     /// Returns the likely choices of sums to replace: none, those with an array element and the scalars that hold them,

@@ -162,9 +162,10 @@ impl<'f> ArrayWeights<'f> {
     /// Returns some readings with their indices, beginning with the extreme ones. Of hundreds, one of these few
     /// usually agrees with a true operator.
     fn likeliest_first(&self, readings: &[Reading]) -> impl Iterator<Item = (usize, Reading)> {
-        let extremes = self.extreme_readings();
+        let fractions = self.structure.fractions();
+        let extremes = Vec::from_iter(self.extreme_readings().into_iter().map(|reading| reading | fractions));
         let (likely, others): (Vec<_>, Vec<_>) =
-            readings.iter().copied().enumerate().partition(|(_, reading)| extremes.contains(reading));
+            readings.iter().copied().enumerate().partition(|(_, reading)| extremes.contains(&(reading | fractions)));
         likely.into_iter().chain(others)
     }
 
@@ -183,14 +184,14 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns whether the weights agree with an operator, whatever names were given to [`ArrayWeights::new`].
     pub fn agrees_with(&self, sum: &OperatorSum, budget: &mut Budget) -> bool {
-        let weights = ArrayWeights::new(self.formula, self.samples, self.reads.clone(), sum.into());
+        let weights = self.with_stated_names(sum.into());
         let Ok(comparison) = weights.comparison(sum, budget) else { return false };
         weights
             .likeliest_first(&weights.readings())
             .any(|(_, reading)| weights.disagreement_in(&comparison, reading, budget) == Ok(None))
     }
 
-    fn disagreement_in(
+    pub(super) fn disagreement_in(
         &self,
         comparison: &Comparison<'_>,
         reading: Reading,

@@ -108,6 +108,14 @@ impl<'f> ArrayWeights<'f> {
         ArrayWeights { formula, samples, reads, names, structure, is_listed, uniform_values: OnceCell::new() }
     }
 
+    /// Returns the array for an operator that states other names.
+    pub(super) fn with_stated_names<'n>(&self, names: StatedNames<'n>) -> ArrayWeights<'n>
+    where
+        'f: 'n,
+    {
+        ArrayWeights::new(self.formula, self.samples, self.reads.clone(), names)
+    }
+
     /// Returns the array in a formula that differs only in its numbers. The readings keep their meaning.
     pub fn in_formula<'g>(&self, formula: &'g Formula) -> ArrayWeights<'g>
     where

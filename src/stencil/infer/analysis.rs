@@ -34,8 +34,8 @@ pub struct InferOptions {
     pub requested_arrays: RequestedArrays,
 }
 
-/// Arrays by the resolved path of a file, each as the first line of a statement and a lower-case name.
-pub type RequestedArrays = BTreeMap<PathBuf, BTreeSet<(u32, String)>>;
+/// The lower-case names of arrays, by the resolved path of a file and the first line of a statement.
+pub type RequestedArrays = BTreeMap<PathBuf, BTreeMap<u32, BTreeSet<String>>>;
 
 /// The identity of a view: its path, its configuration, and a hash of its texts, into which a run may insert comments.
 type ViewKey = (PathBuf, Configuration, u128);
@@ -152,12 +152,12 @@ impl Infer {
         let requests = |path: &Path| requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
         let requests: Vec<_> =
             texts.all().iter().filter(|_| !requested_arrays.is_empty()).map(|text| requests(&text.path)).collect();
-        let is_requested = |statement: StatementId, name: &str| {
+        let lost_arrays = |statement: StatementId| {
             let span = tree.statements[statement].span;
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
-            arrays.is_some_and(|arrays| arrays.contains(&(texts.locate(span).1.line, name.to_owned())))
+            arrays.and_then(|arrays| arrays.get(&texts.locate(span).1.line)).cloned().unwrap_or_default()
         };
-        inference.selected(self.options.stencils.annotation, &checked_file.covered, is_requested)
+        inference.selected(self.options.stencils.annotation, &checked_file.covered, lost_arrays)
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor

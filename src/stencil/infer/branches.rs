@@ -90,6 +90,8 @@ struct ArrayProposal {
     /// The texts of the regions, even if an operator replaces them.
     regions: Vec<String>,
     operators: Vec<OperatorSum>,
+    /// The operators without their optional factors.
+    plain_operators: Vec<OperatorSum>,
 }
 
 /// Returns the proposals of one configuration, by line of the input file.
@@ -98,12 +100,16 @@ fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Propo
     for computation in &inference.computations {
         let Some(line) = insertion_line(view, computation) else { continue };
         for specification in &computation.specifications {
-            let operator = specification.operator.as_ref();
-            for region in operator.map_or(std::slice::from_ref(specification), |operator| &operator.regions) {
-                for name in &region.variables {
-                    let proposal = proposals.entry(line).or_default().entry(name.to_ascii_lowercase()).or_default();
-                    proposal.regions.push(region.head().to_owned());
-                    proposal.operators.extend(operator.map(|operator| operator.sum.clone()));
+            for name in &specification.variables {
+                let proposal = proposals.entry(line).or_default().entry(name.to_ascii_lowercase()).or_default();
+                let Some(operator) = &specification.operator else {
+                    proposal.regions.push(specification.head().to_owned());
+                    continue;
+                };
+                for alternatives in operator.alternatives.iter().filter(|alternatives| alternatives.array() == name) {
+                    proposal.regions.push(alternatives.region.head().to_owned());
+                    proposal.operators.push(operator.sum.clone());
+                    proposal.plain_operators.push(alternatives.plain.clone());
                 }
             }
         }
@@ -147,13 +153,8 @@ fn withdraw_disputed(
                     .windows(2)
                     .any(|pair| pair[0].zip(pair[1]).map_or(pair[0] != pair[1], |(left, right)| part(left, right)))
             };
-            let weights_differ = |left: &ArrayProposal, right: &ArrayProposal| {
-                left.operators
-                    .iter()
-                    .map(OperatorSum::without_names)
-                    .ne(right.operators.iter().map(OperatorSum::without_names))
-            };
-            computation.use_regions(|name| differ_in(name, weights_differ));
+            computation
+                .use_regions(|name| differ_in(name, |left, right| left.plain_operators != right.plain_operators));
             computation.omit_factors(|name| differ_in(name, |left, right| left.operators != right.operators));
             let regions_differ = |left: &ArrayProposal, right: &ArrayProposal| left.regions != right.regions;
             computation
@@ -172,7 +173,7 @@ fn relocated(
         (renumber(*statement), renumber(*insertion_statement), translate(*span));
     computation.unspecified.iter_mut().for_each(|array| array.span = translate(array.span));
     computation.boundary_subscripts.iter_mut().for_each(|subscript| subscript.span = translate(subscript.span));
-    computation.parts.iter_mut().for_each(|part| *part = translate(*part));
+    computation.part_spans.iter_mut().for_each(|part| *part = translate(*part));
     computation.reads.iter_mut().for_each(|read| read.span = translate(read.span));
     computation
 }

@@ -11,19 +11,19 @@ use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::Tree;
 
-use super::operator::{implied_components, with_factors_of};
+use super::operator::{ArrayOperator, implied_components, with_factors_of};
 use super::place::InsertionPoints;
-use super::selection::ArraySource;
+use super::placement::ArraySource;
 use super::{
-    BoundarySubscript, Inference, InferredComputation, InferredOperator, InferredSpecification, ListedRead, Reason,
-    UnspecifiedArray, operator_of,
+    Alternatives, BoundarySubscript, Inference, InferredComputation, InferredOperator, InferredSpecification,
+    ListedRead, Reason, UnspecifiedArray, operator_of,
 };
 use crate::StencilOptions;
 use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray, specifiable_offsets,
     to_paper_model,
 };
-use crate::formula::{NamedWeights, OperatorCache};
+use crate::formula::OperatorCache;
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Specification, union_to_region, union_to_short_region};
 
@@ -34,18 +34,16 @@ pub struct Language {
     pub paper: bool,
     /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
+    /// Whether to write only regions, and no operators.
+    pub regions: bool,
 }
 
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions, cache: &DraftCache) -> Inference {
-    let parts: BTreeSet<_> =
-        computations.iter().filter(|_| !options.paper).flat_map(Computation::distant_parts).collect();
-    let is_wanted = |computation: &&Computation| {
-        computation.is_root || computation.is_assignment && parts.contains(&computation.statement)
-    };
-    let roots = computations.iter().filter(is_wanted);
+    let roots = computations.iter().filter(|computation| computation.is_root || computation.is_part);
     let insertion_points = InsertionPoints::new(tree, computations.iter(), options.paper);
     Inference {
+        has_only_regions: options.regions,
         computations: roots.map(|root| infer_computation(tree, root, &insertion_points, options, cache)).collect(),
     }
 }
@@ -158,7 +156,7 @@ fn array_lines(
     let mut lines: Vec<_> = drafts.iter().flatten().map(with_array).collect();
     if let [line] = &mut lines[..]
         && line.approximation == Approximation::Exact
-        && !(language.paper || language.fixed && line.has_fixed_index())
+        && !(language.paper || language.regions || language.fixed && line.has_fixed_index())
         && let Some(name) = operator_of(computation, index, access, operators)
     {
         *line = with_operator(line.clone(), name);
@@ -167,13 +165,16 @@ fn array_lines(
 }
 
 /// Returns the specification that states an operator in place of the region of one array.
-pub(super) fn with_operator(region: InferredSpecification, name: NamedWeights) -> InferredSpecification {
-    let NamedWeights { sum, may_mislead } = name;
-    let misleading_for = if may_mislead { region.variables.clone() } else { Vec::new() };
-    let text = format!("{} {sum} :: {}", region.kind, region.variables[0]);
+pub(super) fn with_operator(region: InferredSpecification, operator: ArrayOperator) -> InferredSpecification {
+    let ArrayOperator { kind, sum, plain } = operator;
+    let text = format!("{kind} {sum} :: {}", region.variables[0]);
     InferredSpecification {
         text,
-        operator: Some(InferredOperator { sum, regions: vec![region.clone()], misleading_for }),
+        kind,
+        operator: Some(InferredOperator {
+            sum,
+            alternatives: vec![Alternatives { kind, plain, region: region.clone() }],
+        }),
         ..region
     }
 }
@@ -184,8 +185,7 @@ pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<Inferre
     lines.dedup_by(|next, first| {
         let is_same = next.head() == first.head();
         if let (true, Some(operator), Some(next_operator)) = (is_same, &mut first.operator, &mut next.operator) {
-            operator.regions.append(&mut next_operator.regions);
-            operator.misleading_for.append(&mut next_operator.misleading_for);
+            operator.alternatives.append(&mut next_operator.alternatives);
         }
         for name in next.variables.extract_if(.., |_| is_same) {
             let region = next.other_regions.get(&name).unwrap_or(&next.region);
@@ -213,28 +213,24 @@ fn infer_computation(
         statement: computation.statement,
         is_assignment: computation.is_assignment,
         is_root: computation.is_root,
-        sources: computation
-            .arrays
-            .iter()
-            .flatten()
-            .map(|access| ArraySource::new(access, computation.statement))
-            .collect(),
+        sources: ArraySource::all(tree, computation),
+        parts: computation.parts.clone(),
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
         unit: tree.unit_path(computation.unit),
         kind: computation.left.kind,
         reads_neighbour: computation.reads_neighbour,
-        is_skipped: false,
-        has_no_scheme: false,
-        without_region: BTreeSet::new(),
+        omitted: Vec::new(),
         is_pointwise: computation.is_pointwise,
         specifications: Vec::new(),
         unspecified: Vec::new(),
         boundary_subscripts: Vec::new(),
-        parts: parts(tree, computation),
+        part_spans: part_spans(tree, computation),
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
-    let (mut lines, language) = (Vec::new(), Language { paper: options.paper, fixed: options.fixed });
+    // Operators decide where a comment stands, so `Inference::selected` replaces them only afterwards.
+    let language = Language { paper: options.paper, fixed: options.fixed, regions: false };
+    let mut lines = Vec::new();
     let arrays = computation.arrays.iter().enumerate();
     for (index, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
         let access = match array {
@@ -271,7 +267,7 @@ fn infer_computation(
 }
 
 /// Returns the spans of the other statements that contribute two reads of one array to a computation.
-fn parts(tree: &Tree, computation: &Computation) -> Vec<Span> {
+fn part_spans(tree: &Tree, computation: &Computation) -> Vec<Span> {
     let reads = computation.arrays.iter().flatten().flat_map(|access| access.reads.windows(2));
     let pairs =
         reads.filter(|pair| pair[0].statement == pair[1].statement && pair[0].statement != computation.statement);

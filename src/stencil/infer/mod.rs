@@ -12,6 +12,7 @@ mod narrowing;
 mod operator;
 mod outcome;
 mod place;
+mod placement;
 mod report;
 mod selection;
 #[cfg(test)]
@@ -23,31 +24,32 @@ pub use describe::describe_reads;
 pub use included::IncludedInsertions;
 pub use insertions::{CommentStyle, CoveredArrays, without_covered};
 pub use narrowing::InferenceFilter;
-pub use operator::operator_of;
+pub use operator::{ArrayOperator, operator_of};
 pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_included_or_expanded};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
-pub use selection::Annotation;
+pub use selection::{Annotation, Omission, OmittedArray};
 
 pub use super::computations::Reason;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
 use super::spec::is_plain_pointed;
 pub use super::spec::{Approximation, ComputationKind};
-use crate::formula::NamedWeights;
 use camfort_math::operator::{OperatorSum, Weights};
 use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
-use selection::ArraySource;
+use placement::ArraySource;
 
 /// The array computations of one file with their inferred specifications, in source order.
 #[derive(Clone, Debug, Default)]
 pub struct Inference {
     /// Every computation root of the file, and the parts that may be annotated in place of a root.
     pub computations: Vec<InferredComputation>,
+    /// Whether each selected operator is replaced with its region.
+    has_only_regions: bool,
 }
 
 /// A computation root with the specifications of the arrays that it reads.
@@ -57,7 +59,7 @@ pub struct InferredComputation {
     pub statement: StatementId,
     /// Whether the root is the statement's assignment, and not its condition, mask, bounds or arguments.
     pub is_assignment: bool,
-    /// Whether the computation is a root, and not a distant part of one.
+    /// Whether the computation is a root, and not a part of one.
     pub is_root: bool,
     /// The statement above which the comments are inserted: the first one on the root's line.
     pub insertion_statement: StatementId,
@@ -69,28 +71,25 @@ pub struct InferredComputation {
     pub kind: ComputationKind,
     /// Whether the computation reads a neighbour, or is a boundary rule.
     pub reads_neighbour: bool,
-    /// Whether the specifications were omitted because the computation reads no neighbour, apart from those that
-    /// are specified at its parts.
-    pub is_skipped: bool,
-    /// Whether the computation reads a neighbour, but its specifications were omitted because none is a scheme.
-    pub has_no_scheme: bool,
     /// Whether the computation is left alone because it evidently reads no neighbour, whatever `--all` would infer.
     pub is_pointwise: bool,
     /// The specifications, in the order of insertion.
     pub specifications: Vec<InferredSpecification>,
     /// The arrays without a specification, each with its reason.
     pub unspecified: Vec<UnspecifiedArray>,
+    /// The arrays that could have a specification here, but that the level of annotation leaves out.
+    pub omitted: Vec<OmittedArray>,
     /// The arrays with a subscript whose special value at the array boundary is ignored.
     pub boundary_subscripts: Vec<BoundarySubscript>,
     /// The spans of the other statements that contribute several reads of one array.
-    pub parts: Vec<Span>,
+    pub part_spans: Vec<Span>,
     /// The reads of the arrays that a specification can describe. The list is empty unless `lists_reads` is set in the
     /// options.
     pub reads: Vec<ListedRead>,
     /// The statements that read each array.
     sources: Vec<ArraySource>,
-    /// The lower-case names of the arrays whose operator is worth a comment, but whose region is not.
-    without_region: BTreeSet<String>,
+    /// The assignments to the scalars that flow to the statement.
+    parts: Vec<StatementId>,
 }
 
 impl InferredComputation {
@@ -98,34 +97,39 @@ impl InferredComputation {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
     }
 
+    /// Returns the first specification of an array, given by its name in any letter case.
+    fn specification_of(&self, array: &str) -> Option<&InferredSpecification> {
+        self.specifications.iter().find(|line| line.variables.iter().any(|name| name.eq_ignore_ascii_case(array)))
+    }
+
+    /// Returns the operator of an array, given by its name in any letter case.
+    fn operator_of(&self, array: &str) -> Option<&OperatorSum> {
+        Some(&self.specification_of(array)?.operator.as_ref()?.sum)
+    }
+
     /// Replaces the operators of some arrays with their regions.
     fn use_regions(&mut self, is_selected: impl Fn(&str) -> bool) {
-        let without_region = self.without_region.clone();
-        self.replace_operators(is_selected, |region, _| {
-            Some(region).filter(|region| !without_region.contains(&region.variables[0].to_ascii_lowercase()))
-        });
+        self.replace_operators(is_selected, |alternatives| alternatives.region);
     }
 
-    /// Removes the named factors from the operators of some arrays.
+    /// Removes the optional factors from the operators of some arrays.
     fn omit_factors(&mut self, is_selected: impl Fn(&str) -> bool) {
-        self.replace_operators(is_selected, |region, sum| {
-            Some(convert::with_operator(region, NamedWeights { sum: sum.without_names(), may_mislead: false }))
+        self.replace_operators(is_selected, |Alternatives { kind, plain, region }| {
+            convert::with_operator(region, ArrayOperator { kind, sum: plain.clone(), plain })
         });
     }
 
-    /// Replaces the operator of each selected array with the line that `replace` makes of its region and operator.
+    /// Replaces the operator of each selected array with the line that `replace` makes of its alternatives.
     fn replace_operators(
         &mut self,
         is_selected: impl Fn(&str) -> bool,
-        replace: impl Fn(InferredSpecification, &OperatorSum) -> Option<InferredSpecification>,
+        replace: impl Fn(Alternatives) -> InferredSpecification,
     ) {
         let (mut lines, mut replacements) = (std::mem::take(&mut self.specifications), Vec::new());
         for line in &mut lines {
-            let Some(InferredOperator { sum, regions, .. }) = &mut line.operator else { continue };
-            let selected = regions.extract_if(.., |region| {
-                line.variables.contains(&region.variables[0]) && is_selected(&region.variables[0])
-            });
-            replacements.extend(selected.filter_map(|region| replace(region, sum)));
+            let Some(operator) = &mut line.operator else { continue };
+            let selected = operator.alternatives.extract_if(.., |alternatives| is_selected(alternatives.array()));
+            replacements.extend(selected.map(&replace));
             line.variables.retain(|name| !is_selected(name));
             line.other_regions.retain(|name, _| !is_selected(name));
         }
@@ -147,7 +151,7 @@ impl InferredComputation {
             names.extend(specification.variables.extract_if(.., |name| is_removed(name)));
             specification.other_regions.retain(|name, _| !is_removed(name));
             if let Some(operator) = &mut specification.operator {
-                operator.regions.retain(|region| !is_removed(&region.variables[0]));
+                operator.alternatives.retain(|alternatives| !is_removed(alternatives.array()));
             }
             specification.text = format!("{} :: {}", specification.head(), specification.variables.join(", "));
             !specification.variables.is_empty()
@@ -202,11 +206,24 @@ pub struct InferredSpecification {
 #[derive(Clone, Debug)]
 pub struct InferredOperator {
     pub sum: OperatorSum,
-    /// The specification with a region for each array. It is written if the preprocessor configurations agree only on
-    /// that region.
-    regions: Vec<InferredSpecification>,
-    /// The arrays for which a number in the operator [may mislead](NamedWeights::may_mislead).
-    misleading_for: Vec<String>,
+    /// The alternatives for each array.
+    alternatives: Vec<Alternatives>,
+}
+
+/// The weaker specifications of one array, for preprocessor configurations that do not agree on its operator.
+#[derive(Clone, Debug)]
+struct Alternatives {
+    /// The kind of the specification that states `plain`.
+    kind: ComputationKind,
+    /// The operator without its optional factors.
+    plain: OperatorSum,
+    region: InferredSpecification,
+}
+
+impl Alternatives {
+    fn array(&self) -> &str {
+        &self.region.variables[0]
+    }
 }
 
 impl InferredSpecification {

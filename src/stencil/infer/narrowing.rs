@@ -25,9 +25,12 @@ impl InferenceFilter {
             for computation in &mut inference.computations {
                 computation.remove_specifications(|name| !name.eq_ignore_ascii_case(array));
                 computation.unspecified.retain(|unspecified| unspecified.variable.eq_ignore_ascii_case(array));
+                computation.omitted.retain(|omitted| omitted.variable.eq_ignore_ascii_case(array));
                 computation.boundary_subscripts.retain(|border| border.variable.eq_ignore_ascii_case(array));
             }
-            inference.computations.retain(|root| !(root.specifications.is_empty() && root.unspecified.is_empty()));
+            inference.computations.retain(|root| {
+                !(root.specifications.is_empty() && root.unspecified.is_empty() && root.omitted.is_empty())
+            });
         }
     }
 

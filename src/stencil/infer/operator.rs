@@ -1,19 +1,31 @@
 //! Chooses the short forms that replace a full region: an operator, or `pointed` without arguments.
 //!
-//! A short form is chosen only if it catches every slip in one subscript that the full region catches.
+//! A short form is chosen only if it fixes each dimension as well as the full region does. An operator also catches
+//! wrong signs and weights, so it is preferred wherever `check` can verify one.
 
 use std::borrow::Cow;
 
 use camfort_math::Budget;
-use camfort_math::operator::{OperatorSum, Term};
+use camfort_math::operator::{Operator, OperatorSum, Term};
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 
-use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead};
+use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead, to_paper_model};
 use crate::formula::{MAX_WEIGHT_STEPS, NamedWeights, OperatorCache, StatedNames};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
 /// The length, without named factors, up to which an operator is written, even if the region is shorter.
 const MAX_LENGTH: usize = 100;
+
+/// The operator of one array.
+#[derive(Clone, Debug)]
+pub struct ArrayOperator {
+    /// The kind of its specification. In `w(1) = q(i+1,1) - q(i,1)`, the region is an `access`, but an operator counts
+    /// the component from that of the left side.
+    pub kind: ComputationKind,
+    pub sum: OperatorSum,
+    /// The operator without its optional factors.
+    pub plain: OperatorSum,
+}
 
 /// Returns the operator of the array at a position in a computation, if it has one. `access` is the description from
 /// which its region is inferred.
@@ -22,42 +34,110 @@ pub fn operator_of(
     index: usize,
     access: &ArrayAccess,
     cache: Option<&OperatorCache>,
-) -> Option<NamedWeights> {
+) -> Option<ArrayOperator> {
     let formula = computation.formula_for(index).ok()?;
+    let is_one_element = access.reads.iter().all(|read| read.offsets == access.reads[0].offsets);
+    if is_one_element && !access.reads_neighbour() {
+        return None;
+    }
     let rank = access.default_dimensions.len();
-    if access.reads.iter().all(|read| read.offsets == access.reads[0].offsets)
-        || !(0..rank).all(|dimension| is_implied(access, dimension))
+    let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
+    let weights = formula.weights(measured, StatedNames::default()).ok()?;
+    let NamedWeights { mut sum, mut plain } =
+        cache.map_or_else(|| weights.operator(), |cache| cache.operator(&weights))?;
+
+    // The region may take the numbers in a dimension for components. `v(i,2) - v(i,1)` is then not a derivative.
+    let combines_components = |operator: &Operator| {
+        !operator.is_shift() && offsets(measured, operator.dimension - 1) != offsets(access, operator.dimension - 1)
+    };
+    if !access.reads_neighbour() && sum.operators().all(|operator| operator.is_shift() || combines_components(operator))
     {
         return None;
     }
-    let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
-    let weights = formula.weights(measured, StatedNames::default()).ok()?;
-    let NamedWeights { mut sum, may_mislead } =
-        cache.map_or_else(|| weights.operator(), |cache| cache.operator(&weights))?;
     // In `a(i) = a(i) + a(i-1)`, the neighbour is a running total and not a value of the same field.
-    let is_total = |term: &Term| term.derivative() == 0 && !term.operators.is_empty() && term.factor.numer().abs() > 1;
-    if computation.left.array.as_ref() == Some(&access.array) && sum.terms.iter().any(is_total) {
-        return None;
+    let is_in_place = computation.left.array.as_ref() == Some(&access.array);
+    let is_total = |term: &Term| is_in_place && term.derivative() == 0 && term.factor.numer().abs() > 1;
+
+    for sum in [&mut sum, &mut plain] {
+        spell_out(sum, rank, |term| is_total(term) || term.operators.iter().any(combines_components))?;
+        for term in &mut sum.terms {
+            term.names = term.names.powers().map(|(name, power)| (formula.spelling_of(name), power)).collect();
+        }
+        state_directions(sum, access, measured)?;
     }
-    for term in &mut sum.terms {
-        term.names = term.names.powers().map(|(name, power)| (formula.spelling_of(name), power)).collect();
-    }
-    for operator in sum.terms.iter_mut().flat_map(|term| &mut term.operators) {
-        let codes = |access: &ArrayAccess| {
-            Offsets::from_iter(access.reads.iter().map(|read| read.offsets[operator.dimension - 1]))
-        };
-        // The region may take the numbers in a dimension for components.
-        let code = Some(codes(measured)).filter(|measured| *measured == codes(access))?[0]?;
-        operator.direction = DecodedIndex::decode(code).direction()?;
-    }
-    let region = Region::Operator { sum: sum.clone(), dimension_offset: 0 };
-    let (default_dimensions, pointed) = (&measured.default_dimensions, &measured.pointed_components());
-    let environment = RegionEnvironment { default_dimensions, pointed, ..RegionEnvironment::EMPTY };
-    let points = denote(&region, rank, &environment, &mut Budget::new(MAX_EXPANSION_STEPS)).ok()?.union;
-    let is_allowed = |offsets: &Offsets| points.contains(&Vec::from_iter(offsets.iter().flatten().copied()));
     let is_short = sum.without_names().to_string().len() <= MAX_LENGTH;
-    (is_short && measured.reads.iter().all(|read| is_allowed(&read.offsets)))
-        .then_some(NamedWeights { sum, may_mislead })
+    (is_short && allows_all_reads(&sum, measured)).then_some(ArrayOperator { kind: measured.kind, sum, plain })
+}
+
+/// Replaces each term whose name would be false with a term for each of its elements. Returns `None` if there are then
+/// too many.
+fn spell_out(sum: &mut OperatorSum, rank: usize, has_false_name: impl Fn(&Term) -> bool) -> Option<()> {
+    for term in std::mem::take(&mut sum.terms) {
+        if has_false_name(&term) {
+            let elements = OperatorSum::from_elements(&term.weights(rank).ok()?).terms;
+            sum.terms.extend(elements.into_iter().map(|element| Term { names: term.names.clone(), ..element }));
+        } else {
+            sum.terms.push(term);
+        }
+    }
+    sum.validate().ok()
+}
+
+/// Gives each operator the loop variable that its dimension follows, and adds `value(dim=…)` for each other dimension
+/// that `pointed` does not describe well enough. Returns `None` if the result would miss a slip that the region of
+/// `access` catches. `measured` has the reads as `check` measures them for an operator.
+fn state_directions(sum: &mut OperatorSum, access: &ArrayAccess, measured: &ArrayAccess) -> Option<()> {
+    for (dimension, pointed) in measured.pointed_components().into_iter().enumerate() {
+        let number = dimension + 1;
+        let indices = codes(measured, dimension);
+        let is_named = sum.direction(number).is_some();
+        let is_fixed = offsets(access, dimension).iter().all(Option::is_none);
+        // The region of `x - q(i+1,2)` does not state the component either.
+        let is_unstated = is_fixed && !access.interpretation.dimension(dimension).uses_fixed;
+        if !is_named && (is_unstated || is_implied(access, dimension)) && allows_all(pointed, &indices) {
+            continue;
+        }
+        // With `j` as an origin, `x - f(i+1,k)` would pass for `x - f(i+1,j)`.
+        if is_fixed && !is_unstated && !has_two_references(access) {
+            return None;
+        }
+        let direction = DecodedIndex::decode(indices[0]?).direction()?;
+        for term in &mut sum.terms {
+            if !is_named {
+                term.operators.push(Operator::shift(number, 0));
+            }
+            for operator in term.operators.iter_mut().filter(|operator| operator.dimension == number) {
+                operator.direction = direction;
+            }
+        }
+    }
+    Some(())
+}
+
+/// Returns whether an array is read only at the points of an operator.
+fn allows_all_reads(sum: &OperatorSum, measured: &ArrayAccess) -> bool {
+    let region = Region::Operator { sum: sum.clone(), dimension_offset: 0 };
+    let default_dimensions = &measured.default_dimensions;
+    let pointed = &measured.pointed_components();
+    let environment = RegionEnvironment { default_dimensions, pointed, ..RegionEnvironment::EMPTY };
+    let points = denote(&region, pointed.len(), &environment, &mut Budget::new(MAX_EXPANSION_STEPS));
+    let mut reads = measured.reads.iter().map(|read| Vec::from_iter(read.offsets.iter().flatten().copied()));
+    points.is_ok_and(|points| reads.all(|read| points.union.contains(&read)))
+}
+
+/// Returns the encoded index of each read in a dimension (from 0).
+fn codes(access: &ArrayAccess, dimension: usize) -> Offsets {
+    access.reads.iter().map(|read| read.offsets[dimension]).collect()
+}
+
+/// Returns the offset of each read in a dimension (from 0), or `None` for a fixed or unknown index.
+fn offsets(access: &ArrayAccess, dimension: usize) -> Offsets {
+    to_paper_model(&codes(access, dimension))
+}
+
+/// Returns whether some encoded indices are all known, and within a component.
+fn allows_all(component: Component<Interval>, codes: &Offsets) -> bool {
+    codes.iter().all(|code| code.is_some_and(|code| component.map(Interval::to_integers).contains(code)))
 }
 
 /// Returns an inferred operator with the named factors of a stated one, if the array at a position in a computation has
@@ -68,10 +148,14 @@ pub(super) fn with_factors_of(
     inferred: &OperatorSum,
     stated: &OperatorSum,
 ) -> Option<OperatorSum> {
-    let derivatives = |term: &Term| Vec::from_iter(term.operators.iter().map(|own| (own.dimension, own.derivative)));
-    let mut sum = Some(inferred.clone()).filter(|_| !stated.names().is_empty())?;
+    if stated.names().is_empty() {
+        return None;
+    }
+    let derivatives =
+        |term: &Term| Vec::from_iter(term.operators.iter().map(|operator| (operator.dimension, operator.derivative)));
+    let mut sum = inferred.clone();
     for term in &mut sum.terms {
-        let counterpart = stated.terms.iter().find(|own| derivatives(own) == derivatives(term));
+        let counterpart = stated.terms.iter().find(|stated_term| derivatives(stated_term) == derivatives(term));
         term.names = counterpart.or(stated.terms.first())?.names.clone();
     }
     let (formula, access) = (computation.formula_for(index).ok()?, computation.arrays[index].as_ref().ok()?);
@@ -88,9 +172,6 @@ pub(super) fn implied_components(
     names_fixed: bool,
 ) -> Vec<Option<Component<Interval>>> {
     let rank = access.default_dimensions.len();
-    let codes = |access: &ArrayAccess, dimension: usize| {
-        Offsets::from_iter(access.reads.iter().map(|read| read.offsets[dimension]))
-    };
     let is_retained = |dimension| names_fixed || access.interpretation.dimension(dimension).uses_fixed;
     let fixed_index = |dimension: usize| {
         let indices = access.reads.iter().map(|read| read.offsets[dimension].map(DecodedIndex::decode));
@@ -108,27 +189,26 @@ pub(super) fn implied_components(
             interpretation.dimensions[dimension].uses_offsets = fixed_index(dimension).is_none();
             interpretation.dimensions[dimension].uses_fixed = is_retained(dimension);
         }
-        let measured = measured_as(computation, index, access, &interpretation)?;
+        let measured =
+            measured_as(computation, index, access, &interpretation).filter(|measured| measured.kind == access.kind)?;
         let component = |(dimension, pointed): (usize, Component<Interval>)| {
             let Some(index) = fixed_index(dimension).filter(|_| !is_named(dimension)) else {
                 let is_same = codes(access, dimension) == codes(&measured, dimension);
                 return is_same.then_some(Some(pointed).filter(|_| !is_named(dimension)));
             };
-            let is_allowed =
-                |code: Option<i64>| code.is_some_and(|code| pointed.map(Interval::to_integers).contains(code));
-            let own = if is_retained(dimension) {
+            let meaning = if is_retained(dimension) {
                 Component::Within(Interval::from_index(index))
             } else {
                 Component::Unconstrained
             };
-            codes(&measured, dimension).into_iter().all(is_allowed).then_some(Some(own))
+            allows_all(pointed, &codes(&measured, dimension)).then_some(Some(meaning))
         };
         measured.pointed_components().into_iter().enumerate().map(component).collect::<Option<_>>()
     };
     components(names_fixed).or_else(|| components(true)).unwrap_or_default()
 }
 
-/// Returns the reads of an array as `check` measures them under an interpretation, unless that changes their kind.
+/// Returns the reads of an array as `check` measures them under an interpretation.
 fn measured_as<'a>(
     computation: &Computation,
     index: usize,
@@ -138,7 +218,7 @@ fn measured_as<'a>(
     if !computation.has_interpretations(index) {
         return Some(Cow::Borrowed(access));
     }
-    computation.describe(index, interpretation).ok().filter(|measured| measured.kind == access.kind).map(Cow::Owned)
+    computation.describe(index, interpretation).ok().map(Cow::Owned)
 }
 
 /// Returns whether a slip in a dimension is caught although a short form does not say whether it is free or fixed, or
@@ -146,13 +226,12 @@ fn measured_as<'a>(
 fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
     let index = |read: &RelativeRead| read.offsets[dimension].map(DecodedIndex::decode);
     let first = &access.reads[0];
-    let has_two_references = || access.reads.iter().any(|read| read.span != first.span);
     let is_fixed = |read: &RelativeRead| index(read).is_some_and(|index| index.direction().is_none());
     if access.reads.iter().any(is_fixed) {
         let is_uniform = access.reads.iter().all(|read| index(read) == index(first));
         // In an `access`, only the name of an index shows which dimension it belongs to.
         let is_named = access.interpretation.dimension(dimension).uses_fixed;
-        return has_two_references()
+        return has_two_references(access)
             && if is_named {
                 is_uniform && access.kind == ComputationKind::Stencil
             } else {
@@ -162,5 +241,9 @@ fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
     // Without a dimension of the left side to follow, `a(i,1)` would pass for `a(i,j)`.
     let is_free = |read: &RelativeRead| index(read) == Some(DecodedIndex::Offset(Direction::Free, 0));
     let is_bound = access.default_dimensions[dimension].is_some() && !access.reads.iter().all(is_free);
-    is_bound || has_two_references() || access.reads.iter().any(|read| index(read).is_none())
+    is_bound || has_two_references(access) || access.reads.iter().any(|read| index(read).is_none())
+}
+
+fn has_two_references(access: &ArrayAccess) -> bool {
+    access.reads.iter().any(|read| read.span != access.reads[0].span)
 }

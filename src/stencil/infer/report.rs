@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::{
     Approximation, BoundarySubscript, ComputationKind, InferredComputation, InferredSpecification, ListedRead,
-    UnspecifiedArray, without_covered,
+    Omission, UnspecifiedArray, without_covered,
 };
 use crate::check::weight_grid;
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
@@ -46,12 +46,17 @@ impl ListedComputation<'_> {
         specifications.filter_map(|specification| without_covered(specification, self.covered)).collect()
     }
 
-    /// Explains why a statement without comments gets none, if `--all` would annotate it.
-    fn omission_reason(&self) -> Option<&'static str> {
-        let text = "left alone: no read is known to have an offset (--all annotates the statement)";
-        let no_scheme = "left alone: no array forms a scheme (--annotate neighbours annotates the statement)";
-        let InferredComputation { is_skipped, has_no_scheme, .. } = *self.computation;
-        is_skipped.then_some(text).or(has_no_scheme.then_some(no_scheme)).filter(|_| self.covered.is_none())
+    /// Returns a sentence for each reason why the level leaves out arrays that have no specification yet.
+    fn omission_texts(&self) -> Vec<String> {
+        let mut names = BTreeMap::<Omission, Vec<String>>::new();
+        for array in self.computation.omitted.iter().filter(|array| !self.is_covered(&array.variable)) {
+            names.entry(array.omission).or_default().push(format!("'{}'", array.variable));
+        }
+        let mut texts = Vec::new();
+        for (omission, names) in names {
+            texts.push(format!("{} left alone: {}: {}", names.join(", "), omission.name(), omission.explanation()));
+        }
+        texts
     }
 
     fn is_covered(&self, variable: &str) -> bool {
@@ -84,9 +89,9 @@ impl Entry for ListedComputation<'_> {
         let subscripts = subscripts.filter(|subscript| !self.is_covered(&subscript.variable));
         lines.extend(subscripts.map(|subscript| format!("{faint}= {}{faint:#}", boundary_text(texts, subscript))));
         if self.selection.reasons {
-            lines.extend(self.omission_reason().map(|text| format!("{faint}={faint:#} {text}")));
+            lines.extend(self.omission_texts().into_iter().map(|text| format!("{faint}={faint:#} {text}")));
             let numbers: Vec<String> =
-                self.computation.parts.iter().map(|&part| texts.locate(part).1.line.to_string()).collect();
+                self.computation.part_spans.iter().map(|&part| texts.locate(part).1.line.to_string()).collect();
             lines.extend(
                 (!numbers.is_empty())
                     .then(|| format!("{faint}= includes the reads in line {}{faint:#}", numbers.join(", "))),
@@ -101,9 +106,9 @@ impl Entry for ListedComputation<'_> {
     fn sentences(&self) -> Vec<(Span, String)> {
         let mut sentences: Vec<_> = self.texts().into_iter().map(|text| (self.computation.span, text)).collect();
         if self.selection.reasons {
-            sentences.extend(self.omission_reason().map(|text| (self.computation.span, text.to_owned())));
-            let part_text = || "its reads belong to the statement that uses its value".to_owned();
-            sentences.extend(self.computation.parts.iter().map(|&part| (part, part_text())));
+            sentences.extend(self.omission_texts().into_iter().map(|text| (self.computation.span, text)));
+            let part_text = || "its reads also count in the statement that uses its value".to_owned();
+            sentences.extend(self.computation.part_spans.iter().map(|&part| (part, part_text())));
             sentences.extend(self.computation.unspecified.iter().map(|array| {
                 let (name, explanation) = (array.reason.name(), array.reason.explanation());
                 (array.span, format!("no specification for '{}': {name}: {explanation}", array.variable))
@@ -170,6 +175,7 @@ pub struct ComputationRecord<'i> {
     kind: &'static str,
     specifications: Vec<SpecificationRecord<'i>>,
     unspecified: Vec<UnspecifiedRecord<'i>>,
+    omitted: Vec<OmittedRecord<'i>>,
     /// Arrays with an index whose boundary value is ignored, such as `mod(i, n) + 1` where it wraps around.
     borders: Vec<BorderRecord<'i>>,
     /// The reads of the arrays that can be described.
@@ -225,6 +231,10 @@ impl<'i> ComputationRecord<'i> {
             reason: array.reason.name(),
             span: SpanRecord::new(texts, array.span),
         });
+        let omitted = computation
+            .omitted
+            .iter()
+            .map(|array| OmittedRecord { variable: &array.variable, reason: array.omission.name() });
         let borders = computation
             .boundary_subscripts
             .iter()
@@ -241,6 +251,7 @@ impl<'i> ComputationRecord<'i> {
             kind: kind_name(*kind),
             specifications: specifications.collect(),
             unspecified: unspecified.collect(),
+            omitted: omitted.collect(),
             borders: borders.collect(),
             reads: reads.collect(),
         }
@@ -307,4 +318,13 @@ struct UnspecifiedRecord<'i> {
     #[cfg_attr(feature = "schema", schemars(extend("enum" = super::Reason::ALL.map(super::Reason::name))))]
     reason: &'static str,
     span: SpanRecord,
+}
+
+/// An array that could have a specification, but that the level of annotation leaves out.
+#[derive(Serialize, Debug)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "OmittedRecord"))]
+struct OmittedRecord<'i> {
+    variable: &'i str,
+    #[cfg_attr(feature = "schema", schemars(extend("enum" = Omission::ALL.map(Omission::name))))]
+    reason: &'static str,
 }

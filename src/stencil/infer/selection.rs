@@ -1,201 +1,170 @@
-//! Selects the specifications that `infer` writes at each [`Annotation`] level.
-//!
-//! A comment must be understandable from the code next to it. So below the level `All`, it omits a *distant* array,
-//! which reaches the statement only through scalars that are assigned far away:
-//!
-//! - If the distant array is read at no neighbour, it gets no specification.
-//! - Otherwise the assignments to those scalars, the *parts*, are annotated instead. The array stays in the comment
-//!   of the root if some part cannot be annotated, or if only the root shows its weights.
+//! Selects the specifications that `infer` writes at each [`Annotation`] level, and records why it omits the others.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use camfort_syntax::StatementId;
 
-use super::{ComputationKind, CoveredArrays, Inference, InferredComputation, InferredSpecification};
-use crate::computations::{ArrayAccess, Coordinate, specifiable_offsets};
+use super::placement::{ArraySource, Placement, place_arrays};
+use super::{CoveredArrays, Inference, InferredComputation};
+use crate::computations::ComputationId;
 
-/// The fewest elements of an array that are a scheme although their weights have no name.
-const MIN_SCHEME_ELEMENTS: usize = 3;
-
-/// The words of a specification whose reads are not simply the neighbours of the assigned element.
-const OTHER_ORIGINS: [&[u8]; 4] = [b"along", b"free", b"fixed", b"shifted"];
-
-/// The arrays that get a specification.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+/// The arrays that get a specification. Each level includes the arrays of those before it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Annotation {
-    /// An array of which an assignment combines two neighbours of its element with an operator, or three or more in any
-    /// way.
+    /// An array of which an assignment combines two elements with an operator, or three or more in any way.
     Schemes,
     /// Every array of a statement that reads a neighbour.
     Neighbours,
-    /// Every array of an array computation.
+    /// Every array of an array computation. As in the paper, the comment stands on its last statement.
     All,
 }
 
-/// The statements in which a computation reads one array.
-#[derive(Clone, Debug)]
-pub(super) struct ArraySource {
-    /// The array as spelt in the source.
-    name: String,
-    statements: BTreeSet<StatementId>,
-    is_distant: bool,
-    reads_neighbour: bool,
-    /// Whether the array is read at enough offsets for its region to be a scheme.
-    has_many_offsets: bool,
-    /// Whether the array follows the left side, apart from subscripts that no loop changes, such as time levels.
-    has_only_levels: bool,
+/// The reason why an array is left out of the comment on a statement, although it could be specified there.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Omission {
+    /// The statement that names the array reads no neighbour.
+    NoNeighbour,
+    /// The level is [`Annotation::Schemes`], and the array does not form one.
+    NoScheme,
+    /// The reads belong to the comment on another statement of the same formula.
+    Elsewhere,
 }
 
-impl ArraySource {
-    pub(super) fn new(access: &ArrayAccess, statement: StatementId) -> Self {
-        ArraySource {
-            name: access.spelling.clone(),
-            statements: access.reads.iter().map(|read| read.statement).collect(),
-            is_distant: access.is_distant_from(statement),
-            reads_neighbour: access.reads_neighbour(),
-            has_only_levels: access.classified.first().is_some_and(|read| {
-                let is_level = |own: &Coordinate| matches!(own, Coordinate::Absolute(_));
-                !read.coordinates.iter().all(is_level)
-                    && read
-                        .coordinates
-                        .iter()
-                        .zip(&access.default_dimensions)
-                        .all(|(own, default)| is_level(own) || own.axis().is_some() && default.is_some())
-            }),
-            has_many_offsets: access.reads.len() >= MIN_SCHEME_ELEMENTS
-                && BTreeSet::from_iter(specifiable_offsets(&access.reads, |_| false)).len() >= MIN_SCHEME_ELEMENTS,
+impl Omission {
+    pub const ALL: [Omission; 3] = [Omission::NoNeighbour, Omission::NoScheme, Omission::Elsewhere];
+
+    /// Returns the name used in reports and JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Omission::NoNeighbour => "no-neighbour",
+            Omission::NoScheme => "no-scheme",
+            Omission::Elsewhere => "other-statement",
+        }
+    }
+
+    /// Returns a human-readable explanation.
+    pub fn explanation(self) -> &'static str {
+        match self {
+            Omission::NoNeighbour => "no subscript in its statement has a known offset (--all covers it)",
+            Omission::NoScheme => "the reads do not form a scheme (--annotate neighbours covers them)",
+            Omission::Elsewhere => "the reads belong to another statement of the same formula",
         }
     }
 }
 
+/// An array that the level of annotation leaves out.
+#[derive(Clone, Debug)]
+pub struct OmittedArray {
+    /// The array as spelt in the source.
+    pub variable: String,
+    pub omission: Omission,
+}
+
 impl Inference {
-    /// Returns the computations with the specifications that `infer` writes at a level. It also keeps those for which
-    /// `is_requested` accepts the statement below them and the lower-case name of the array.
+    /// Returns the computations with the specifications that `infer` writes at a level. `lost_arrays` returns the
+    /// lower-case names of the arrays whose specifications an update has just deleted above a statement. These are
+    /// replaced at any level.
     pub(crate) fn selected(
         mut self,
         level: Annotation,
         covered_arrays: &CoveredArrays,
-        is_requested: impl Fn(StatementId, &str) -> bool,
+        lost_arrays: impl Fn(StatementId) -> BTreeSet<String>,
     ) -> Self {
-        if level == Annotation::All {
-            self.computations.retain(|computation| computation.is_root);
-            self.computations.iter_mut().for_each(|computation| computation.is_pointwise = false);
-            return self;
-        }
-        self.retain_neighbours(covered_arrays, &is_requested);
-        for computation in self.computations.iter_mut().filter(|_| level == Annotation::Schemes) {
-            let statement = computation.insertion_statement;
-            computation.retain_schemes(|name| is_requested(statement, name));
-        }
-        self
-    }
-
-    /// Keeps the specifications of the statements that read a neighbour. An array that already has a specification at
-    /// its root needs none at the parts.
-    fn retain_neighbours(&mut self, covered_arrays: &CoveredArrays, is_requested: impl Fn(StatementId, &str) -> bool) {
-        let mut parts = BTreeMap::new();
-        for part in self.computations.iter_mut().filter(|computation| !computation.is_root) {
-            let statement = part.statement;
-            part.retain_arrays(|array| array.statements.contains(&statement));
-            parts.insert(statement, (part.reads_neighbour, part.names_with(|_| true)));
-        }
-        let mut moved_arrays = BTreeMap::<StatementId, BTreeSet<String>>::new();
-        for root in self.computations.iter_mut().filter(|computation| computation.is_root) {
-            let (covered_names, had_specifications) = (covered_arrays.get(&root.id()), !root.specifications.is_empty());
-            let (statement, with_operator) =
-                (root.insertion_statement, root.names_with(|line| line.operator.is_some()));
-            let is_requested = |name: &str| is_requested(statement, &name.to_ascii_lowercase());
-            root.retain_arrays(|ArraySource { name, statements, is_distant, reads_neighbour, .. }| {
-                let key = name.to_ascii_lowercase();
-                if !is_distant || is_requested(name) || covered_names.is_some_and(|names| names.contains(&key)) {
-                    return true;
-                }
-                let can_take = |(is_stencil, names): &(bool, BTreeSet<String>)| {
-                    names.contains(&key) && (*is_stencil || !with_operator.contains(&key))
-                };
-                let moves = *reads_neighbour && statements.iter().all(|part| parts.get(part).is_some_and(can_take));
-                for &part in statements.iter().filter(|_| moves) {
-                    moved_arrays.entry(part).or_default().insert(key.clone());
-                }
-                *reads_neighbour && !moves
-            });
-            if !root.reads_neighbour {
-                root.remove_specifications(|name| !is_requested(name));
-                root.is_skipped = had_specifications && root.specifications.is_empty();
-                root.boundary_subscripts.clear();
-            }
-        }
+        let selector = Selector::new(&self.computations, level, covered_arrays);
         self.computations.retain_mut(|computation| {
-            let names = moved_arrays.get(&computation.statement).filter(|_| !computation.is_root);
-            if let Some(names) = names.filter(|_| !computation.reads_neighbour) {
-                computation.remove_specifications(|name| !names.contains(&name.to_ascii_lowercase()));
-                computation.reads_neighbour = true;
+            let requested = computation.replacements_for(lost_arrays(computation.insertion_statement));
+            for source in computation.sources.clone().iter().filter(|source| !requested.contains(&source.name)) {
+                if let Some(omission) = selector.omission(computation, source) {
+                    computation.omit(&source.name, omission);
+                }
             }
-            computation.is_root || names.is_some()
+            if self.has_only_regions {
+                computation.use_regions(|_| true);
+            }
+            computation.is_pointwise &= level != Annotation::All;
+            if computation.is_root {
+                return true;
+            }
+            // The root accounts for the arrays that only pass through a part.
+            computation.omitted.retain(|array| array.omission == Omission::NoScheme);
+            computation.unspecified.retain(|array| computation.span.encloses(array.span));
+            !computation.specifications.is_empty() || !computation.omitted.is_empty()
         });
+        self
     }
 }
 
-/// Returns whether a specification describes a table look-up, a transform or linear algebra, and not a scheme.
-fn has_other_origin(line: &InferredSpecification) -> bool {
-    camfort_source::words(line.head().as_bytes()).any(|word| OTHER_ORIGINS.contains(&word))
+/// The facts about a whole file that decide whether an array is specified at a statement.
+struct Selector {
+    level: Annotation,
+    placement: Placement,
+    /// The arrays of parts that have no specification, while a later statement of their formula has one.
+    covered_later: Placement,
+}
+
+impl Selector {
+    fn new(computations: &[InferredComputation], level: Annotation, covered_arrays: &CoveredArrays) -> Self {
+        let mut covered_later = Placement::new();
+        for computation in computations.iter().filter(|computation| computation.is_assignment) {
+            for name in covered_arrays.get(&computation.id()).into_iter().flatten() {
+                covered_later.extend(computation.parts.iter().map(|&part| (assignment(part), name.clone())));
+            }
+        }
+        covered_later.retain(|(id, name)| !covered_arrays.get(id).is_some_and(|names| names.contains(name)));
+        Selector { level, placement: place_arrays(computations), covered_later }
+    }
+
+    /// Returns the reason to leave an array out of the comment on a computation, if there is one.
+    fn omission(&self, computation: &InferredComputation, source: &ArraySource) -> Option<Omission> {
+        if self.level == Annotation::All {
+            return (!computation.is_root).then_some(Omission::Elsewhere);
+        }
+        if self.covered_later.contains(&(computation.id(), source.name.clone())) {
+            return Some(Omission::Elsewhere);
+        }
+        let is_placed_at = |id| self.placement.contains(&(id, source.name.clone()));
+        if !is_placed_at(computation.id()) {
+            let is_in_part = source.other_statements.iter().any(|&part| is_placed_at(assignment(part)));
+            // The comments on its parts say nothing of `a(i)` in `b(i) = a(i) - r*upwind`.
+            let is_lost = computation.is_root && source.is_named;
+            let is_elsewhere = !is_lost && (is_in_part || source.reads_neighbour);
+            return Some(if is_elsewhere { Omission::Elsewhere } else { Omission::NoNeighbour });
+        }
+        let fewest_elements = if computation.operator_of(&source.name).is_some() { 2 } else { 3 };
+        let is_scheme = computation.is_assignment && source.element_count >= fewest_elements;
+        (self.level == Annotation::Schemes && !is_scheme).then_some(Omission::NoScheme)
+    }
+}
+
+fn assignment(statement: StatementId) -> ComputationId {
+    ComputationId { statement, is_assignment: true }
 }
 
 impl InferredComputation {
-    /// Keeps the specifications of the arrays that form a scheme, and of the requested ones.
-    fn retain_schemes(&mut self, is_requested: impl Fn(&str) -> bool) {
-        let operators = self.specifications.iter().flat_map(|line| &line.operator);
-        let misleading = BTreeSet::from_iter(operators.flat_map(|operator| operator.misleading_for.clone()));
-        self.use_regions(|name| misleading.contains(name) && !is_requested(&name.to_ascii_lowercase()));
-        let (with_operator, had_specifications) =
-            (self.names_with(|line| line.operator.is_some()), !self.specifications.is_empty());
-        let mut removed = self.names_with(|_| true);
-        // A distant part has no left side of its own, but reads the neighbours of its root.
-        let unrelated = self.names_with(if self.is_root {
-            |line| line.kind == ComputationKind::Access || has_other_origin(line)
-        } else {
-            |line| has_other_origin(line)
-        });
-        let blends = self.names_with(|line| {
-            line.kind == ComputationKind::Stencil && line.operator.is_some() && !line.head().contains("along")
-        });
-        for ArraySource { name, has_many_offsets, has_only_levels, .. } in &self.sources {
-            let name = name.to_ascii_lowercase();
-            if unrelated.contains(&name) && !is_requested(&name) && !(*has_only_levels && blends.contains(&name)) {
-                continue;
-            } else if is_requested(&name) || self.is_assignment && *has_many_offsets {
-                removed.remove(&name);
-            } else if with_operator.contains(&name) && removed.remove(&name) {
-                self.without_region.insert(name);
-            }
+    /// Returns the arrays that replace those whose specifications were deleted. An array that is no longer read may
+    /// have been renamed to any other.
+    fn replacements_for(&self, mut lost_arrays: BTreeSet<String>) -> BTreeSet<String> {
+        if lost_arrays.iter().any(|name| self.source(name).is_none()) {
+            let names_any = self.sources.iter().any(|source| source.is_named);
+            let candidates = self.sources.iter().filter(|source| source.is_named || !names_any);
+            lost_arrays.extend(candidates.map(|source| source.name.clone()));
         }
-        let is_removed = |name: &str| removed.contains(&name.to_ascii_lowercase());
-        self.remove_specifications(is_removed);
-        self.boundary_subscripts.retain(|subscript| !is_removed(&subscript.variable));
-        self.has_no_scheme = had_specifications && self.specifications.is_empty();
+        lost_arrays
     }
 
-    /// Returns the lower-case names of the arrays in the specifications that `is_wanted` accepts.
-    fn names_with(&self, is_wanted: fn(&&InferredSpecification) -> bool) -> BTreeSet<String> {
-        self.specifications
-            .iter()
-            .filter(is_wanted)
-            .flat_map(|specification| &specification.variables)
-            .map(|name| name.to_ascii_lowercase())
-            .collect()
+    /// Removes the specifications of an array, and records the reason.
+    fn omit(&mut self, array: &str, omission: Omission) {
+        let spelling = self.remove_specifications(|name| name.eq_ignore_ascii_case(array)).pop();
+        self.omitted.extend(spelling.map(|variable| OmittedArray { variable, omission }));
+        self.boundary_subscripts.retain(|subscript| !subscript.variable.eq_ignore_ascii_case(array));
     }
 
-    /// Removes the specifications of some arrays. The computation no longer reads a neighbour if only they did.
-    fn retain_arrays(&mut self, mut is_retained: impl FnMut(&ArraySource) -> bool) {
-        let removed: Vec<ArraySource> = self.sources.extract_if(.., |array| !is_retained(array)).collect();
-        if removed.is_empty() {
-            return;
+    /// Returns the chief reason why the level gives the computation no comment at all, if it does not.
+    pub fn omission(&self) -> Option<Omission> {
+        if !self.specifications.is_empty() {
+            return None;
         }
-        let is_removed = |name: &str| removed.iter().any(|array| array.name == name);
-        self.remove_specifications(is_removed);
-        self.boundary_subscripts.retain(|subscript| !is_removed(&subscript.variable));
-        if removed.iter().any(|array| array.reads_neighbour) {
-            self.reads_neighbour &= self.sources.iter().any(|array| array.reads_neighbour);
-        }
+        // The arrays of an evidently pointwise computation need not be listed.
+        self.omitted.iter().map(|array| array.omission).max().or(self.is_pointwise.then_some(Omission::NoNeighbour))
     }
 }

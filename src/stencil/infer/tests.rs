@@ -63,7 +63,7 @@ fn an_interval_that_no_constant_denotes_is_split() {
 
 #[test]
 fn regions_that_the_paper_cannot_express_get_bounds_with_the_lower_first() {
-    let lines = |assignment| texts(inferred_in(Language { paper: true, fixed: false }, assignment));
+    let lines = |assignment| texts(inferred_in(Language { paper: true, ..Language::default() }, assignment));
     assert_eq!(lines("b(i) = a(i+2)"), ["stencil readOnce, atMost, forward(depth=2, dim=1, nonpointed) :: a"]);
     assert_eq!(
         lines("b(i) = a(i) + a(i+2)"),
@@ -84,7 +84,7 @@ fn loop_variables_and_fixed_indices_are_specified() {
     assert_eq!(lines("b(i) = a(j)"), ["stencil readOnce, pointed(dim=1, free) :: a"]);
     assert_eq!(lines("b(i) = a(i) - a(1)"), ["stencil readOnce, pointed(dim=1) + fixed(at=1, dim=1) :: a"]);
     assert_eq!(lines("b(i) = c(i,3)"), ["stencil readOnce, pointed(dim=1) :: c"]);
-    let computation = inferred_in(Language { paper: false, fixed: true }, "b(i) = c(i,3)");
+    let computation = inferred_in(Language { fixed: true, ..Language::default() }, "b(i) = c(i,3)");
     assert_eq!(texts(computation), ["stencil readOnce, fixed(at=3, dim=2)*pointed :: c"]);
 }
 

@@ -316,7 +316,7 @@ writes the missing specifications.
 **Why it matters.** Without a specification, a later mistake in the subscripts goes unnoticed.
 
 **Options.** This rule is off by default. `--require LEVEL` reports the arrays that `infer --annotate LEVEL` would
-annotate, as errors. The levels are `schemes`, which is the default, `neighbours` and `all`.",
+annotate, as errors. The levels are `schemes`, `neighbours`, which is the default, and `all`.",
     bad_example: Example::File(PLAIN_LOOP),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Insert the inferred specification"),

@@ -44,7 +44,7 @@ pub const WORDS: [Word; 27] = [
     word(Region, "centered", "centered(depth=1, dim=1)", "The offsets from `-depth` to `depth`: `a(i-1)`, `a(i)` and `a(i+1)`."),
     word(Region, "shifted", "shifted(by=2, dim=1)", "The offset `by`, and `depth` further ones away from 0: `a(i+2)`."),
     word(Region, "fixed", "fixed(at=1, dim=1)", "An index that does not move with the loops: `a(1)`. Without `at=`, any such index."),
-    word(Operator, "value", "value", "The element at offset 0, with the weight 1."),
+    word(Operator, "value", "value", "The element at offset 0, with the weight 1. `value(dim=1, at=1)` is the neighbour `h(i+1)`."),
     word(Operator, "interp", "interp(dim=1, at=1/2)", "The value at the offset `at`: `0.5*(h(i) + h(i+1))`."),
     word(Operator, "diff", "diff(dim=1)", "The first derivative at the offset `at`: `(q(i+1) - q(i-1))/(2*dx)`."),
     word(Operator, "diff2", "diff2(dim=1)", "The second derivative: `(q(i-1) - 2*q(i) + q(i+1))/dx**2`. `diff3` is the third, and so on."),

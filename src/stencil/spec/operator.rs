@@ -20,8 +20,12 @@ use crate::formula::index_text;
 
 /// The attributes of an operator, as they are written.
 const ATTRIBUTES: [&str; 9] = ["dim=", "at=", "order=", "points=", "cells", "grid=", "widths=", "along=", "free"];
+/// The attributes of `value`.
+const SHIFT_ATTRIBUTES: [&str; 4] = ["dim=", "at=", "along=", "free"];
+/// The attributes that refer to the left side, which an `access` lacks.
+const DIRECTIONS: [&str; 2] = ["along=", "free"];
 /// The pairs of attributes that exclude each other.
-const ALTERNATIVES: [[&str; 2]; 2] = [["grid=", "widths="], ["along=", "free"]];
+const ALTERNATIVES: [[&str; 2]; 2] = [["grid=", "widths="], DIRECTIONS];
 /// The maximum nesting of parentheses.
 const MAX_DEPTH: usize = 16;
 /// The largest magnitude of a power.
@@ -30,7 +34,7 @@ const MAX_POWER: i64 = 64;
 /// Returns the order of the derivative that a keyword such as `interp`, `diff` or `diff2` denotes.
 fn derivative_of(keyword: &[u8]) -> Option<u32> {
     match keyword.to_ascii_lowercase().as_slice() {
-        b"interp" => Some(0),
+        b"value" | b"interp" => Some(0),
         b"diff" => Some(1),
         [b'd', b'i', b'f', b'f', digits @ ..] if digits.iter().all(u8::is_ascii_digit) => {
             Some(str::from_utf8(digits).ok()?.parse().unwrap_or(u32::MAX)).filter(|&order| order > 0)
@@ -177,7 +181,13 @@ impl<'a> SumParser<'a> {
         match derivative_of(name.as_bytes()).filter(|_| has_list) {
             Some(derivative) => {
                 let operator = Operator::new(derivative, 0, Rational::ZERO);
-                let (rest, operator) = attributes(rest, operator, self.in_access, &mut self.highest)?;
+                let is_shift = name.eq_ignore_ascii_case("value");
+                let mut allowed = if is_shift { SHIFT_ATTRIBUTES.to_vec() } else { ATTRIBUTES.to_vec() };
+                allowed.retain(|attribute| !(self.in_access && DIRECTIONS.contains(attribute)));
+                let (rest, operator) = attributes(rest, operator, allowed, &mut self.highest)?;
+                if is_shift && !operator.at.is_integer() {
+                    return fail(input, "'interp' for a position between two elements");
+                }
                 Ok((rest, of_array(vec![operator])))
             }
             None if name.eq_ignore_ascii_case("value") => Ok((rest, of_array(Vec::new()))),
@@ -225,11 +235,10 @@ fn subscripts(input: Remaining<'_>) -> Parse<'_, String> {
 fn attributes<'a>(
     input: Remaining<'a>,
     mut operator: Operator,
-    in_access: bool,
+    mut allowed: Vec<&str>,
     highest: &mut (usize, Remaining<'a>),
 ) -> Parse<'a, Operator> {
     let (mut input, ()) = expect(sign("("), "'('", input)?;
-    let mut allowed = ATTRIBUTES[..ATTRIBUTES.len() - if in_access { 2 } else { 0 }].to_vec();
     loop {
         let (start, ()) = blanks(input)?;
         let expected = join_items(allowed.iter().map(|attribute| format!("'{attribute}'")), "or");

@@ -19,7 +19,10 @@ use crate::common::{Folder, setting};
 const REACH: i64 = 4;
 
 /// Textbook schemes: the operator with `#` for its dimension, the first offset, the numerators and the denominator.
-const SCHEMES: [(&str, i64, &[i64], i64); 10] = [
+const SCHEMES: [(&str, i64, &[i64], i64); 13] = [
+    ("value(dim=#, at=1)", 1, &[1], 1),
+    ("value(dim=#, at=-1)", -1, &[1], 1),
+    ("(value(dim=#, at=2) - value(dim=#, at=-1))", -1, &[-1, 0, 0, 1], 1),
     ("interp(dim=#, at=1/2)", 0, &[1, 1], 2),
     ("interp(dim=#, at=-1/2, order=4)", -2, &[-1, 9, 9, -1], 16),
     ("interp(dim=#, at=1/2, order=4, cells)", -1, &[-1, 7, 7, -1], 12),
@@ -56,7 +59,7 @@ enum Form {
     BlendedMask,
 }
 
-/// The forms. Those up to `IntegerDivision` suit sections too.
+/// The forms. Those up to `IntegerDivision` suit sections and single elements too.
 const FORMS: [Form; 19] = [
     Form::Fractions,
     Form::CommonDenominator,
@@ -129,6 +132,9 @@ fn random_kernel(random: &mut Random) -> Kernel {
         }
         term.operator.extend(divisor.map(|(spacing, power)| format!("/h{spacing}**{power}")));
         random.shuffle(&mut term.reads);
+        if term.reads.len() == 1 {
+            term.form = *random.pick(&FORMS[..6]);
+        }
         term
     });
     Kernel { terms: terms.collect(), uses_sections }
@@ -147,6 +153,7 @@ fn with_slip(kernel: &Kernel, random: &mut Random) -> Kernel {
         (3, _) => reads[0].0[random.below(2) as usize] += random.pick(&[-1, 1]),
         (4, Some((spacing, _))) => *spacing = 1 - *spacing,
         (5, Some((_, power))) => *power += random.pick(&[-1, 1]),
+        _ if reads.len() == 1 => {}
         _ => (reads[0].1, reads[1].1) = (reads[1].1, reads[0].1),
     }
     kernel
@@ -411,18 +418,20 @@ fn operators_have_the_weights_that_kernels_compute() {
 
     let plain: Vec<String> = kernels.iter().map(|kernel| source(kernel, "k", "")).collect();
     let mut inferred_count = 0;
-    for (number, computations) in records(&plain, &["infer", "--report"], "computations").iter().enumerate() {
+    for (number, computations) in records(&plain, &["infer", "--all", "--report"], "computations").iter().enumerate() {
         let Some(terms) = inferred_weights(computations) else { continue };
         // The weights of an operator do not include its divisor.
         let measured = measurements[number].iter().zip(&kernels[number].terms).flat_map(|(weights, term)| {
             let divisor = term.divisor.map_or(1.0, |(spacing, power)| SPACINGS[spacing].powi(power));
             weights.iter().map(move |(&offsets, weight)| (offsets, weight * divisor))
         });
-        // After a slip, the best name may have a named constant as a symbolic factor, whose value it does not state.
+        // After a slip, or for single elements, a constant may be a symbolic factor, whose value is not stated.
+        let may_be_symbolic =
+            number >= count || kernels[number].terms.iter().any(|term| term.operator.contains("value"));
         let has_form = |forms: &[Form]| kernels[number].terms.iter().any(|term| forms.contains(&term.form));
         let has_constants = has_form(&[Form::NamedConstants, Form::DataTable, Form::AssignedTable]);
         // The number in a work array is a symbolic factor too.
-        let is_right = match number >= count && has_constants || has_form(&[Form::WorkArray]) {
+        let is_right = match may_be_symbolic && has_constants || has_form(&[Form::WorkArray]) {
             true => is_combination(measured, &terms),
             false => are_equal(terms.into_iter().flatten(), measured),
         };

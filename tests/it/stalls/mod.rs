@@ -1,12 +1,11 @@
 //! No comment can stall a run. The tests limit the number of elementary operations, and not the time.
 
+#[cfg_attr(not(feature = "long-tests"), expect(dead_code, reason = "only the long tests use all of it"))]
 mod generator;
 
 use camfort_diagnostics::Finding;
-use rayon::prelude::*;
 
-use crate::common::random::Random;
-use generator::{check_generated, check_within};
+use generator::check_within;
 
 /// Returns a product of sums in seven dimensions. After each factor, it has fewer products than the limit on these.
 fn product_of_sums() -> String {
@@ -46,7 +45,7 @@ fn the_comments_of_a_file_share_one_budget() {
     assert_eq!(count_too_large(&check_copy(&Vec::from_iter(declarations).join("\n"), "")), 20);
 }
 
-/// Returns anisotropic diffusion of order 4 in three dimensions. Its eight constants allow 256 readings.
+/// Returns anisotropic diffusion of order 4 in three dimensions. Its eight scalars allow 256 readings.
 fn diffusion() -> String {
     let read = |shifts: &[(usize, i32)]| {
         let shift = |dimension| shifts.iter().find(|shift| shift.0 == dimension).map_or(0, |shift| shift.1);
@@ -66,7 +65,7 @@ fn diffusion() -> String {
     }
     format!(
         "subroutine s(n, m0, m1, m2, a, b)\nreal :: m0, m1, m2, a(n,n,n), b(n,n,n)\n\
-         real, parameter :: s0 = -1.25, s1 = 4./3, s2 = -1./12, f1 = 2./3, f2 = -1./12, k0 = 0.3, k1 = 0.4, k2 = 0.7\n\
+         real :: s0 = -1.25, s1 = 4./3, s2 = -1./12, f1 = 2./3, f2 = -1./12, k0 = 0.3, k1 = 0.4, k2 = 0.7\n\
          do concurrent (i = 1:n, j = 1:n, k = 1:n)\n!= stencil {} :: a\nb(i,j,k) = {}\nend do\nend\n",
         operators.join(" + "),
         terms.join(" + &\n")
@@ -91,7 +90,11 @@ fn the_limit_on_operations_is_enforced() {
 
 #[cfg(feature = "long-tests")]
 mod long {
+    use rayon::prelude::*;
+
+    use super::generator::check_generated;
     use super::*;
+    use crate::common::random::Random;
 
     #[test]
     fn generated_specifications_stay_within_the_limit() {

@@ -1,7 +1,9 @@
 //! One self-contained page for a browser: the findings with their source, searchable and grouped by file or rule.
 //!
-//! The page is printed as the run proceeds: `head.html`, then `finding.html` for each finding, then `tail.html`. The
-//! script in the tail builds the lists of rules and files from the findings. The page can be read without the script.
+//! The page is printed as the run proceeds: `head.html`, then `finding.html` for each finding and `listing.html` for
+//! each file with entries, then `tail.html`. The script in the tail builds the lists of rules and files from the
+//! findings. The page can be read without the script.
+//!
 //! The templates escape all text that comes from the source, and the page's security policy forbids any network access.
 
 mod excerpt;
@@ -13,11 +15,12 @@ use camfort_source::SourceTexts;
 use minijinja::value::Serde;
 use minijinja::{Environment, Value, context};
 
+use super::full;
 use super::piece::Piece;
 use super::quotation::printable;
 use crate::Note;
 use crate::picture::Picture;
-use crate::{ComparisonSide, Finding, Rule, StatementComparison, paths};
+use crate::{ComparisonSide, Entry, Finding, Palette, Report, Rule, StatementComparison, paths};
 
 /// The text before the first finding.
 pub(super) const HEAD: &str = include_str!("head.html");
@@ -32,6 +35,18 @@ pub(super) fn render_findings(
     let contexts = selection.iter().map(|&index| finding_context(root, texts, &findings[index]));
     let fragments = render(include_str!("finding.html"), contexts);
     selection.iter().zip(fragments).map(|(&index, text)| Piece::for_finding(index, text)).collect()
+}
+
+/// Renders the entries of one file, such as its specifications, as a terminal shows them, if it has any.
+pub(super) fn render_listing<E: Entry>(root: &Path, report: &Report<'_, E>) -> Option<Piece> {
+    let (texts, (_, entries)) = report.texts.zip(report.listing.as_ref())?;
+    let text = String::from_iter(entries.iter().map(|entry| full::render_entry(texts, entry, &Palette::default())));
+    if text.is_empty() {
+        return None;
+    }
+    let path = printable(&paths::relative_text(root, report.path)).into_owned();
+    let context = context! { path => path, text => text.trim_end() };
+    Some(Piece::for_listing(render(include_str!("listing.html"), std::iter::once(context)).concat()))
 }
 
 /// Returns the text after the last finding: the explanations of the `rules`, the run's `closing_text` and the script.

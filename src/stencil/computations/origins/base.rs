@@ -59,6 +59,7 @@ impl Classifier<'_, '_> {
             written: written.filter(|_| written != base).map(text),
             form: index.form.clone(),
             offset: base.map_or(index.form.constant_term(), |(_, offset)| offset),
+            value_of_name: written.and_then(|(_, offset)| index.form.as_constant()?.checked_sub(offset)),
         }
     }
 

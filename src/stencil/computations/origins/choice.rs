@@ -11,7 +11,7 @@ use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Tree};
 use rustc_hash::FxHashSet;
 
-use super::measure::origin_on_left;
+use super::measure::{common_level, origin_on_left};
 use super::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 use crate::computations::{ClassifiedRead, LeftSide};
 use crate::indices::{IndexSum, MAX_BOUNDARY_WIDTH};
@@ -124,7 +124,8 @@ impl<'t> GridDimensions<'t> {
             let indices: Vec<&BasedIndex> = reads.iter().filter_map(|read| read.based_index(dimension)).collect();
             let is_point = indices.iter().any(|index| index.kind == BaseKind::Point);
             let is_small = self.is_small(array, dimension);
-            let has_neighbours = !is_small && !common_parts_in(reads, dimension).is_empty();
+            let has_neighbours =
+                !is_small && (!common_parts_in(reads, dimension).is_empty() || common_level(&indices).is_some());
             let uses_offsets =
                 has_neighbours || reads.iter().any(|read| self.follows_row(left, rows, array, read, dimension));
             let is_at_other_row = |(left_dimension, row): (usize, &BasedIndex)| {

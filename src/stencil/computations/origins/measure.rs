@@ -62,12 +62,14 @@ fn measure_as_used(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize, 
         true => free_axes.is_empty() && indices.windows(2).all(|pair| pair[0].form.has_same_terms(&pair[1].form)),
         false => measures.iter().all(Option::is_none),
     };
-    let origin = indices.iter().find(|index| has_one_origin && is_origin(left, index, &indices));
+    let level = common_level(&indices);
+    let origin = indices.iter().find(|index| has_one_origin && (level.is_some() || is_origin(left, index, &indices)));
     let is_from_origin = |index: &&BasedIndex| origin.is_some_and(|origin| origin.form.has_same_terms(&index.form));
     // Offsets count from a scalar only if all reads get their common part through it.
     let zero_of = |index: &BasedIndex| index.form.constant_term().saturating_sub(index.offset);
     let zeros: BTreeSet<i64> = indices.iter().copied().filter(is_from_origin).map(zero_of).collect();
-    let zero = zeros.first().filter(|_| zeros.len() == 1).copied().unwrap_or(0);
+    let common_zero = if zeros.len() == 1 { zeros.first().copied() } else { None };
+    let zero = level.or(common_zero).unwrap_or(0);
     let other_measure = |read: &ClassifiedRead| match (&read.coordinates[dimension], read.based_index(dimension)) {
         (Coordinate::Relative(..), _) if free_axes.len() > 1 => {
             Measure::Open(Some(Reason::InconsistentInductionVariables))
@@ -79,6 +81,15 @@ fn measure_as_used(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize, 
         _ => fixed_index(read, dimension, usage),
     };
     reads.iter().zip(&measures).map(|(read, measure)| measure.clone().unwrap_or_else(|| other_measure(read))).collect()
+}
+
+/// Returns the known value of a name to which some subscripts add different constants. In `t(k-1) - 2*t(k) + t(k+1)`,
+/// `k` is the origin also after `k = 2`.
+pub(super) fn common_level(indices: &[&BasedIndex]) -> Option<i64> {
+    let first = indices.first()?;
+    let level = first.value_of_name?;
+    let has_neighbours = indices.iter().any(|index| index.form != first.form);
+    (has_neighbours && indices.iter().all(|index| index.value_of_name == Some(level))).then_some(level)
 }
 
 /// Returns whether the base of an index is an origin, although it is not on the left side. `indices` are the subscripts

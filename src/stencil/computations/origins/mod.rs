@@ -93,6 +93,8 @@ pub struct BasedIndex {
     pub form: IndexSum,
     /// The constant that is added to the base.
     pub offset: i64,
+    /// The value of the name in the subscript, if that is a known number: 2 for `k-1` after `k = 2`.
+    pub value_of_name: Option<i64>,
 }
 
 impl BasedIndex {
@@ -103,7 +105,7 @@ impl BasedIndex {
     /// Returns the index with the same base and another constant, or `None` on overflow.
     pub fn with_offset(&self, offset: i64) -> Option<Self> {
         let form = self.form.clone().checked_add_constant(offset.checked_sub(self.offset)?)?;
-        Some(BasedIndex { kind: self.kind, name: self.name.clone(), written: None, form, offset })
+        Some(BasedIndex { written: None, form, offset, ..self.clone() })
     }
 
     /// Returns the index as Fortran text, unless its base is an expression.

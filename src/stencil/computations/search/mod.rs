@@ -133,10 +133,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
     }
 
-    /// Finds the reads that flow to the assignment at a position. Returns them as a `Root`, together with the positions
-    /// of the other assignments that the root absorbs. An assignment is absorbed if its reads, and all reads that flow
-    /// to it, belong to the root.
-    pub(super) fn contributions(&mut self, position: FlowPosition) -> (Root, Vec<FlowPosition>) {
+    /// Finds the reads that flow to the assignment at a position, and the assignments that are its parts.
+    pub(super) fn contributions(&mut self, position: FlowPosition) -> Root {
         let (node, target) = (self.nodes.statement(position), self.target(position));
         let result = self.search(node, target);
         if target.is_none() {
@@ -163,7 +161,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.reaching.push(None);
         self.is_plain_cache.push(None);
         self.state.add_node();
-        self.search(node, None).0
+        self.search(node, None)
     }
 
     /// Sorts assignments, given in source order, so that each assignment precedes the assignments whose values it uses.
@@ -194,7 +192,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         order
     }
 
-    fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> (Root, Vec<FlowPosition>) {
+    fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> Root {
         let (position, statement) = (self.nodes.get(node).position(), Rc::clone(&self.statement_reads(node).statement));
         let mut root = Root { position, statement, is_root: true, is_assignment: true, ..Root::default() };
         let mut visited = Vec::new();
@@ -234,7 +232,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         root.contributing_assignments =
             visited.iter().filter_map(|&node| self.nodes.position_of_statement(node)).count();
         let absorbed_nodes = self.absorbed_nodes(&root, visited);
-        (root, absorbed_nodes.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect())
+        root.parts = absorbed_nodes.into_iter().filter_map(|node| self.nodes.position_of_statement(node)).collect();
+        root
     }
 
     /// Returns the nodes in `visited` that the root absorbs, in their original order. A node is absorbed if its

@@ -373,7 +373,7 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
             for position in
                 unit.values.flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some())
             {
-                let (root, absorbed_positions) = search.contributions(position);
+                let root = search.contributions(position);
                 let expected = all_paths.flowing(position, search.target(position)).filter(|_| !root.is_incomplete);
                 let Some(mut expected) = expected else {
                     tally.skipped.set(tally.skipped.get() + 1);
@@ -420,11 +420,12 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
                     };
                     reads.into_iter().map(comparable).collect()
                 });
-                if actual != expected || !absorbed_positions.iter().eq(&expected_through) {
+                if actual != expected || !root.parts.iter().eq(&expected_through) {
                     result = Err(format!(
-                        "{text}root {position:?}, paper {paper_mode}\nmissing: {:?}\ntoo many: {:?}\nthrough {absorbed_positions:?}, expected {expected_through:?}",
+                        "{text}root {position:?}, paper {paper_mode}\nmissing: {:?}\ntoo many: {:?}\nthrough {:?}, expected {expected_through:?}",
                         expected.difference(&actual).collect::<Vec<_>>(),
                         actual.difference(&expected).collect::<Vec<_>>(),
+                        root.parts,
                     ));
                     return;
                 }

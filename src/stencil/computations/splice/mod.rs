@@ -33,7 +33,8 @@ use super::lower::{LoweredStatement, ScalarUse, SubroutineCall, lower_unrolled};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::formula::{
-    ArrayDefinition, CHOICE, ElementId, Formula, LOOP_VARIABLE, MAX_NODES, Node, NodeId, Obstacle, Operation, base_name,
+    ArrayDefinition, CHOICE, ConstantKind, ElementId, Formula, LOOP_VARIABLE, MAX_NODES, Node, NodeId, Obstacle,
+    Operation, base_name,
 };
 use crate::indices::{Bindings, Distance, ValueContext, add_distances};
 use loops::Iteration;
@@ -327,6 +328,7 @@ impl<'a, 't> Splice<'a, 't> {
             && let Some(value) = self.stored_value(read.array.symbol, &indices, position, node.span)
         {
             let indices = Vec::from_iter(indices.iter().map(i64::to_string)).join(",");
+            let node = Node { constant: self.constant_kind(read.array.symbol, value), ..node };
             return self.named_value(node, &format!("{}({indices})", read.spelling.to_ascii_lowercase()), value);
         }
         let version = self.values.version(position, read.array.symbol, None);
@@ -386,6 +388,13 @@ impl<'a, 't> Splice<'a, 't> {
             *value = *self.copied_definitions.entry(hash).or_insert(*value);
         }
         self.folded(node)
+    }
+
+    /// Returns the kind of a named constant, given its value. Returns `None` for a variable.
+    fn constant_kind(&self, symbol: SymbolId, value: NodeId) -> Option<ConstantKind> {
+        let constant = self.values.resolved.symbol(symbol);
+        let SymbolKind::Parameter(_) = constant.kind else { return None };
+        Some(ConstantKind::new(self.values.tree.names.text(constant.name), self.facts[value].value?))
     }
 
     /// Adds a use of a name that has a known definition.
@@ -457,7 +466,7 @@ impl<'a, 't> Splice<'a, 't> {
         let use_index = variable.and_then(|variable| values.use_index(position, variable));
         let sources = use_index.and_then(|index| self.sources(index)).unwrap_or_default();
         if let Some(value) = self.scalar_value(name, scalar, &sources, &node, distance)? {
-            return self.named_value(node, name, value);
+            return self.named_value(Node { constant: self.constant_kind(symbol, value), ..node }, name, value);
         } else if values.is_summarising && values.flow.effects.changes_anywhere(symbol) && !self.is_entry_value(scalar)
         {
             return None;
