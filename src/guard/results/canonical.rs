@@ -173,11 +173,9 @@ impl<'m> Canonical<'_, 'm> {
         let mut is_missing =
             Vec::from_iter(dummies.iter().map(|dummy| !dummy.is_some_and(|own| own.symbol().is_optional)));
         for (index, argument) in list.items.iter().enumerate() {
-            let has_name =
-                |name: Name| dummies.iter().position(|own| own.is_some_and(|own| own.name() == self.file.text(name)));
-            let Some(position) =
-                argument.keyword.map_or((index < dummies.len()).then_some(index), |own| has_name(own.name))
-            else {
+            let names = dummies.iter().map(|dummy| dummy.map_or("*", |dummy| dummy.name()));
+            let position = argument.dummy_index(index, names, &self.file.tree.names);
+            let Some(position) = position.filter(|&position| position < dummies.len()) else {
                 texts.push(format!("{}{}", self.argument(argument), self.mark(true)));
                 continue;
             };

@@ -177,9 +177,9 @@ impl<'t> UnitLowerer<'t> {
 
     /// Lowers MPI_BCAST, which is assumed to succeed.
     fn broadcast(&mut self, id: StatementId, arguments: &[SyntaxArgument], next: CodeNodeId) -> CodeNodeId {
-        let is_status = |(position, argument): &(usize, &SyntaxArgument)| match argument.keyword {
-            Some(keyword) => self.text(keyword.name) == "ierror",
-            None => *position == 5,
+        const DUMMIES: [&str; 6] = ["buffer", "count", "datatype", "root", "comm", "ierror"];
+        let is_status = |&(position, argument): &(usize, &SyntaxArgument)| {
+            argument.dummy_index(position, DUMMIES.into_iter(), &self.tree().names) == Some(DUMMIES.len() - 1)
         };
         let status = arguments.iter().enumerate().find(is_status).and_then(|(_, argument)| argument.expression());
         self.set_status(id, status, 0, next)

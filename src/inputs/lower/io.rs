@@ -38,19 +38,12 @@ const UNKNOWN_FORMAT: ReadForm = ReadForm::Unmodelled("a format");
 
 impl<'t> UnitLowerer<'t> {
     fn control_list(&self, transfer: &'t InputOutput) -> ControlList<'t> {
-        let mut control = ControlList { unit: None, format: None, specifiers: Vec::new() };
-        for (index, specifier) in transfer.control.iter().enumerate() {
-            let Some(value) = &specifier.value else { continue };
-            match specifier.keyword.map(|keyword| self.text(keyword.name)) {
-                Some("unit") => control.unit = Some(value),
-                Some("fmt" | "nml") => control.format = Some(value),
-                Some(keyword) => control.specifiers.push((keyword, value)),
-                None if !transfer.is_parenthesised && transfer.operation.is_input() => control.format = Some(value),
-                None if index == 0 => control.unit = Some(value),
-                None => control.format = Some(value),
-            }
+        let names = &self.tree().names;
+        ControlList {
+            unit: transfer.specifier(names, "unit"),
+            format: transfer.format_or_group(names),
+            specifiers: transfer.specifiers(names).collect(),
         }
-        control
     }
 
     pub(super) fn input_output(

@@ -3,7 +3,7 @@
 use camfort_project::program::InitialValues;
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::{SymbolId, SymbolKind};
-use camfort_syntax::{ExpressionKind, IoControl, IoOperation, StatementId, StatementKind, Tree};
+use camfort_syntax::{ExpressionKind, IoOperation, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -97,11 +97,9 @@ fn mentions_group(view: &FileView<'_>) -> bool {
 
 fn may_select_comma(tree: &Tree, kind: &StatementKind) -> bool {
     let StatementKind::InputOutput(transfer) = kind.executed_statement() else { return false };
-    let is_decimal =
-        |specifier: &&IoControl| specifier.keyword.is_some_and(|keyword| tree.names.text(keyword.name) == "decimal");
-    let mut modes = transfer.control.iter().filter(is_decimal).filter_map(|specifier| specifier.value.as_ref());
+    let mode = transfer.specifier(&tree.names, "decimal");
     matches!(transfer.operation, IoOperation::Open | IoOperation::Read)
-        && modes.any(|mode| !value_text(tree, mode).to_ascii_lowercase().contains("point"))
+        && mode.is_some_and(|mode| !value_text(tree, mode).to_ascii_lowercase().contains("point"))
 }
 
 /// Returns whether the groups of a NAMELIST statement may have further members in source text that could not be
@@ -127,17 +125,15 @@ fn namelist_read(view: &FileView<'_>, id: StatementId) -> Option<GroupReadSite> 
     if transfer.operation != IoOperation::Read || !transfer.items.is_empty() {
         return None;
     }
-    let format_position = usize::from(transfer.is_parenthesised);
-    let (_, specifier) = transfer.control.iter().enumerate().find(|(position, specifier)| match specifier.keyword {
-        Some(keyword) => tree.names.text(keyword.name) == "nml",
-        None => *position == format_position,
-    })?;
-    let ExpressionKind::Reference(reference) = &specifier.value.as_ref()?.kind else { return None };
+    let ExpressionKind::Reference(reference) = &transfer.format_or_group(&tree.names)?.kind else { return None };
     let group = resolved.symbol_at(id, reference.as_name()?.name)?;
-    // Without a keyword, a declared variable in this position is a format.
+    // Without NML=, a declared variable in this position is a format.
     let symbol = resolved.symbol(group);
     let is_undeclared = symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown);
-    if !matches!(symbol.kind, SymbolKind::Namelist) && specifier.keyword.is_none() && !is_undeclared {
+    if !matches!(symbol.kind, SymbolKind::Namelist)
+        && transfer.specifier(&tree.names, "nml").is_none()
+        && !is_undeclared
+    {
         return None;
     }
     Some(GroupReadSite {

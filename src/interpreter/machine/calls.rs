@@ -363,10 +363,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let signature = self.program.signature(body);
         let (dummies, mut arguments) = (signature.dummies(), FxHashMap::default());
         for (position, actual) in actuals.into_iter().enumerate() {
-            let dummy = match actual.keyword {
-                Some(keyword) => dummies.iter().flatten().find(|dummy| dummy.name() == keyword),
-                None => dummies.get(position).and_then(Option::as_ref),
-            };
+            let names = dummies.iter().map(|dummy| dummy.map_or("*", Entity::name));
+            let dummy = dummy_index(actual.keyword, position, names).and_then(|index| *dummies.get(index)?);
             let Some(dummy) = dummy else {
                 return self.fault(format!("the arguments do not match those of '{}'", body.name()));
             };

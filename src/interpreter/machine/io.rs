@@ -18,13 +18,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the specifiers of a statement by keyword, including those that are written without one.
     pub(crate) fn specifiers(&self, statement: &'p InputOutput) -> Vec<(&'p str, &'p Expression)> {
-        let is_short_transfer =
-            !statement.is_parenthesised && matches!(statement.operation, IoOperation::Print | IoOperation::Read);
-        let specifier = |(position, control): (usize, &'p IoControl)| {
-            let implied = if position == 0 && !is_short_transfer { "unit" } else { "fmt" };
-            Some((control.keyword.map_or(implied, |keyword| self.file.text(keyword.name)), control.value.as_ref()?))
-        };
-        statement.control.iter().enumerate().filter_map(specifier).collect()
+        statement.specifiers(&self.file.tree.names).collect()
     }
 
     /// Returns the unit among some specifiers unless it is `*`, and whether it is an internal file.

@@ -150,9 +150,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> bool {
         let mut is_given = vec![false; interface.dummies.len()];
         for (index, actual) in actuals.iter().enumerate() {
-            let position = actual
-                .keyword
-                .map_or(Some(index), |keyword| interface.dummies.iter().position(|dummy| dummy.name == keyword));
+            let position = dummy_index(actual.keyword, index, interface.dummies.iter().map(|dummy| &*dummy.name));
             let Some((position, dummy)) =
                 position.and_then(|position| Some((position, interface.dummies.get(position)?)))
             else {

@@ -7,8 +7,8 @@
 
 use std::rc::Rc;
 
-use camfort_syntax::Intent;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
+use camfort_syntax::{Intent, dummy_index};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::observe::Observation;
@@ -113,8 +113,7 @@ impl<'p> Machine<'p> {
         let mut observation = Observation::default();
         let mut targets = Vec::new();
         for (index, actual) in actuals.iter().enumerate() {
-            let position =
-                actual.keyword.map_or(Some(index), |keyword| dummies.iter().position(|dummy| dummy.name == keyword));
+            let position = dummy_index(actual.keyword, index, dummies.iter().map(|dummy| dummy.name));
             let dummy = position.and_then(|position| dummies.get(position));
             let name = dummy
                 .map(|dummy| dummy.name)

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use camfort_syntax::dummy_index;
 use rustc_hash::FxHashMap;
 
 use super::evidence::{DimensionEvidence, DimensionUse, DummyEvidence, FileAxes, Tie, TieKind, TieWeights};
@@ -195,8 +196,5 @@ pub(super) fn dummy_for<'d>(
     position: usize,
     keyword: Option<&str>,
 ) -> Option<&'d DummyEvidence> {
-    match keyword {
-        Some(keyword) => dummies.iter().find(|dummy| dummy.name == keyword),
-        None => dummies.get(position),
-    }
+    dummies.get(dummy_index(keyword, position, dummies.iter().map(|dummy| &*dummy.name))?)
 }

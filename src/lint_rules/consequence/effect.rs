@@ -15,7 +15,7 @@ use camfort_syntax::directives::Directives;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{walk_references, walk_subexpressions};
 use camfort_syntax::{
-    BinaryOperator, ConstructKind, Expression, ExpressionKind, InputOutput, IoControl, IoOperation, Name, StatementId,
+    BinaryOperator, ConstructKind, Expression, ExpressionKind, InputOutput, IoOperation, Name, StatementId,
     StatementKind, Tree, UnitId,
 };
 
@@ -237,17 +237,10 @@ impl<'a, 't> ValueTrace<'a, 't> {
         output: &'o InputOutput,
     ) -> Option<(Destination, Option<&'o Expression>)> {
         let (tree, resolved) = (self.tree, self.file.procedures.resolved);
-        let specifier = |position: usize, keyword: &str| {
-            let is_named =
-                |specifier: &&IoControl| specifier.keyword.is_some_and(|key| tree.names.text(key.name) == keyword);
-            let positional_specifier = output.control.get(position).filter(|specifier| specifier.keyword.is_none());
-            positional_specifier
-                .or_else(|| output.control.iter().find(is_named))
-                .map(|specifier| specifier.value.as_ref())
-        };
+        let specifier = |keyword| output.specifier(&tree.names, keyword);
         let (unit, format) = match output.operation {
-            IoOperation::Print => (None, specifier(0, "fmt").flatten()),
-            IoOperation::Write => (specifier(0, "unit")?, specifier(1, "fmt")?),
+            IoOperation::Print => (None, specifier("fmt")),
+            IoOperation::Write => (Some(specifier("unit")?), Some(specifier("fmt")?)),
             _ => return None,
         };
         let Some(unit) = unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star)) else {

@@ -121,12 +121,10 @@ impl Family for Formats {
 /// Returns the format of a READ, WRITE or PRINT statement that has items.
 fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Option<&'t Expression> {
     let is_transfer = matches!(transfer.operation, IoOperation::Read | IoOperation::Write | IoOperation::Print);
-    let (_, format) = transfer.control.iter().enumerate().find(|(position, specifier)| {
-        specifier.keyword.map_or(*position == usize::from(transfer.is_parenthesised), |keyword| {
-            file.tree().names.text(keyword.name) == "fmt"
-        })
-    })?;
-    format.value.as_ref().filter(|_| is_transfer && !transfer.items.is_empty())
+    if !is_transfer || transfer.items.is_empty() {
+        return None;
+    }
+    transfer.specifier(&file.tree().names, "fmt")
 }
 
 /// Returns the value of a named character constant. Other files are known only in their primary configuration.

@@ -2,7 +2,7 @@
 //! EOR= specifiers. EXIT, CYCLE and RETURN name no label, and are not jumps in this sense.
 
 use camfort_syntax::forms::as_label;
-use camfort_syntax::{Argument, ArgumentValue, IoControl, StatementId, StatementKind, Tree};
+use camfort_syntax::{Argument, ArgumentValue, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashMap;
 use smallvec::{SmallVec, smallvec};
 
@@ -78,17 +78,17 @@ fn listed_labels(tree: &Tree, id: StatementId) -> Option<SmallVec<[u32; 4]>> {
     let alternate_return = |argument: &Argument| {
         if let ArgumentValue::AlternateReturn(label) = argument.value { Some(label) } else { None }
     };
-    let branch_specifier = |specifier: &IoControl| {
-        let is_branch = matches!(tree.names.text(specifier.keyword?.name), "end" | "err" | "eor");
-        as_label(specifier.value.as_ref().filter(|_| is_branch)?)
-    };
     Some(match tree.statements[id].kind.executed_statement() {
         StatementKind::GoTo(label) => smallvec![*label],
         StatementKind::AssignedGoTo(_, labels) if labels.is_empty() => return None,
         StatementKind::AssignedGoTo(_, labels) | StatementKind::ComputedGoTo(labels, _) => SmallVec::from_slice(labels),
         StatementKind::ArithmeticIf(_, labels) => SmallVec::from_slice(labels),
         StatementKind::Call { procedure } => procedure.arguments().filter_map(alternate_return).collect(),
-        StatementKind::InputOutput(transfer) => transfer.control.iter().filter_map(branch_specifier).collect(),
+        StatementKind::InputOutput(transfer) => {
+            let branches =
+                transfer.specifiers(&tree.names).filter(|&(keyword, _)| matches!(keyword, "end" | "err" | "eor"));
+            branches.filter_map(|(_, label)| as_label(label)).collect()
+        }
         _ => SmallVec::new(),
     })
 }

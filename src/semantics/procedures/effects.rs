@@ -284,10 +284,9 @@ impl<'t> EffectCollector<'t> {
     /// Records an input/output statement. If the statement may end before reading all items, no item is certainly
     /// defined.
     fn transfer(&mut self, transfer: &'t InputOutput, kind: &'t StatementKind) {
-        let keywords = transfer.control.iter().filter_map(|control| control.keyword);
-        let may_end_early =
-            |keyword: Identifier| matches!(self.tree.names.text(keyword.name), "err" | "end" | "eor" | "iostat");
-        let is_certain = self.is_certain && !keywords.into_iter().any(may_end_early);
+        let mut specifiers = transfer.specifiers(&self.tree.names);
+        let may_end_early = specifiers.any(|(keyword, _)| matches!(keyword, "err" | "end" | "eor" | "iostat"));
+        let is_certain = self.is_certain && !may_end_early;
         let was_certain = std::mem::replace(&mut self.is_certain, is_certain);
         walk_statement(self, kind);
         self.is_certain = was_certain;

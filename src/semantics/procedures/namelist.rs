@@ -1,22 +1,14 @@
 //! Namelist groups, and the statements that read them.
 
 use camfort_source::Span;
-use camfort_syntax::{ExpressionKind, InputOutput, Name, StatementId, StatementKind, Tree};
+use camfort_syntax::forms::as_name;
+use camfort_syntax::{InputOutput, Name, StatementId, StatementKind, Tree};
 
 use crate::names::{Resolved, SymbolId, SymbolKind};
 
 /// Returns the namelist group that a statement reads or writes.
 pub fn transferred_namelist(tree: &Tree, resolved: &Resolved, id: StatementId, transfer: &InputOutput) -> Option<Name> {
-    let group = transfer.control.iter().enumerate().find_map(|(position, control)| {
-        let value = control.value.as_ref()?;
-        let ExpressionKind::Reference(reference) = &value.kind else { return None };
-        let name = reference.as_name()?;
-        let is_group = match control.keyword {
-            Some(keyword) => tree.names.text(keyword.name) == "nml",
-            None => position == 1,
-        };
-        is_group.then_some(name.name)
-    })?;
+    let group = as_name(transfer.format_or_group(&tree.names)?)?;
     let symbol = resolved.symbol_at(id, group)?;
     matches!(resolved.symbol(symbol).kind, SymbolKind::Namelist).then_some(group)
 }

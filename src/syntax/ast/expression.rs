@@ -299,18 +299,28 @@ impl Argument {
         if let ExpressionKind::Reference(reference) = &self.expression()?.kind { Some(reference) } else { None }
     }
 
-    /// Returns the index of the dummy argument that matches this actual argument: by keyword if there is one, or else
-    /// by `position`. `dummies` yields the lower-case names of the dummy arguments.
+    /// Returns the [index of the dummy argument](dummy_index) that receives this actual argument.
     pub fn dummy_index<'n>(
         &self,
         position: usize,
-        mut dummies: impl Iterator<Item = &'n str>,
+        dummies: impl Iterator<Item = &'n str>,
         names: &NameTable,
     ) -> Option<usize> {
-        match self.keyword {
-            Some(keyword) => dummies.position(|dummy| dummy == names.text(keyword.name)),
-            None => Some(position),
-        }
+        dummy_index(self.keyword.map(|keyword| names.text(keyword.name)), position, dummies)
+    }
+}
+
+/// Returns the index of the dummy argument that receives an actual argument (Fortran 2023, 15.5.2.1): by its lower-case
+/// keyword if it has one, or else by its position from 0. `dummies` yields the lower-case names of the dummy arguments.
+/// A position may lie beyond them, as that of the third argument of MAX does.
+pub fn dummy_index<'n>(
+    keyword: Option<&str>,
+    position: usize,
+    mut dummies: impl Iterator<Item = &'n str>,
+) -> Option<usize> {
+    match keyword {
+        Some(keyword) => dummies.position(|dummy| dummy == keyword),
+        None => Some(position),
     }
 }
 

@@ -3,7 +3,7 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use super::expression::Expression;
-use super::names::Identifier;
+use super::names::{Identifier, NameTable};
 
 /// An input/output statement.
 #[derive(Clone, PartialEq, Debug)]
@@ -17,6 +17,43 @@ pub struct InputOutput {
     pub control: Vec<IoControl>,
     /// The items read or written. DEFINE FILE has [`DEFINED_FILE_ITEMS`] items for each unit in `control`.
     pub items: Vec<Expression>,
+}
+
+impl InputOutput {
+    /// Returns the items of the control list that have a value, each with its lower-case keyword. A positional item
+    /// gets the keyword that it could have been written with, but a namelist group counts as `fmt` there.
+    pub fn specifiers<'s, 'n>(
+        &'s self,
+        names: &'n NameTable,
+    ) -> impl Iterator<Item = (&'n str, &'s Expression)> + use<'s, 'n> {
+        self.control.iter().enumerate().filter_map(|(position, item)| {
+            let keyword = item.keyword.map_or(self.implied_keyword(position), |keyword| names.text(keyword.name));
+            Some((keyword, item.value.as_ref()?))
+        })
+    }
+
+    /// Returns the value of the [specifier](Self::specifiers) with a lower-case keyword.
+    pub fn specifier(&self, names: &NameTable, keyword: &str) -> Option<&Expression> {
+        self.specifiers(names).find(|&(candidate, _)| candidate == keyword).map(|(_, value)| value)
+    }
+
+    /// Returns the format or the namelist group. Only the declaration of `x` tells them apart in `read (5, x)`.
+    pub fn format_or_group(&self, names: &NameTable) -> Option<&Expression> {
+        self.specifier(names, "nml").or_else(|| self.specifier(names, "fmt"))
+    }
+
+    /// Returns the keyword of a positional item. Those of extensions, such as the `buffer` of ENCODE, are invented.
+    fn implied_keyword(&self, position: usize) -> &'static str {
+        use IoOperation::{Accept, BufferIn, BufferOut, Decode, DefineFile, Encode, Print, Read, Type};
+        match (self.operation, position) {
+            (Read | Print | Accept | Type, _) if !self.is_parenthesised => "fmt",
+            (Encode | Decode, 0) => "recl",
+            (Encode | Decode, 2) => "buffer",
+            (BufferIn | BufferOut, 1) => "mode",
+            (DefineFile, _) | (_, 0) => "unit",
+            _ => "fmt",
+        }
+    }
 }
 
 /// The number of items after each unit in DEFINE FILE: the record count, the record length, `u`, and the variable that

@@ -79,14 +79,8 @@ pub(super) fn walk_image_control<'t, V: StatementVisitor<'t> + ?Sized>(
 }
 
 pub(super) fn walk_input_output<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, statement: &'t InputOutput) {
-    for (position, control) in statement.control.iter().enumerate() {
-        if let Some(value) = &control.value {
-            let access = match control.keyword {
-                None => positional_access(statement.operation, position),
-                Some(keyword) => specifier_access(statement.operation, visitor.names().text(keyword.name)),
-            };
-            visitor.expression(value, access);
-        }
+    for (keyword, value) in statement.specifiers(visitor.names()) {
+        visitor.expression(value, specifier_access(statement.operation, keyword));
     }
     let access = item_access(statement.operation);
     for (position, item) in statement.items.iter().enumerate() {
@@ -122,22 +116,14 @@ fn item_access(operation: IoOperation) -> Access {
     }
 }
 
-/// Returns the access mode of an item without a keyword in an I/O control list.
-fn positional_access(operation: IoOperation, position: usize) -> Access {
-    match (operation, position) {
-        (IoOperation::Write | IoOperation::Rewrite, 0) => Access::OutputUnit,
-        // ENCODE (count, format, buffer [, IOSTAT=])
-        (IoOperation::Encode, 2) => Access::Specifier,
-        _ => Access::Read,
-    }
-}
-
 /// Returns the access mode of a specifier's value: R1205, R1209, R1213, R1223, R1227, R1229, R1231 and extensions.
 fn specifier_access(operation: IoOperation, keyword: &str) -> Access {
     match (operation, keyword) {
         (_, "iostat" | "iomsg" | "size" | "newunit" | "associatevariable") => Access::Specifier,
         (IoOperation::Read | IoOperation::Write, "id") => Access::Specifier,
         (IoOperation::Write | IoOperation::Rewrite, "unit") => Access::OutputUnit,
+        (IoOperation::Encode, "buffer") => Access::Specifier,
+        (IoOperation::Decode, "buffer") => Access::Read,
         // These are the label and the inputs of INQUIRE. All other specifiers are its results.
         (IoOperation::Inquire, "unit" | "file" | "id" | "err") => Access::Read,
         (IoOperation::Inquire, _) => Access::Specifier,

@@ -6,7 +6,7 @@ use camfort_semantics::names::{ProcedureInterface, SymbolId};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::intrinsics::LibraryProcedure;
-use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId};
+use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, dummy_index};
 
 /// The way in which a call names its procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -136,16 +136,14 @@ impl<'t> CallSite<'t> {
 
 /// Returns, for each actual argument, the position of the corresponding dummy argument. See [`CallSite::associate`].
 pub(super) fn associate(arguments: &[SiteArgument<'_>], dummies: &[&str]) -> Vec<Option<usize>> {
-    let position_of = |keyword: &str| dummies.iter().position(|dummy| *dummy == keyword);
-    // The passed object uses up one dummy argument, so the positions of the other arguments skip it.
-    let object_position = match arguments.last().filter(|argument| argument.is_object) {
-        Some(object) => object.keyword.map_or(Some(0), position_of),
-        None => Some(usize::MAX),
-    };
-    let dummy = |(position, argument): (usize, &SiteArgument<'_>)| match argument.keyword {
-        Some(keyword) => position_of(keyword),
-        None if argument.is_object => object_position,
-        None => object_position.map(|object_position| position + usize::from(object_position <= position)),
+    let index_of =
+        |argument: &SiteArgument<'_>, position| dummy_index(argument.keyword, position, dummies.iter().copied());
+    let object = arguments.last().filter(|argument| argument.is_object);
+    let dummy = |(position, argument): (usize, &SiteArgument<'_>)| match object {
+        Some(object) if argument.is_object => index_of(object, 0),
+        // The passed object uses up one dummy argument, so the positions of the other arguments skip it.
+        Some(object) if argument.keyword.is_none() => Some(position + usize::from(index_of(object, 0)? <= position)),
+        _ => index_of(argument, position),
     };
     arguments.iter().enumerate().map(dummy).collect()
 }

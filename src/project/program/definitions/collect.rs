@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 
 use camfort_semantics::names::{ExpressionContext, ScopeKind, SymbolId, SymbolKind, SymbolType};
 use camfort_semantics::procedures::may_lack_code;
+use camfort_semantics::procedures::transferred_namelist;
 use camfort_source::Span;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::print::{Style, statement_text};
@@ -155,10 +156,11 @@ impl Collector<'_, '_> {
                 record.changes.extend(self.initial_value(id, reference.parts[0].name.name, hash));
             }),
             StatementKind::InputOutput(transfer) if transfer.operation.is_input() => {
-                let names = transfer.control.iter().filter_map(|specifier| as_name(specifier.value.as_ref()?));
-                let symbols = names.filter_map(|name| resolved.symbol_at(id, name)).map(|id| resolved.symbol(id));
-                for group in symbols.filter(|symbol| matches!(symbol.kind, SymbolKind::Namelist)) {
-                    record.changes.push(self.change(id, Subject::Group(tree.names.text(group.name).to_owned())));
+                if let Some(group) =
+                    transferred_namelist(tree, resolved, id, transfer).and_then(|name| resolved.symbol_at(id, name))
+                {
+                    let name = tree.names.text(resolved.symbol(group).name);
+                    record.changes.push(self.change(id, Subject::Group(name.to_owned())));
                 }
             }
             _ => {}

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use camfort_semantics::names::{BaseType, PartClass, Resolved, Symbol, SymbolKind};
+use camfort_syntax::forms::as_name;
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::{
     Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
@@ -270,21 +271,14 @@ impl<'s, 't> FileWrites<'s, 't> {
         };
         for read in (id.raw()..=unit.last.raw()).map(StatementId::from_raw) {
             let kind = tree.statements[read].kind.executed_statement();
-            if matches!(kind, StatementKind::InputOutput(transfer) if reads_namelist(transfer, name.name)) {
+            if let StatementKind::InputOutput(transfer) = kind
+                && transfer.operation.is_input()
+                && transfer.format_or_group(&tree.names).and_then(as_name) == Some(name.name)
+            {
                 group.entities.iter().for_each(|member| self.record_name_write(read, member.name, WriteKind::Defined));
             }
         }
     }
-}
-
-/// Returns whether an input statement names a namelist group.
-fn reads_namelist(transfer: &InputOutput, group: Name) -> bool {
-    let is_group = |value: &Expression| {
-        let ExpressionKind::Reference(reference) = &value.kind else { return false };
-        reference.as_name().is_some_and(|name| name.name == group)
-    };
-    transfer.operation.is_input()
-        && transfer.control.iter().filter_map(|specifier| specifier.value.as_ref()).any(is_group)
 }
 
 /// Returns the operand of `%ref` or `%loc`, or else the expression itself.

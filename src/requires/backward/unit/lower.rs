@@ -422,10 +422,8 @@ impl<'u> ExpressionLowering<'u> {
     ) -> Option<Vec<Formula>> {
         let mut slots: Vec<Option<Formula>> = Vec::new();
         for (position, argument) in arguments.items.iter().enumerate() {
-            let dummy_position = match argument.keyword {
-                Some(keyword) => intrinsic.position(self.tree.names.text(keyword.name))?,
-                None => position,
-            };
+            let dummies = intrinsic.arguments.iter().map(|dummy| dummy.name);
+            let dummy_position = argument.dummy_index(position, dummies, &self.tree.names)?;
             if slots.len() <= dummy_position {
                 slots.resize(dummy_position + 1, None);
             }
