@@ -7,7 +7,7 @@
 use std::sync::Arc;
 
 use camfort_source::limits;
-use camfort_syntax::intrinsics::{self, ArithmeticOperation, Evaluation, Intrinsic};
+use camfort_syntax::intrinsics::{self, ArithmeticOperation, Evaluation, Intrinsic, ResultType};
 use camfort_syntax::{
     ArgumentList, ArgumentValue, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable, UnaryOperator,
 };
@@ -23,6 +23,9 @@ const MAX_ARGUMENTS: usize = 64;
 
 /// The maximum number of elements of a real array that are evaluated. The coefficients of a stencil are fewer.
 const MAX_REAL_ELEMENTS: usize = 32;
+
+/// The kind of default integers, reals and logicals in the common compilers.
+const DEFAULT_KIND: i64 = 4;
 
 /// A constant expression over names of type `N`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -96,7 +99,14 @@ impl<N: Clone> Constant<N> {
                 Constant::Typed(Box::new(TypedLiteral { base, value, real_value, kind, length }))
             }
             Constant::Name(name) => match value(name) {
-                Some(value) => Constant::Integer(value),
+                // The variable need not have the default kind.
+                Some(value) => Constant::Typed(Box::new(TypedLiteral {
+                    base: BaseType::Integer,
+                    value: Some(value),
+                    real_value: None,
+                    kind: Some(Constant::Unknown),
+                    length: None,
+                })),
                 None => rename(name).map_or(Constant::Unknown, Constant::Name),
             },
             Constant::Call(name, arguments) => match rename(name) {
@@ -352,8 +362,35 @@ fn evaluate_intrinsic<N>(
         (Evaluation::Integer, [argument, ..]) => evaluate(argument, environment),
         (_, arguments) => {
             let values = arguments.iter().map(|argument| evaluate(argument, environment));
-            evaluation.evaluate_scalars(&values.collect::<Option<Vec<_>>>()?)
+            let values = values.collect::<Option<Vec<_>>>()?;
+            if evaluation != Evaluation::Bits {
+                return evaluation.evaluate_scalars(&values);
+            }
+            let kind = integer_kind(arguments.first()?, environment)?;
+            intrinsics::bit_function(function.name, &values, kind.try_into().ok()?)
         }
+    }
+}
+
+/// Returns the kind of an expression that is known to be an integer (Fortran 2023, 10.1.9.3).
+fn integer_kind<N>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
+    let wider = |kind: i64, operand| Some(kind.max(integer_kind(operand, environment)?));
+    match constant {
+        Constant::Negate(operand) => integer_kind(operand, environment),
+        Constant::Chain(first, rest) => rest.iter().map(|(_, operand)| operand).chain([&**first]).try_fold(0, wider),
+        Constant::Call(name, _) if environment.is_declared(name) => {
+            Some(environment.type_of(name)?.kind.unwrap_or(DEFAULT_KIND))
+        }
+        Constant::Call(name, arguments) => {
+            let function = intrinsics::function(environment.text(name))?;
+            match function.position("kind").and_then(|position| arguments.get(position)) {
+                Some(kind) => evaluate(kind, environment),
+                None if function.result != ResultType::OfArgument => Some(DEFAULT_KIND),
+                None if function.evaluation == Some(Evaluation::Bits) => integer_kind(arguments.first()?, environment),
+                None => arguments.iter().try_fold(0, wider),
+            }
+        }
+        _ => evaluate_kind(constant, environment),
     }
 }
 
@@ -405,7 +442,7 @@ fn evaluate_kind<N>(argument: &Constant<N>, environment: &impl Environment<N>) -
         _ => return None,
     };
     explicit_kind.or(match base {
-        BaseType::Integer | BaseType::Real | BaseType::Complex | BaseType::Logical => Some(4),
+        BaseType::Integer | BaseType::Real | BaseType::Complex | BaseType::Logical => Some(DEFAULT_KIND),
         BaseType::DoublePrecision | BaseType::DoubleComplex => Some(8),
         BaseType::Character | BaseType::Byte => Some(1),
         _ => None,

@@ -150,7 +150,7 @@ pub fn intrinsic_term(
         | Evaluation::And
         | Evaluation::Or
         | Evaluation::ExclusiveOr
-        | Evaluation::Shift
+        | Evaluation::Bits
         | Evaluation::IntegerKind
         | Evaluation::RealKind
         | Evaluation::LargestElement

@@ -87,8 +87,8 @@ pub enum Evaluation {
     Or,
     /// IEOR.
     ExclusiveOr,
-    /// ISHFT.
-    Shift,
+    /// A [function of bits](super::bit_function) whose result depends on the kind, such as ISHFT.
+    Bits,
     /// SELECTED_INT_KIND, assuming that a kind is a number of bytes, as in the common compilers.
     IntegerKind,
     /// SELECTED_REAL_KIND, assuming that a kind is a number of bytes, as in the common compilers.
@@ -116,7 +116,8 @@ pub enum Evaluation {
 }
 
 impl Evaluation {
-    /// Evaluates an elemental or kind function on integers. Returns `None` for any other function, or on overflow.
+    /// Evaluates an elemental or kind function on integers. Returns `None` for any other function, for
+    /// [`Evaluation::Bits`], and on overflow.
     pub fn evaluate_scalars(self, values: &[i64]) -> Option<i64> {
         match (self, values) {
             (Evaluation::Maximum, operands) => operands.iter().copied().max(),
@@ -138,7 +139,6 @@ impl Evaluation {
             (Evaluation::And, &[left, right]) => Some(left & right),
             (Evaluation::Or, &[left, right]) => Some(left | right),
             (Evaluation::ExclusiveOr, &[left, right]) => Some(left ^ right),
-            (Evaluation::Shift, &[value, shift @ 0..63]) => value.checked_mul(1_i64.checked_shl(shift as u32)?),
             (Evaluation::IntegerKind, &[range]) => Some(match range {
                 ..=2 => 1,
                 3..=4 => 2,

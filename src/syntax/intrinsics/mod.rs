@@ -7,6 +7,7 @@
 //!
 //! An intrinsic procedure changes only its arguments, as their INTENT specifies.
 
+mod bits;
 mod evaluate;
 mod functions;
 mod libraries;
@@ -17,6 +18,7 @@ mod subroutines;
 #[cfg(test)]
 mod tests;
 
+pub use bits::bit_function;
 pub use evaluate::{ArithmeticOperation, Evaluation, compare_strings};
 pub use libraries::{LibraryProcedure, MPI_PREFIXES, NETCDF_PREFIXES, OPENMP_PREFIXES, library_procedure};
 pub use real::{

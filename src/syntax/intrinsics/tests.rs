@@ -162,8 +162,6 @@ fn functions_of_integers_have_their_values() {
         ("iand", &[6, 3], Some(2)),
         ("ior", &[6, 3], Some(7)),
         ("ieor", &[6, 3], Some(5)),
-        ("ishft", &[3, 4], Some(48)),
-        ("ishft", &[3, -1], None),
         ("selected_int_kind", &[9], Some(4)),
         ("selected_int_kind", &[99], Some(-1)),
         ("selected_real_kind", &[15, 307], Some(8)),
@@ -174,6 +172,13 @@ fn functions_of_integers_have_their_values() {
     for (name, arguments, expected) in cases {
         assert_eq!(value(name, arguments), *expected, "{name}{arguments:?}");
     }
+}
+
+#[test]
+fn functions_of_bits_depend_on_the_kind() {
+    assert_eq!([2, 4, 8].map(|kind| bit_function("ishft", &[1, 31], kind)), [None, Some(-1 << 31), Some(1 << 31)]);
+    assert_eq!([1, 2, 16].map(|kind| bit_function("ishft", &[-1, -1], kind)), [Some(127), Some(32767), None]);
+    assert_eq!(bit_function("ishft", &[1, i64::MIN], 8), None);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The long tests that stand alone: random programs that gfortran or a model judges, mutants, and public packages.
 
 mod cmake;
+mod constants_oracle;
 mod data_random;
 mod definitions_oracle;
 mod fixes_oracle;

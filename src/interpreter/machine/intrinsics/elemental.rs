@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use camfort_syntax::intrinsics::{
-    self, ArithmeticOperation, compare_strings, real_function, round_to_kind, whole_number, wrap_to_kind,
+    self, ArithmeticOperation, bit_function, compare_strings, real_function, round_to_kind, whole_number, wrap_to_kind,
 };
 
 use crate::inputs::Form;
@@ -178,29 +178,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let fields = if matches!(name, "iand" | "ior" | "ieor") { &integers[..] } else { &integers[..1] };
             fields.iter().for_each(|&field| W::observe(self, Event::BitField(field)));
         }
-        let width = 8 * i64::from(kind);
-        let bits = values[0] as u64 & (u64::MAX >> (64 - width));
-        let shift = |by: i64| match by {
-            _ if by.abs() >= width => 0,
-            0.. => (bits << by) as i64,
-            _ => (bits >> -by) as i64,
-        };
         let value = match (name, &values[..]) {
             ("char" | "achar", &[code]) => return Some(Data::Text([code as u8].into())),
-            ("btest", &[_, position @ 0..64]) => return Some(Data::Logical(bits >> position & 1 == 1)),
-            ("popcnt", _) => return Some(Data::integer(bits.count_ones().into())),
-            ("leadz", _) => return Some(Data::integer(i64::from(bits.leading_zeros()) - (64 - width))),
-            ("trailz", _) => return Some(Data::integer(i64::from(bits.trailing_zeros()).min(width))),
-            ("not", &[value]) => Some(!value),
-            ("ishft" | "shiftl" | "lshift", &[_, by @ -64..=64]) => Some(shift(by)),
-            ("shiftr", &[_, by @ 0..=64]) => Some(shift(-by)),
-            ("shifta" | "rshift", &[value, by @ 0..=64]) => Some(value >> by.min(63)),
-            ("ibset", &[value, position @ 0..64]) => Some(value | 1 << position),
-            ("ibclr", &[value, position @ 0..64]) => Some(value & !(1 << position)),
-            ("ibits", &[_, position @ 0..64, length @ 0..64]) => Some((bits >> position & ((1 << length) - 1)) as i64),
+            ("btest", &[value, position]) => {
+                let bit = bit_function("ibits", &[value, position, 1], kind);
+                return Some(bit.map_or(Data::Undefined(Type::Logical), |bit| Data::Logical(bit == 1)));
+            }
+            ("popcnt" | "leadz" | "trailz", _) => return bit_function(name, &values, kind).map(Data::integer),
             ("abs" | "mod" | "modulo" | "sign" | "dim" | "iand" | "ior" | "ieor", _) => {
                 intrinsics::function(name)?.evaluation?.evaluate_scalars(&values)
             }
+            _ if BIT_FUNCTIONS.contains(&name) => bit_function(name, &values, kind),
             _ => return None,
         };
         if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {
