@@ -1,20 +1,22 @@
 //! The variables that a procedure which is not inlined may read and change.
 //!
-//! The whole-program summaries of `camfort-project` would parse every file. This search follows only the calls of one
-//! procedure, and says so if it gives up.
+//! `camfort-semantics` knows the changes that each statement makes. This module adds them up over the callees of one
+//! procedure, and says so if it gives up. The summaries of `camfort-project` cannot take its place: they need every
+//! file parsed, and list neither reads, nor COMMON blocks, nor structures.
 
 use std::sync::{Arc, PoisonError};
 
 use camfort_project::program::Termination;
 use camfort_semantics::flow::{ends_program, may_jump};
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, PartClass, ScopeId, SymbolId, SymbolKind};
+use camfort_semantics::procedures::{self, KnownProcedures, effects_with_known_callees, namelist_symbols};
 use camfort_source::contains_word;
 use camfort_syntax::intrinsics::{self, IntrinsicClass, library_procedure};
-use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
 
-use super::{Entity, Program, ProgramUnit};
+use super::{Entity, File, Program, ProgramUnit};
 use crate::hash::hash_text;
 
 /// The maximum number of procedures that are read to find the effects of one.
@@ -35,6 +37,10 @@ pub(crate) struct Effects {
     pub(crate) used_locals: FxHashSet<SymbolId>,
     /// Whether a callee was not found or not read, so that further variables may be mentioned.
     pub(crate) is_incomplete: bool,
+    /// Whether variables that are not mentioned may be read, through an alias or a PURE defined operation.
+    pub(crate) may_read_others: bool,
+    /// Whether variables that are not mentioned may be changed through an alias, as `p = 0` changes the target of `p`.
+    pub(crate) may_change_others: bool,
     /// Whether there is input/output, a changed saved variable, or a call of a library subroutine.
     pub(crate) is_impure: bool,
     /// Whether the procedure ends the program on every path.
@@ -42,6 +48,11 @@ pub(crate) struct Effects {
 }
 
 impl Entity<'_> {
+    /// Returns whether the entity belongs to a module or a COMMON block.
+    pub(crate) fn is_global(self) -> bool {
+        self.symbol().use_associated || self.symbol().in_common
+    }
+
     /// Returns the name of a module variable, or of the whole COMMON block of a variable. All variables of a module
     /// that are in EQUIVALENCE statements have the module's name.
     pub fn storage_name(self) -> String {
@@ -119,23 +130,38 @@ impl Program<'_> {
 
     /// Returns the effects of some statements of a procedure, and of their callees.
     pub(crate) fn statement_effects(&self, procedure: ProgramUnit<'_>, statements: &[StatementId]) -> Effects {
-        let (mut effects, mut units, mut next) = (Effects::default(), vec![procedure], 0);
-        while let Some(&unit) = units.get(next) {
-            let statements = if next == 0 { statements } else { unit.statements() };
-            for (scope, name) in add_own_effects(unit, statements, procedure, &mut effects) {
-                let is_library = library_procedure(name).is_some();
-                let callee =
-                    (units.len() < MAX_PROCEDURES && !is_library).then(|| self.procedure(unit.file, scope, name));
-                match callee.flatten() {
-                    Some(callee) if units.iter().any(|known| known.key() == callee.key()) => {}
-                    Some(callee) => units.push(callee),
-                    None if is_library => effects.is_impure = true,
-                    None => effects.is_incomplete = true,
-                }
-            }
+        let mut search = EffectSearch {
+            program: self,
+            procedures: vec![procedure],
+            effects: Effects::default(),
+            aliased: FxHashSet::default(),
+        };
+        search.add_statements(procedure, statements);
+        let mut next = 1;
+        while let Some(&callee) = search.procedures.get(next) {
+            search.add_statements(callee, callee.statements());
             next += 1;
         }
+        let EffectSearch { mut effects, aliased, .. } = search;
+        effects.may_read_others |= !aliased.is_empty();
+        effects.may_change_others = !aliased.is_disjoint(&effects.changed);
         effects
+    }
+
+    /// Returns whether a function may change one of its arguments. One whose source is missing is taken to change none,
+    /// as it is when a run calls it.
+    pub(crate) fn may_change_arguments(&self, function: Entity<'_>, scope: ScopeId) -> bool {
+        let Some(body) = self.procedure(function.file, scope, function.name()) else { return false };
+        let is_definable = |dummy: &Entity<'_>| dummy.symbol().intent != Some(Intent::In) && !dummy.symbol().is_value;
+        let dummies = Vec::from_iter(body.dummies().into_iter().flatten().filter(is_definable).map(|dummy| dummy.id));
+        if dummies.is_empty() {
+            return false;
+        }
+        // The range includes internal procedures, which may change the arguments of their host.
+        let Unit { first, last, .. } = body.file.tree.units[body.id];
+        let statements = Vec::from_iter((first.index()..=last.index()).map(StatementId::new));
+        let changes = procedures::effects(&body.file.tree, &body.file.names, &statements).changes;
+        changes.iter().any(|(symbol, _)| dummies.contains(symbol))
     }
 }
 
@@ -144,68 +170,153 @@ pub(crate) fn always_aborts(name: &str) -> bool {
     Termination::from_name(name) == Some(Termination::LibraryAbort)
 }
 
-/// Adds the effects of some statements of `unit`, which `root` is or calls. Returns the names that they call.
-fn add_own_effects<'p>(
-    unit: ProgramUnit<'p>,
-    statements: &[StatementId],
-    root: ProgramUnit<'p>,
-    effects: &mut Effects,
-) -> Vec<(camfort_semantics::names::ScopeId, &'p str)> {
-    let (file, mut callees, mut seen) = (unit.file, Vec::new(), FxHashSet::default());
-    for &id in statements {
-        let kind = &file.tree.statements[id].kind;
-        effects.is_impure |= matches!(kind.executed_statement(), StatementKind::InputOutput(_));
-        effects.is_incomplete |= matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_));
-        let unchanged_arguments = arguments_with_intent_in(unit, id);
-        walk_references(&file.tree.names, kind, &mut |reference, access| {
-            let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
-            let entity = Entity { file, id: symbol };
-            let is_changed = !matches!(access, Access::Read | Access::Output | Access::Listed | Access::Declared)
-                && !unchanged_arguments.contains(&reference.span());
-            effects.is_incomplete |= access == Access::Called && reference.parts.len() > 1;
-            effects.used_locals.extend((access != Access::Declared && file.id == root.file.id).then_some(symbol));
-            if !seen.insert((symbol, is_changed)) {
-                return;
-            }
-            let symbol = entity.symbol();
-            match symbol.kind {
-                SymbolKind::Variable if symbol.use_associated || symbol.in_common => {
-                    effects.mentioned.insert(entity.storage_key());
-                    effects.changed.extend(is_changed.then(|| entity.storage_key()));
-                }
-                SymbolKind::Variable if is_changed && access != Access::Initialized => {
-                    effects.is_impure |= symbol.is_saved;
-                    effects.changed_locals.extend((file.id == root.file.id).then_some(entity.id));
-                }
-                SymbolKind::Intrinsic => {
-                    let class = intrinsics::procedure(entity.name()).map(|intrinsic| intrinsic.class);
-                    effects.is_impure |= matches!(class, Some(IntrinsicClass::Impure | IntrinsicClass::Subroutine));
-                }
-                SymbolKind::Function { .. }
-                | SymbolKind::Subroutine { .. }
-                | SymbolKind::ExternalProcedure
-                | SymbolKind::ProcedurePointer
-                | SymbolKind::Generic { .. } => callees.push((file.names.scope_of(id), entity.name())),
-                SymbolKind::Unknown if access == Access::Called => callees.push((symbol.scope, entity.name())),
-                _ => {}
-            }
-        });
-    }
-    callees
+/// A breadth-first search of the call graph that adds up effects.
+struct EffectSearch<'p> {
+    program: &'p Program<'p>,
+    /// The procedure whose effects are wanted, and then the callees that were found so far.
+    procedures: Vec<ProgramUnit<'p>>,
+    effects: Effects,
+    /// The mentioned module and COMMON variables that are pointers or targets, or whose pointer components are used.
+    aliased: FxHashSet<u64>,
 }
 
-/// Returns the spans of the arguments of a CALL whose dummy arguments have INTENT(IN).
-fn arguments_with_intent_in(unit: ProgramUnit<'_>, id: StatementId) -> Vec<camfort_source::Span> {
-    let file = unit.file;
-    let StatementKind::Call { procedure } = file.tree.statements[id].kind.executed_statement() else {
-        return Vec::new();
-    };
-    let symbol = file.names.symbol_at(id, procedure.parts[0].name.name).map(|symbol| file.names.symbol(symbol));
-    let Some(interface) = symbol.and_then(|symbol| symbol.kind.interface()) else { return Vec::new() };
-    let has_intent_in = |(position, argument): &(usize, &Argument)| {
-        let dummy = interface.dummy_for(argument, *position, &file.tree.names);
-        dummy.is_some_and(|dummy| dummy.attributes.intent == Some(Intent::In))
-    };
-    let arguments = procedure.arguments().enumerate().filter(has_intent_in);
-    arguments.filter_map(|(_, argument)| Some(argument.reference()?.span())).collect()
+impl<'p> EffectSearch<'p> {
+    /// Adds the direct effects of some statements of a procedure, and queues their callees.
+    fn add_statements(&mut self, unit: ProgramUnit<'p>, statements: &[StatementId]) {
+        let file = unit.file;
+        let mut seen = FxHashSet::default();
+        for &id in statements {
+            let kind = &file.tree.statements[id].kind;
+            let is_unparsed = matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_));
+            self.effects.is_incomplete |= is_unparsed || file.has_implicit_call(id);
+            self.effects.is_impure |= matches!(kind.executed_statement(), StatementKind::InputOutput(_));
+            self.effects.may_read_others |= has_defined_operation(file, id);
+            walk_references(&file.tree.names, kind, &mut |reference, access| {
+                let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
+                let entity = Entity { file, id: symbol };
+                self.add_reference(entity, id, reference, access);
+                if seen.insert(symbol) {
+                    self.add_mention(entity, id);
+                }
+            });
+        }
+
+        // The other effects of a function are added when its turn comes.
+        let keeps_arguments = |id| !self.program.may_change_arguments(Entity { file, id }, unit.scope());
+        let known = KnownProcedures { changes_nothing: &keeps_arguments, argument_effects: &|_| None };
+        let mut changes = effects_with_known_callees(&file.tree, &file.names, statements, &known).changes;
+        changes.dedup_by_key(|&mut (symbol, _)| symbol);
+        for (id, _) in changes {
+            self.add_change(Entity { file, id });
+        }
+    }
+
+    /// Adds the effects that depend on the form of a reference. `entity` is its first name.
+    fn add_reference(&mut self, entity: Entity<'p>, id: StatementId, reference: &Reference, access: Access) {
+        let File { tree, names, .. } = entity.file;
+        if access != Access::Declared && self.is_in_first_file(entity) {
+            self.effects.used_locals.insert(entity.id);
+        }
+        // After `p => x` or `equivalence (p, x)`, an assignment to `p` changes `x`.
+        let is_pointed_at = matches!(tree.statements[id].kind.executed_statement(),
+            StatementKind::PointerAssignment { value, .. } if value.span == reference.span());
+        if is_pointed_at || access == Access::Equivalenced {
+            self.add_change(entity);
+        }
+        if reference.parts.len() > 1 {
+            // The dynamic type of `a` selects the procedure in `a%f()`.
+            self.effects.is_incomplete |=
+                access == Access::Called || names.classify(tree, id, reference).contains(&PartClass::Function);
+            if entity.is_global() && names.has_pointer_component(tree, id, reference) {
+                self.aliased.insert(entity.storage_key());
+            }
+        } else if access == Access::Called && matches!(entity.symbol().kind, SymbolKind::Unknown) {
+            self.add_callee(entity, id);
+        }
+    }
+
+    /// Adds the effects that any mention of a name has.
+    fn add_mention(&mut self, entity: Entity<'p>, id: StatementId) {
+        let (file, symbol) = (entity.file, entity.symbol());
+        match symbol.kind {
+            SymbolKind::Variable if entity.is_global() => {
+                self.effects.mentioned.insert(entity.storage_key());
+                if symbol.is_pointer || symbol.is_target {
+                    self.aliased.insert(entity.storage_key());
+                }
+            }
+            SymbolKind::Namelist => {
+                let members = namelist_symbols(&file.tree, &file.names, id, symbol.name);
+                // The members of an imported group are not known here.
+                self.effects.is_incomplete |= members.is_empty();
+                for member in members.into_iter().map(|id| Entity { file, id }) {
+                    if self.is_in_first_file(member) {
+                        self.effects.used_locals.insert(member.id);
+                    }
+                    if matches!(member.symbol().kind, SymbolKind::Variable) {
+                        self.add_mention(member, id);
+                    }
+                }
+            }
+            SymbolKind::Intrinsic => {
+                let class = intrinsics::procedure(entity.name()).map(|intrinsic| intrinsic.class);
+                self.effects.is_impure |= matches!(class, Some(IntrinsicClass::Impure | IntrinsicClass::Subroutine));
+            }
+            SymbolKind::Function { .. }
+            | SymbolKind::Subroutine { .. }
+            | SymbolKind::ExternalProcedure
+            | SymbolKind::ProcedurePointer
+            | SymbolKind::Generic { .. } => self.add_callee(entity, id),
+            _ => {}
+        }
+    }
+
+    fn add_change(&mut self, entity: Entity<'p>) {
+        let SymbolKind::Variable = entity.symbol().kind else { return };
+        if entity.is_global() {
+            self.effects.mentioned.insert(entity.storage_key());
+            self.effects.changed.insert(entity.storage_key());
+            return;
+        }
+        self.effects.is_impure |= entity.symbol().is_saved;
+        if self.is_in_first_file(entity) {
+            self.effects.changed_locals.insert(entity.id);
+        }
+    }
+
+    /// Queues a procedure that a statement calls or passes on.
+    fn add_callee(&mut self, callee: Entity<'p>, id: StatementId) {
+        if library_procedure(callee.name()).is_some() {
+            self.effects.is_impure = true;
+            return;
+        }
+        if self.procedures.len() == MAX_PROCEDURES {
+            self.effects.is_incomplete = true;
+            return;
+        }
+        match self.program.procedure(callee.file, callee.file.names.scope_of(id), callee.name()) {
+            Some(body) if self.procedures.iter().any(|known| known.key() == body.key()) => {}
+            Some(body) => self.procedures.push(body),
+            None => self.effects.is_incomplete = true,
+        }
+    }
+
+    /// Returns whether the id of an entity is valid in the file of the procedure whose effects are wanted.
+    fn is_in_first_file(&self, entity: Entity<'_>) -> bool {
+        entity.file.id == self.procedures[0].file.id
+    }
+}
+
+/// Returns whether a statement has a defined operation or is a defined assignment.
+fn has_defined_operation(file: &File, statement: StatementId) -> bool {
+    let context = ExpressionContext { tree: &file.tree, resolved: &file.names, statement };
+    let kind = &file.tree.statements[statement].kind;
+    let mut is_defined = matches!(kind.executed_statement(),
+        StatementKind::Assignment { target, value } if context.is_defined_assignment(target, value));
+    walk_expressions(&file.tree.names, kind, &mut |expression| match &expression.kind {
+        ExpressionKind::Unary(operator, operand) => is_defined |= context.is_defined_unary(*operator, operand),
+        ExpressionKind::Binary(operations) => is_defined |= context.has_defined_operation(operations),
+        _ => {}
+    });
+    is_defined
 }

@@ -1,10 +1,11 @@
 //! One parsed file, with tables that lead from a name to the statements that declare it.
 
 use std::ops::RangeInclusive;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
-use camfort_semantics::flow::own_statements;
+use camfort_semantics::flow::{ImplicitEffect, own_statements};
 use camfort_semantics::names::{Resolved, ScopeId, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use oxc_index::IndexVec;
@@ -31,6 +32,8 @@ pub struct File {
     labels: FxHashMap<(UnitId, u32), StatementId>,
     /// The variables of each scope that are created again whenever the scope is entered.
     locals: FxHashMap<ScopeId, Vec<SymbolId>>,
+    /// The statements that [have an implicit call](File::has_implicit_call), in order.
+    implicit_calls: OnceLock<Vec<StatementId>>,
 }
 
 /// The parts of the declarations of one variable, constant or component.
@@ -118,7 +121,28 @@ impl File {
                 locals.entry(symbol.scope).or_default().push(SymbolId::from_usize(index));
             }
         }
-        File { id, statements: own_statements(&tree), tree, names, declarations, units, types, labels, locals }
+        File {
+            id,
+            statements: own_statements(&tree),
+            tree,
+            names,
+            declarations,
+            units,
+            types,
+            labels,
+            locals,
+            implicit_calls: OnceLock::new(),
+        }
+    }
+
+    /// Returns whether a statement may call an impure procedure without naming it, such as a final procedure.
+    pub(crate) fn has_implicit_call(&self, id: StatementId) -> bool {
+        let calls = self.implicit_calls.get_or_init(|| {
+            let procedures = FileProcedures::new(&self.tree, &self.names);
+            let effects = procedures.implicit_effects(StatementId::new(0)..=self.tree.statements.last_idx());
+            effects.iter().filter(|(_, effect)| *effect == ImplicitEffect::Call).map(|&(id, _)| id).collect()
+        });
+        calls.binary_search(&id).is_ok()
     }
 
     pub(crate) fn locals(&self, scope: ScopeId) -> &[SymbolId] {

@@ -145,7 +145,7 @@ impl<'p> Machine<'p> {
             slot = self.invent_procedure(&source);
         }
         let slot = self.add_slot(slot)?;
-        let is_global = entity.symbol().use_associated || entity.symbol().in_common;
+        let is_global = entity.is_global();
         if let Some(salt) =
             self.world.unknown_change.filter(|change| is_global && source.salt.is_none_or(|own| own.1 < change.1))
         {

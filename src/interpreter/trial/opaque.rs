@@ -220,6 +220,7 @@ impl<'p> Machine<'p> {
     ) -> Result<()> {
         let changed = self.shared_storages(effects.map(|effects| &effects.changed));
         self.world.salts.extend(changed.iter().map(|&storage| (storage, call.salt)));
+        let is_known = is_known && !effects.is_some_and(|effects| effects.may_change_others);
         let changes_all = !is_known && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
         self.world.unknown_change = changes_all.then_some(call.salt).or(self.world.unknown_change);
         for index in 0..self.world.roots.len() {
@@ -284,7 +285,9 @@ impl<'p> Machine<'p> {
         is_known: bool,
         observation: &mut Observation,
     ) -> Result<Context> {
-        let (mut others, mentioned) = (Observation::default(), self.shared_storages(effects.map(|own| &own.mentioned)));
+        let is_known = is_known && !effects.is_some_and(|effects| effects.may_read_others);
+        let mentioned = self.shared_storages(effects.map(|effects| &effects.mentioned));
+        let mut others = Observation::default();
         let is_mentioned = |storage: u64| mentioned.contains(&storage);
         for index in 0..self.world.roots.len() {
             let root = &self.world.roots[index];

@@ -20,7 +20,7 @@ use crate::machine::calls::Dummy;
 use crate::machine::control::{Flow, leaving_flow};
 use crate::machine::memory::{SlotId, Storage};
 use crate::machine::references::{Referent, whole_parts};
-use crate::program::ProgramUnit;
+use crate::program::{Entity, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Data, Type, Value};
 
@@ -197,17 +197,14 @@ impl<'p> Machine<'p> {
 
     /// Returns the spans of the arguments in a reference, if it calls a function that may change any of them.
     fn changed_arguments(&self, id: StatementId, call: &Reference) -> Vec<Span> {
-        let (file, name) = (self.file, call.parts[0].name.name);
-        let is_function = file.names.symbol_at(id, name).is_some_and(|own| {
-            matches!(file.names.symbol(own).kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure)
-        });
-        let body =
-            is_function.then(|| self.program.procedure(file, file.names.scope_of(id), file.text(name))).flatten();
-        let changes = body.is_some_and(|body| {
-            let effects = self.program.effects(body);
-            body.dummies().iter().flatten().any(|dummy| effects.changed_locals.contains(&dummy.id))
-        });
-        call.arguments().filter(|_| changes).filter_map(|argument| Some(argument.reference()?.span())).collect()
+        let file = self.file;
+        let Some(symbol) = file.names.symbol_at(id, call.parts[0].name.name) else { return Vec::new() };
+        let callee = Entity { file, id: symbol };
+        let is_function = matches!(callee.symbol().kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure);
+        if !is_function || !self.program.may_change_arguments(callee, file.names.scope_of(id)) {
+            return Vec::new();
+        }
+        call.arguments().filter_map(|argument| Some(argument.reference()?.span())).collect()
     }
 
     /// Returns the variables in some references. Returns `None` if one that is modelled loses its storage.

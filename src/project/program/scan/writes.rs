@@ -6,8 +6,8 @@ use camfort_semantics::names::{BaseType, PartClass, Resolved, Symbol, SymbolKind
 use camfort_syntax::forms::as_name;
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::{
-    Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NamedGroup, Reference, StatementId,
-    StatementKind, Tree, UnitKind, construct_part, declarative, intrinsics, jump,
+    Expression, ExpressionKind, Identifier, Intent, NamedGroup, Reference, StatementId, StatementKind, Tree, UnitKind,
+    construct_part, declarative, intrinsics, jump,
 };
 
 use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable, PassedArgument};
