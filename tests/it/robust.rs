@@ -153,7 +153,7 @@ mod long {
                 "budget.f90",
                 format!("subroutine s(a, b, c, n, dt)\nreal a(n), b(n), c(n)\n{first}{second}end\n"),
             );
-            assert!(printed.contains("nonpointed) :: c") && !printed.contains("search-limit"), "{repeated}");
+            assert!(printed.contains("value(dim=1, at=-1) :: c") && !printed.contains("search-limit"), "{repeated}");
         }
     }
 

@@ -261,6 +261,10 @@ mod long {
                 fs::write(changed.path(&name), renamed(&version)).unwrap();
                 let verdicts = |folder: &Folder| folder.run(&["check", "--isolated", &name]).notes;
                 assert_eq!(verdicts(&original), verdicts(&changed), "{}", renamed(&version));
+                // Only its name tells `infer` whether a constant is a numeral such as `half`, or a setting like `dt`.
+                if text.contains("parameter") {
+                    continue;
+                }
                 // Comments list arrays and factors in alphabetical order.
                 let comments = |folder: &Folder, rename: &dyn Fn(&str) -> String| {
                     folder.run(&["infer", "--remove", "--isolated", &name]);

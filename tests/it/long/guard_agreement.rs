@@ -21,6 +21,8 @@ fn edits(line: &str, tokens: &Regex) -> Vec<(Range<usize>, String)> {
     let mut edits = Vec::new();
     for (number, token) in tokens.iter().enumerate() {
         let replacement = match token.as_str() {
+            // For `guard`, a sum of whole arrays is pointwise whatever their lower bounds, and so is not compared.
+            "+" | "-" | "*" if !line.contains('(') => None,
             "+" => Some("-".to_owned()),
             "-" => Some("+".to_owned()),
             "*" => Some("/".to_owned()),

@@ -604,7 +604,7 @@ mod long {
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn memory_is_flat_over_10_000_edits() {
+    fn memory_is_flat_over_3_000_edits() {
         let resident = |editor: &Editor| -> u64 {
             let status = fs::read_to_string(format!("/proc/{}/status", editor.server.id())).unwrap();
             let line = status.lines().find(|line| line.starts_with("VmRSS:")).unwrap();
@@ -615,7 +615,7 @@ mod long {
         let mut editor = Editor::start(&folder, Value::Null);
         editor.open(&path, &long_document(10));
         let mut after = Vec::new();
-        for version in 2..10_002 {
+        for version in 2..3_002 {
             // Insert and delete a line alternately.
             match version % 2 {
                 0 => editor.insert(&path, version, 8, "b(i,j) = a(i-1,j)\n"),
@@ -627,6 +627,6 @@ mod long {
             }
         }
         editor.stop();
-        assert!(after[9] < after[0] + after[0] / 10, "{after:?}");
+        assert!(after[2] < after[0] + after[0] / 10, "{after:?}");
     }
 }

@@ -25,7 +25,6 @@ use kernel::{ARRAYS, Kernel};
 use observe::{Observation, compare, observe};
 use source::Source;
 
-/// The number of kernels in a long round, and in a short one.
 const KERNELS: u64 = 1200;
 
 /// The number of kernels that are compiled and analysed together.
@@ -114,8 +113,9 @@ fn try_inference(seeds: Range<u64>, figures: &mut Figures) -> Vec<Original> {
     let new_case = |seed| Case::new(seed, format!("kernel_{seed}"), random_kernel(&mut generator(seed)), &[]);
     let cases: Vec<Case> = seeds.map(new_case).collect();
     let (folder, observations) = write_and_observe(&cases);
-    let (inferred, checked) =
-        (report(&folder, &["infer", "--annotate", "neighbours"], &cases), report(&folder, &["check"], &cases));
+    // At this level, the comment on the root describes all reads, also those of its scalars.
+    let inferred = report(&folder, &["infer", "--all"], &cases);
+    let checked = report(&folder, &["check"], &cases);
     let mut originals = Vec::new();
     for (case, observation) in cases.into_iter().zip(observations) {
         let text = folder.text(&case.file());
