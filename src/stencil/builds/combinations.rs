@@ -50,8 +50,8 @@ impl<'p> Combinations<'p> {
                 let candidates = new_names.filter_map(|name| definitions.get(&name)).flatten();
                 spans.extend(candidates.filter(|(_, scope)| scope.encloses(statement)).map(|&(span, _)| span));
             }
-            let (path, own_lines) = lines(statement);
-            DependentLines { statement: (path, *own_lines.start()), dependencies }
+            let (path, statement_lines) = lines(statement);
+            DependentLines { statement: (path, *statement_lines.start()), dependencies }
         };
         let lines: Vec<DependentLines<'_>> = statements.iter().map(dependent_lines).collect();
         let known: Vec<_> = views.iter().map(FileView::configuration).collect();

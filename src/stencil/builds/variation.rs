@@ -209,7 +209,7 @@ impl<'v> Variations<'v> {
         // No build compiles both the statement and another branch of its own conditional.
         let is_alternative = |branch: Span| {
             let around = source.conditionals.iter().filter(|conditional| conditional.encloses(branch));
-            around.max_by_key(|conditional| conditional.start).is_some_and(|own| own.encloses(span))
+            around.max_by_key(|conditional| conditional.start).is_some_and(|innermost| innermost.encloses(span))
         };
         let is_earlier = |branch: &&Span| scope.encloses(**branch) && branch.start < span.end;
         let earlier_branches = source.inactive_spans.iter().filter(is_earlier);

@@ -71,7 +71,7 @@ impl SpecificationVerdicts {
             Verdict::NotChecked => self.specification_count.saturating_sub(self.attached.len() + self.invalid_count),
             Verdict::Fails => self.invalid_count,
         };
-        unattached_count + self.attached.iter().filter(|(_, own)| *own == verdict).count()
+        unattached_count + self.attached.iter().filter(|(_, found)| *found == verdict).count()
     }
 
     /// Adds the verdicts of another preprocessor configuration. A specification holds if it holds in every

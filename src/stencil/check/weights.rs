@@ -49,8 +49,10 @@ pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> 
     let name = sum.names().into_iter().chain(grids).map(base_name).find(|name| is_unknown(name))?;
     let message = format!("The operator names '{name}', which is not a variable here");
     let mut finding = finding(tree, &rules::MALFORMED_SPECIFICATION, whole_span(&claim.attached.text), message);
-    let distance = |own: &&String| strsim::osa_distance(own, &name.to_ascii_lowercase());
-    if let [similar] = Vec::from_iter(used.iter().filter(|own| own.len() > 1 && distance(own) == 1))[..] {
+    let distance = |candidate: &&String| strsim::osa_distance(candidate, &name.to_ascii_lowercase());
+    if let [similar] =
+        Vec::from_iter(used.iter().filter(|candidate| candidate.len() > 1 && distance(candidate) == 1))[..]
+    {
         finding.add_remark(format!("The code uses '{similar}'"));
     }
     Some(finding)
@@ -73,9 +75,14 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
         return finding.add_remark(sentence);
     }
     let label = |group: &WeightGroup| {
-        let is_own = |(name, power): &(&str, i32)| groups.iter().any(|other| other.factor.power(name) != *power);
-        let own_factor: NamedFactors = group.factor.powers().filter(is_own).collect();
-        if own_factor.is_empty() { "code".to_owned() } else { format!("code, times {}", own_factor.applied_to("1")) }
+        let is_distinguishing =
+            |(name, power): &(&str, i32)| groups.iter().any(|other| other.factor.power(name) != *power);
+        let distinguishing_factor: NamedFactors = group.factor.powers().filter(is_distinguishing).collect();
+        if distinguishing_factor.is_empty() {
+            "code".to_owned()
+        } else {
+            format!("code, times {}", distinguishing_factor.applied_to("1"))
+        }
     };
     let labels: Vec<String> = groups.iter().take(MAX_GROUPS).map(label).collect();
     // If all terms agree, the table shows only what the code has besides.

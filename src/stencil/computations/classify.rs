@@ -79,11 +79,11 @@ pub(super) fn classify(
         let primed_loop = root_loop
             .filter(|&id| !unit.values.begins_in(id, Some(position)) && unit.values.is_overwritten_in(id, position));
         let classifier = Classifier { unit, root, left: Some(left), position, distance };
-        let own_reads =
+        let contributed_reads =
             classifier.reads(&contribution.read).map(|read| ClassifiedRead { element: element(contribution), ..read });
         match primed_loop {
-            Some(id) => priming_reads.extend(own_reads.map(|read| (id, distance, read))),
-            None => reads.extend(own_reads),
+            Some(id) => priming_reads.extend(contributed_reads.map(|read| (id, distance, read))),
+            None => reads.extend(contributed_reads),
         }
     }
     // A scalar that carries a neighbour is primed before the loop with the element that the pattern calls for.
@@ -107,8 +107,8 @@ fn primes(
     let counter_value = unit.values.first_value(id, counter.symbol)?.checked_add_constant(advance)?;
     let element =
         other.coordinates.iter().map(|coordinate| substitute(&coordinate.value()?, counter.symbol, &counter_value));
-    let own_element: Option<Vec<IndexSum>> = read.coordinates.iter().map(Coordinate::value).collect();
-    Some(element.collect::<Option<Vec<_>>>()? == own_element?)
+    let read_element: Option<Vec<IndexSum>> = read.coordinates.iter().map(Coordinate::value).collect();
+    Some(element.collect::<Option<Vec<_>>>()? == read_element?)
 }
 
 /// Returns the number of iterations of one loop in an iteration distance, or `None` if that number varies.

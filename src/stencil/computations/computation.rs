@@ -91,7 +91,7 @@ impl ArrayAccess {
     /// other that they could follow.
     pub fn free_dimensions(&self) -> Vec<usize> {
         let is_free = |(dimension, pointed): &(usize, Component<Interval>)| {
-            matches!(pointed, Component::Within(own) if own.direction() == Some(Direction::Free))
+            matches!(pointed, Component::Within(interval) if interval.direction() == Some(Direction::Free))
                 && !self.classified.iter().any(|read| matches!(read.coordinates[*dimension], Coordinate::Absolute(_)))
         };
         self.pointed_components().into_iter().enumerate().filter(is_free).map(|(dimension, _)| dimension).collect()
@@ -272,9 +272,9 @@ impl Computation {
             }
         }
         let mut description = relate(array, spelling, &parts, interpretation);
-        let (Ok(ArrayAccess { classified: own, .. }) | Err(UndescribedArray { classified: own, .. })) =
-            &mut description;
-        *own = classified.to_vec();
+        let (Ok(ArrayAccess { classified: described_reads, .. })
+        | Err(UndescribedArray { classified: described_reads, .. })) = &mut description;
+        *described_reads = classified.to_vec();
         description
     }
 }

@@ -118,7 +118,9 @@ impl LeftSide {
 
     /// Returns the dimensions (from 0) whose subscripts move with the loops or are sections.
     pub(super) fn moving_dimensions(&self) -> impl Iterator<Item = usize> {
-        let moves = |dimension| self.bases().any(|(own, index)| own == dimension && index.kind == BaseKind::Moving);
+        let moves = |dimension| {
+            self.bases().any(|(base_dimension, index)| base_dimension == dimension && index.kind == BaseKind::Moving)
+        };
         (0..self.subscripts.len()).filter(move |&dimension| self.subscripts[dimension].is_some() || moves(dimension))
     }
 

@@ -135,7 +135,7 @@ impl<'t> FileDefinitions<'t> {
                 return None;
             }
         }
-        Some(self.by_statements(statements, &|own| own == symbol, indices))
+        Some(self.by_statements(statements, &|defined| defined == symbol, indices))
     }
 
     /// Returns the only statement of the file that may define a local array, if that is an assignment.
@@ -144,15 +144,15 @@ impl<'t> FileDefinitions<'t> {
             let (kind, is_source) =
                 (self.tree.statements[id].kind.executed_statement(), |name| self.tree.names.text(name) == "source");
             matches!(kind, StatementKind::Deallocate { .. })
-                || matches!(kind, StatementKind::Allocate { options, .. } if !options.iter().any(|own| is_source(own.0.name)))
+                || matches!(kind, StatementKind::Allocate { options, .. } if !options.iter().any(|option| is_source(option.0.name)))
         };
         let statements = self.others.get_or_init(|| self.index(false)).get(&symbol)?;
         let [statement] = Vec::from_iter(statements.iter().copied().filter(|&id| !is_allocation(id)))[..] else {
             return None;
         };
         let mut is_assigned = !self.declarations.get_or_init(|| self.index(true)).contains_key(&symbol);
-        self.visit_definers(statement, &mut |own, definer| {
-            is_assigned &= own != symbol || matches!(definer, Definer::Assignment(..))
+        self.visit_definers(statement, &mut |defined, definer| {
+            is_assigned &= defined != symbol || matches!(definer, Definer::Assignment(..))
         });
         (is_assigned && !self.may_hide(self.resolved.symbol(symbol).name)).then_some(statement)
     }
@@ -168,7 +168,8 @@ impl<'t> FileDefinitions<'t> {
         let sequences = relation.sequences.iter().filter_map(|sequence| {
             sequence.iter().map(|(place, _)| place.statement_in(self.tree)).collect::<Option<Vec<_>>>()
         });
-        let statements = sequences.min_by_key(|own| own.first().map(|&id| self.tree.unit_of[id] != preferred))?;
+        let statements =
+            sequences.min_by_key(|sequence| sequence.first().map(|&id| self.tree.unit_of[id] != preferred))?;
         let is_variable = |symbol| Variable::of(self.tree, self.resolved, symbol).as_ref() == Some(variable);
         Some(self.by_statements(statements, &is_variable, indices))
     }
@@ -181,11 +182,11 @@ impl<'t> FileDefinitions<'t> {
     ) -> Vec<ElementDefinition<'t>> {
         let mut definitions: Vec<ElementDefinition<'t>> = Vec::new();
         for statement in statements {
-            self.visit_definers(statement, &mut |own, definer| {
+            self.visit_definers(statement, &mut |defined, definer| {
                 // A DATA set may name its variable several times.
                 let is_repeated = definitions.last().is_some_and(|last| last.statement == statement && last.is_initial);
-                if !is_repeated && is_variable(own) {
-                    definitions.extend(self.definition(statement, own, definer, indices));
+                if !is_repeated && is_variable(defined) {
+                    definitions.extend(self.definition(statement, defined, definer, indices));
                 }
             });
         }
@@ -353,7 +354,7 @@ fn list_objects(
     elements: &mut Vec<(SymbolId, i64)>,
 ) -> Option<()> {
     let ExpressionContext { tree, resolved, statement } = context;
-    let counter = |name| counters.iter().rfind(|(own, _)| *own == name).map(|&(_, value)| value);
+    let counter = |name| counters.iter().rfind(|(counter_name, _)| *counter_name == name).map(|&(_, value)| value);
     let integer = |expression: &Expression| resolved.integer_value(tree, statement, expression, &counter);
     for object in objects {
         let room = MAX_DATA_OBJECTS.checked_sub(elements.len())?;

@@ -160,9 +160,9 @@ pub(super) fn describe(
     let mut left = left_side(unit, root);
     let reads: Vec<_> =
         by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions, &element)).collect();
-    let own_reads = by_array.iter().zip(&reads).filter(|(contributions, _)| !contributions[0].read.is_alias);
-    let own_reads = own_reads.filter_map(|(_, reads)| reads.as_deref().ok());
-    let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, own_reads)));
+    let unaliased_reads = by_array.iter().zip(&reads).filter(|(contributions, _)| !contributions[0].read.is_alias);
+    let unaliased_reads = unaliased_reads.filter_map(|(_, reads)| reads.as_deref().ok());
+    let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, unaliased_reads)));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
     let statement = unit.values.flow.statements[root.position];
     // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.

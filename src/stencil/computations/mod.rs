@@ -160,7 +160,7 @@ pub fn detailed_computations(
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
     let (mut computations, grids) = (Vec::new(), GridDimensions::new(tree, resolved));
-    let is_needed = |_, own: &[StatementId]| own.iter().any(|id| statements.contains(id));
+    let is_needed = |_, unit_statements: &[StatementId]| unit_statements.iter().any(|id| statements.contains(id));
     for_each_unit(tree, resolved, Model::Origins, library, is_needed, |unit| {
         let mut search = FlowSearch::new(unit);
         for position in statements.iter().filter_map(|&statement| unit.values.flow.position(statement)) {

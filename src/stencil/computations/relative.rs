@@ -65,7 +65,7 @@ pub fn relate_as_in_paper(array: &ArrayKey, spelling: &str, left: &LeftSide, rea
     let mut inconsistent_read = None;
     for read in reads {
         let is_consistent = |(axis, coordinate): (&mut Option<Axis>, &Coordinate)| {
-            coordinate.axis().is_none_or(|own| *axis.get_or_insert(own) == own)
+            coordinate.axis().is_none_or(|read_axis| *axis.get_or_insert(read_axis) == read_axis)
         };
         if read.coordinates.len() != axes.len() || !axes.iter_mut().zip(&read.coordinates).all(is_consistent) {
             inconsistent_read.get_or_insert(read.span);

@@ -42,8 +42,8 @@ impl Subscript {
     /// Returns whether two subscripts are known to select the same element.
     pub(super) fn is_same_as(&self, other: &Subscript) -> bool {
         match (&self.kind, &other.kind) {
-            (SubscriptKind::Aligned { offset: Ok(own), .. }, SubscriptKind::Aligned { offset: Ok(other), .. }) => {
-                own == other
+            (SubscriptKind::Aligned { offset: Ok(offset), .. }, SubscriptKind::Aligned { offset: Ok(other), .. }) => {
+                offset == other
             }
             _ => {
                 !self.values().is_empty()

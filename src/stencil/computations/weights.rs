@@ -63,7 +63,7 @@ impl GridFormula {
 
     /// Returns the names of the scalars and arrays in the formula, and in the definitions of its coefficient arrays.
     pub fn names(&self) -> impl Iterator<Item = &str> {
-        let formulas = self.definitions.values().flatten().map(|own| &own.formula).chain([&self.formula]);
+        let formulas = self.definitions.values().flatten().map(|definition| &definition.formula).chain([&self.formula]);
         let scalars = formulas.flat_map(|formula| &formula.nodes).filter_map(Node::name);
         scalars.chain(self.samples.iter().map(|sample| &*sample.array))
     }
@@ -179,10 +179,11 @@ fn subscript_texts(unit: &UnitContext<'_>, positions: [FlowPosition; 2], read: &
     let written = |dimension: usize| {
         let subscript = read.subscripts.get(dimension).filter(|_| read.ordinal == 0 && !read.is_carried);
         let text = subscript
-            .filter(|own| {
-                own.span != read.span && !has_other_subscripts(&unit.values, own.span, positions, &Distance::new())
+            .filter(|subscript| {
+                subscript.span != read.span
+                    && !has_other_subscripts(&unit.values, subscript.span, positions, &Distance::new())
             })
-            .map(|own| context.text(own.span));
+            .map(|subscript| context.text(subscript.span));
         text.filter(|text| !text.contains([':', ','])).unwrap_or_else(|| "?".to_owned())
     };
     let value = |(dimension, coordinate): (usize, &Coordinate)| match *coordinate {
@@ -191,7 +192,7 @@ fn subscript_texts(unit: &UnitContext<'_>, positions: [FlowPosition; 2], read: &
         }
         Coordinate::Relative(..) | Coordinate::Absolute(_) | Coordinate::Other(..) => coordinate
             .value()
-            .and_then(|own| own.as_constant())
+            .and_then(|sum| sum.as_constant())
             .map_or_else(|| written(dimension), |index| index.to_string()),
     };
     let lists = [

@@ -130,7 +130,7 @@ impl Formula {
 
     /// Returns the formula with a power of a name in place of one operation.
     fn with_power(&self, id: NodeId, name: &str, power: i32) -> Formula {
-        let has_name = |node: &&Node| matches!(&node.operation, Operation::Symbol(own) | Operation::Named(own, _) if own.eq_ignore_ascii_case(name));
+        let has_name = |node: &&Node| matches!(&node.operation, Operation::Symbol(text) | Operation::Named(text, _) if text.eq_ignore_ascii_case(name));
         let identity = self.nodes.iter().find(has_name).map_or(0, |node| node.identity);
         let symbol =
             Node { identity, ..Node::new(Operation::Symbol(name.to_ascii_lowercase().into()), Span::default(), false) };

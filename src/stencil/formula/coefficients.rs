@@ -31,7 +31,9 @@ impl ArrayDefinition {
     fn has_subtraction(&self) -> bool {
         let is_negative = |&term: &NodeId| self.formula.nodes[term].coefficient < Rational::ZERO;
         let mut operations = self.formula.nodes.iter().map(|node| &node.operation);
-        operations.any(|own| matches!(own, Operation::Sum(terms) if terms.len() > 1 && terms.iter().any(is_negative)))
+        operations.any(
+            |operation| matches!(operation, Operation::Sum(terms) if terms.len() > 1 && terms.iter().any(is_negative)),
+        )
     }
 
     /// Returns the text that a reference in the definition has for the element with the given subscripts: `dz(k+1)` for
@@ -85,8 +87,11 @@ fn add_sample(samples: &mut IndexVec<ElementId, Sample>, sample: Sample) -> Elem
 /// Splits a subscript such as `k+1` into its name, which is empty for a number, and its offset.
 fn split_index(text: &str) -> Option<(&str, i64)> {
     let has_name = text.starts_with(char::is_alphabetic);
-    let end =
-        if has_name { text.find(|own: char| !own.is_alphanumeric() && own != '_').unwrap_or(text.len()) } else { 0 };
+    let end = if has_name {
+        text.find(|character: char| !character.is_alphanumeric() && character != '_').unwrap_or(text.len())
+    } else {
+        0
+    };
     Some((&text[..end], if end == text.len() && has_name { 0 } else { text[end..].parse().ok()? }))
 }
 
@@ -101,10 +106,11 @@ impl ArrayWeights<'_> {
         let (mut copies, mut values) = (IndexVec::<NodeId, NodeId>::new(), FxHashMap::default());
         for original in &self.formula.nodes {
             let node = original.with_operands(|operand| copies[operand]);
-            let element =
-                node.element().filter(|&own| !self.is_listed(own) && !self.names.mentions(&self.samples[own].array));
+            let element = node
+                .element()
+                .filter(|&element| !self.is_listed(element) && !self.names.mentions(&self.samples[element].array));
             let Some((element, definition)) =
-                element.and_then(|own| Some((own, definitions.get(&self.samples[own].field)?.as_ref()?)))
+                element.and_then(|element| Some((element, definitions.get(&self.samples[element].field)?.as_ref()?)))
             else {
                 copies.push(nodes.push(node));
                 continue;

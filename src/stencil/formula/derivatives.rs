@@ -129,7 +129,9 @@ impl<'f> Derivatives<'f> {
         for (&element, terms) in &mut self.by_element {
             for (monomial, weight) in terms {
                 let mut relative_error = 0.0;
-                for (variable, literal) in monomial.variables().filter_map(|own| Some((own, literals[own as usize]?))) {
+                for (variable, literal) in
+                    monomial.variables().filter_map(|variable| Some((variable, literals[variable as usize]?)))
+                {
                     let exponent = monomial.exponent(variable);
                     *weight = weight.times(literal_value(literal)?.power(exponent)?)?;
                     relative_error += f64::from(exponent.abs()) * last_place(literal) / literal;
@@ -210,10 +212,10 @@ impl<'f> Evaluation<'_, 'f> {
     /// first factor in `abs(u(i))*(u(i+1) - u(i))` is. Its own change then adds nothing to the weights on a uniform
     /// field. `cofactor` is everything that multiplies the value.
     fn freeze(&self, cofactor: &Polynomial, obstacle: impl FnOnce() -> Obstacle) -> Result<(), Obstacle> {
-        let is_own_slope = |variable: Variable| matches!(self.result.factors[variable as usize], Factor::Slope(field, _) if self.array.is_own_field(field));
+        let is_slope_of_array = |variable: Variable| matches!(self.result.factors[variable as usize], Factor::Slope(field, _) if self.array.is_field_of_array(field));
         let vanishes = |(monomial, _): &(Monomial, Rational)| {
             let mut multipliers = monomial.variables().filter(|&variable| monomial.exponent(variable) > 0);
-            multipliers.any(is_own_slope) || monomial.infinitesimal.is_some_and(is_own_slope)
+            multipliers.any(is_slope_of_array) || monomial.infinitesimal.is_some_and(is_slope_of_array)
         };
         if cofactor.terms().iter().all(vanishes) { Ok(()) } else { Err(obstacle()) }
     }

@@ -33,9 +33,9 @@ impl ArrayWeights<'_> {
         let (mut settings, mut conditions) = (Vec::new(), Vec::new());
         for (mask, id) in masks {
             let [off, on] = [false, true].map(|value| self.reads_in(&self.with_settings(&[(mask, value)])));
-            let is_open = |own: &BTreeSet<ElementId>, other: &BTreeSet<ElementId>| {
-                let (gained, lost) = (self.neighbours(&(own - other)), self.neighbours(&(other - own)));
-                other.is_subset(own) || lost.is_subset(&gained) && lost != gained
+            let is_open = |reads: &BTreeSet<ElementId>, other: &BTreeSet<ElementId>| {
+                let (gained, lost) = (self.neighbours(&(reads - other)), self.neighbours(&(other - reads)));
+                other.is_subset(reads) || lost.is_subset(&gained) && lost != gained
             };
             match (is_open(&off, &on), is_open(&on, &off)) {
                 (true, true) => continue,
@@ -43,9 +43,12 @@ impl ArrayWeights<'_> {
                 (_, value) => settings.push((mask, value)),
             }
             // Different tests of one array, such as `u > 0` and `u <= 0`, may exclude each other.
-            let test = (opaque_name(&self.formula.nodes[id]), settings.last().map(|own| own.1));
+            let test = (opaque_name(&self.formula.nodes[id]), settings.last().map(|setting| setting.1));
             let fields = self.structure.roles[id].fields;
-            if conditions.iter().any(|(own_fields, own)| own_fields & fields != 0 && *own != test) {
+            if conditions
+                .iter()
+                .any(|(earlier_fields, earlier_test)| earlier_fields & fields != 0 && *earlier_test != test)
+            {
                 return Err(Obstacle::Mask(self.formula.nodes[id].span));
             }
             conditions.push((fields, test));
@@ -68,13 +71,12 @@ impl ArrayWeights<'_> {
         };
         let may_be_computed = |element: ElementId| {
             let definition = definitions.get(&self.samples[element].field);
-            definition.is_none_or(|own| {
-                own.as_ref().is_some_and(|own| own.formula.used_nodes().any(|(_, node)| is_arithmetic(node)))
+            definition.is_none_or(|found| {
+                found.as_ref().is_some_and(|found| found.formula.used_nodes().any(|(_, node)| is_arithmetic(node)))
             })
         };
         let is_mask_array = |&id: &NodeId| {
-            let is_given =
-                matches!(nodes[self.condition(id).0].operation, Operation::Element(own) if !may_be_computed(own));
+            let is_given = matches!(nodes[self.condition(id).0].operation, Operation::Element(element) if !may_be_computed(element));
             is_given && self.structure.roles[id].stated_powers == [false; 2] && !added.contains(&self.operand(id))
         };
         let mask = |(_, node): (NodeId, &Node)| {
@@ -82,7 +84,7 @@ impl ArrayWeights<'_> {
             let id = condition.or_else(|| beside_one(node, -1).filter(is_mask_array))?;
             let operands = nodes[id].operation.operands();
             let is_constant = nodes[id].name().is_some_and(|text| text.starts_with('.'))
-                || !operands.is_empty() && operands.iter().all(|&own| self.structure.roles[own].is_number);
+                || !operands.is_empty() && operands.iter().all(|&operand| self.structure.roles[operand].is_number);
             (!self.structure.roles[id].varies && !is_constant).then(|| (self.operand(id), id))
         };
         let mut masks = Vec::from_iter(self.formula.used_nodes().filter_map(mask));
@@ -114,7 +116,7 @@ impl ArrayWeights<'_> {
 
     /// Returns the formula with values for some masks, and without the products that are then 0.
     fn with_settings(&self, settings: &[(Mask, bool)]) -> Formula {
-        let setting = |mask: Mask| settings.iter().find(|own| own.0 == mask).map(|own| own.1);
+        let setting = |mask: Mask| settings.iter().find(|entry| entry.0 == mask).map(|entry| entry.1);
         let mut formula = self.formula.clone();
         // The value of each node that a setting has turned into 0 or 1, or into a sum of these.
         let mut numbers: Vec<Option<Rational>> = Vec::with_capacity(formula.nodes.len());
@@ -145,14 +147,15 @@ impl ArrayWeights<'_> {
                 (None, Some(branch)) => node.operation = Operation::Sum(smallvec![branch]),
                 (None, None) => {}
             }
-            numbers.push(value.map(|_| node.coefficient).filter(|own| [0, 1, -1].map(Rational::from).contains(own)));
+            numbers
+                .push(value.map(|_| node.coefficient).filter(|result| [0, 1, -1].map(Rational::from).contains(result)));
         }
         formula
     }
 
     /// Returns the references to the array on which a variant of the formula depends.
     fn reads_in(&self, formula: &Formula) -> BTreeSet<ElementId> {
-        formula.used_nodes().filter_map(|(_, node)| node.element()).filter(|&own| self.is_listed(own)).collect()
+        formula.used_nodes().filter_map(|(_, node)| node.element()).filter(|&element| self.is_listed(element)).collect()
     }
 
     /// Returns the offsets of some references, apart from that of the assigned element.

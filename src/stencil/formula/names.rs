@@ -83,7 +83,7 @@ impl Sample {
     pub(super) fn is_named(&self, factor: &str) -> bool {
         factor.strip_suffix(')').and_then(|rest| rest.split_once('(')).is_some_and(|(array, subscripts)| {
             array.eq_ignore_ascii_case(&self.array)
-                && self.subscripts.iter().any(|own| own.eq_ignore_ascii_case(subscripts))
+                && self.subscripts.iter().any(|spelling| spelling.eq_ignore_ascii_case(subscripts))
         })
     }
 }

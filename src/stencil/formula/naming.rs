@@ -230,7 +230,7 @@ impl<'f> ArrayWeights<'f> {
         Weights::sum(groups.iter().flat_map(|group| group.weights.entries())).filter(|total| !total.is_empty())?;
         // By the product rule, a coefficient between two differences is differentiated too. No author would say so.
         let is_coefficient = |group: &WrittenGroup| {
-            let has_derivative = |own: OperatorSum| own.terms.iter().any(|term| term.derivative() > 0);
+            let has_derivative = |group_sum: OperatorSum| group_sum.terms.iter().any(|term| term.derivative() > 0);
             group.has_gradient && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_derivative)
         };
         // Any two weights are a multiple of an interpolation to some position.
@@ -259,7 +259,7 @@ impl<'f> ArrayWeights<'f> {
     /// Returns whether the elements of a group are simply added or subtracted. The weight -1 of `x/a(i+1)` comes only
     /// from linearising, and the sign of `a(i+1)*(x - y)` depends on how the difference is written.
     fn is_added(&self, group: &WrittenGroup, weights: &Groups<'f>) -> bool {
-        let is_linear = !group.fields.iter().any(|&field| self.is_own_field(field));
+        let is_linear = !group.fields.iter().any(|&field| self.is_field_of_array(field));
         let mut multipliers = group.monomial.variables().filter(|&variable| group.monomial.exponent(variable) > 0);
         let multiplies_sum =
             multipliers.any(|variable| matches!(weights.factors[variable as usize], Factor::WholeSum(..)));
@@ -271,7 +271,7 @@ impl<'f> ArrayWeights<'f> {
     fn missing_numbers(&self, candidate: &Candidate<'f>) -> Vec<&'f str> {
         let missing_number = |WrittenGroup { merged, monomial, fields, .. }: &WrittenGroup| {
             // A power of the array brings its exponent into the weights.
-            if fields.iter().any(|&field| self.is_own_field(field)) {
+            if fields.iter().any(|&field| self.is_field_of_array(field)) {
                 return None;
             }
             let [term] = &OperatorSum::from_weights(&merged.weights)?.terms[..] else { return None };
@@ -308,12 +308,15 @@ impl<'f> ArrayWeights<'f> {
             ([], &[name]) => (name, false),
             _ => return None,
         };
-        let is_differentiated =
-            |dimension: usize| term.operators.iter().any(|own| own.derivative > 0 && own.dimension == dimension);
+        let is_differentiated = |dimension: usize| {
+            term.operators.iter().any(|operator| operator.derivative > 0 && operator.dimension == dimension)
+        };
         let axes = (1..).zip(&self.samples[self.reads[0].element].origins);
-        let (own_axes, other_axes): (Vec<_>, Vec<_>) = axes.partition(|&(dimension, _)| is_differentiated(dimension));
-        let is_other =
-            |origin| other_axes.iter().any(|own| own.1 == origin) && own_axes.iter().all(|own| own.1 != origin);
+        let (differentiated_axes, other_axes): (Vec<_>, Vec<_>) =
+            axes.partition(|&(dimension, _)| is_differentiated(dimension));
+        let is_other = |origin| {
+            other_axes.iter().any(|axis| axis.1 == origin) && differentiated_axes.iter().all(|axis| axis.1 != origin)
+        };
         let elements =
             |name: &'f str| self.samples.iter().filter(move |sample| sample.array.eq_ignore_ascii_case(name));
         let is_across = |name| elements(name).flat_map(|sample| &sample.origins).any(is_other);

@@ -105,11 +105,11 @@ struct Usage {
 }
 
 impl Structure {
-    /// Analyses a formula. `is_own` selects the elements of the array.
+    /// Analyses a formula. `is_of_array` selects the elements of the array.
     pub(super) fn new(
         formula: &Formula,
         samples: &IndexSlice<ElementId, [Sample]>,
-        is_own: impl Fn(ElementId) -> bool,
+        is_of_array: impl Fn(ElementId) -> bool,
         names: &StatedNames<'_>,
     ) -> Self {
         let stated_powers = |node: &Node| {
@@ -156,7 +156,7 @@ impl Structure {
                     (role.stated_powers, role.is_number) = (stated_powers(node), node.literal != 0.0)
                 }
                 Operation::Element(element) => {
-                    (role.varies, role.stated_powers) = (is_own(*element), stated_powers(node));
+                    (role.varies, role.stated_powers) = (is_of_array(*element), stated_powers(node));
                     role.fields = bit(samples[*element].field);
                     role.has_grid = names.is_grid(&samples[*element].array);
                 }
@@ -164,13 +164,13 @@ impl Structure {
                 Operation::Named(name, definition) => {
                     (role.is_stated, role.is_number) = (stated_powers(node) != [false; 2], any(|role| role.is_number));
                     let original = copied_node(formula, *definition)
-                        .filter(|&own| roles[own].is_copy || stated_powers(&formula.nodes[own]) != [false; 2]);
+                        .filter(|&copied| roles[copied].is_copy || stated_powers(&formula.nodes[copied]) != [false; 2]);
                     // An associate name, or `dx` for `grid%dx`, is the factor itself.
-                    let is_alias = |own: &str| node.is_alias || own.rsplit('%').next() == Some(name);
+                    let is_alias = |copied_name: &str| node.is_alias || copied_name.rsplit('%').next() == Some(name);
                     role.is_copy = !role.is_stated
                         && original
-                            .and_then(|own| formula.nodes[own].name())
-                            .is_some_and(|own| !is_alias(own) && !own.ends_with(')'));
+                            .and_then(|copied| formula.nodes[copied].name())
+                            .is_some_and(|copied_name| !is_alias(copied_name) && !copied_name.ends_with(')'));
                     if role.is_stated || role.is_copy {
                         role.stated_powers = stated_powers(node);
                     }
@@ -252,17 +252,19 @@ impl Structure {
         names: &StatedNames<'_>,
         id: NodeId,
     ) -> Option<Obstacle> {
-        let (node, is_stated) = (&formula.nodes[id], |own: NodeId| self.roles[own].stated_powers != [false; 2]);
-        let obstacle =
-            |own: &Node, clause| Some(Obstacle::Factor(base_name(name_in(own, samples)?).into(), clause, node.span));
+        let (node, is_stated) = (&formula.nodes[id], |factor: NodeId| self.roles[factor].stated_powers != [false; 2]);
+        let obstacle = |factor: &Node, clause| {
+            Some(Obstacle::Factor(base_name(name_in(factor, samples)?).into(), clause, node.span))
+        };
         if let Operation::Opaque(name, operands) = &node.operation
             && [POWER, "sqrt", "dsqrt", "abs", "dabs"].contains(&&**name)
         {
-            let base = copied_node(formula, *operands.first()?).filter(|&own| is_stated(own))?;
+            let base = copied_node(formula, *operands.first()?).filter(|&copied| is_stated(copied))?;
             return obstacle(&formula.nodes[base], "also occurs inside a function");
         }
         let text = names.element_text(node, samples);
-        let is_unplaced = matches!(&node.operation, Operation::Symbol(own) if node.is_foreign && names.is_grid(own));
+        let is_unplaced =
+            matches!(&node.operation, Operation::Symbol(symbol) if node.is_foreign && names.is_grid(symbol));
         if is_unplaced || text.as_ref().is_some_and(|text| text.contains('?') || self.roles[id].varies) {
             return obstacle(node, "has subscripts that cannot be compared");
         }
@@ -298,13 +300,13 @@ impl Structure {
     /// Passes the usage of a node on to its operands.
     fn pass_on(&mut self, node: &Node, id: NodeId, usage: Usage, usages: &mut IndexSlice<NodeId, [Usage]>) {
         let mut add = |operand: NodeId, more: Usage| {
-            let own = &mut usages[operand];
-            own.is_differentiated |= more.is_differentiated;
-            own.is_outermost |= more.is_outermost;
-            own.parents |= more.parents;
-            own.multiplies |= more.multiplies;
-            own.divides |= more.divides;
-            own.is_in_scalar |= more.is_in_scalar;
+            let total = &mut usages[operand];
+            total.is_differentiated |= more.is_differentiated;
+            total.is_outermost |= more.is_outermost;
+            total.parents |= more.parents;
+            total.multiplies |= more.multiplies;
+            total.divides |= more.divides;
+            total.is_in_scalar |= more.is_in_scalar;
         };
         let varies = |operand: NodeId| self.roles[operand].varies;
         match &node.operation {

@@ -55,10 +55,10 @@ impl<'f> ArrayWeights<'f> {
                 let is_grid = |operator: &&Operator| {
                     operator.grid.as_ref().is_some_and(|grid| grid.array.eq_ignore_ascii_case(name))
                 };
-                let own =
+                let at_centre =
                     sum.operators().find(is_grid).and_then(|operator| Some(operator.trial_grid(trial)?.element(0)));
-                own.or_else(|| {
-                    elements.iter().find(|(element, _)| self.samples[**element].is_named(name)).map(|own| *own.1)
+                at_centre.or_else(|| {
+                    elements.iter().find(|(element, _)| self.samples[**element].is_named(name)).map(|entry| *entry.1)
                 })
             };
             let sums = PartialSums::new(sum, self.reads[0].offsets.len(), trial, &value_of, budget)
@@ -73,23 +73,24 @@ impl<'f> ArrayWeights<'f> {
     /// along which that operator acts.
     fn grid_value(&self, operator: &Operator, trial: usize, sample: &Sample) -> Option<Rational> {
         operator.grid.as_ref().filter(|grid| grid.array.eq_ignore_ascii_case(&sample.array))?;
-        let (read, own) = (&self.reads[0], &self.samples[self.reads[0].element]);
-        let own_dimension = operator.dimension - 1;
+        let (read, read_sample) = (&self.reads[0], &self.samples[self.reads[0].element]);
+        let read_dimension = operator.dimension - 1;
         // Several fixed subscripts may have the same origin.
-        let mut dimensions =
-            (0..sample.origins.len()).filter(|&other| sample.origins.get(other) == own.origins.get(own_dimension));
-        let dimension = dimensions.clone().find(|&other| other == own_dimension).or_else(|| dimensions.next())?;
-        let from_left = |dimension: usize, own_dimension: usize| {
+        let mut dimensions = (0..sample.origins.len())
+            .filter(|&other| sample.origins.get(other) == read_sample.origins.get(read_dimension));
+        let dimension = dimensions.clone().find(|&other| other == read_dimension).or_else(|| dimensions.next())?;
+        let from_left = |dimension: usize, read_dimension: usize| {
             sample.offsets[dimension]
-                .saturating_sub(own.offsets[own_dimension])
-                .saturating_add(read.offsets[own_dimension])
+                .saturating_sub(read_sample.offsets[read_dimension])
+                .saturating_add(read.offsets[read_dimension])
         };
-        let is_on_line = |other: usize| match own.origins.iter().position(|origin| *origin == sample.origins[other]) {
-            Some(own_dimension) => from_left(other, own_dimension) == 0,
-            None => sample.offsets[other] == 0,
-        };
+        let is_on_line =
+            |other: usize| match read_sample.origins.iter().position(|origin| *origin == sample.origins[other]) {
+                Some(read_dimension) => from_left(other, read_dimension) == 0,
+                None => sample.offsets[other] == 0,
+            };
         let is_on_line = (0..sample.origins.len()).filter(|&other| other != dimension).all(is_on_line);
-        operator.trial_grid(trial).filter(|_| is_on_line).map(|grid| grid.element(from_left(dimension, own_dimension)))
+        operator.trial_grid(trial).filter(|_| is_on_line).map(|grid| grid.element(from_left(dimension, read_dimension)))
     }
 
     /// Returns `None` if the weights agree with an operator, whose names must be those given to [`ArrayWeights::new`].
@@ -252,7 +253,7 @@ impl<'f> ArrayWeights<'f> {
                 Factor::Symbol(text, _) => {
                     has_no_divisor && self.names.by_direction[0].is_empty() && text != LOOP_VARIABLE
                 }
-                Factor::Field(field, _) => has_no_divisor && !self.is_own_field(field),
+                Factor::Field(field, _) => has_no_divisor && !self.is_field_of_array(field),
                 Factor::Opaque(name, _) => {
                     name == CHOICE || has_no_divisor && ["merge", CONDITIONAL, CONSTRUCTOR].contains(&name)
                 }
@@ -296,7 +297,7 @@ impl<'f> ArrayWeights<'f> {
             | Factor::WholeSum(..)
             | Factor::Symbol(LOOP_VARIABLE | "", _)
             | Factor::Field(_, "") => true,
-            Factor::Field(field, _) if self.is_own_field(field) => true,
+            Factor::Field(field, _) if self.is_field_of_array(field) => true,
             ref factor => {
                 factor.text().is_some_and(|text| self.names.factors.iter().any(|name| name.eq_ignore_ascii_case(&text)))
             }
@@ -312,18 +313,20 @@ impl<'f> ArrayWeights<'f> {
         }
         let is_common =
             |variable: Variable| parts.iter().all(|part| part.exponent(variable) == parts[0].exponent(variable));
-        let own_variables = |part: &Monomial| Vec::from_iter(part.variables().filter(|&variable| !is_common(variable)));
+        let distinguishing_variables =
+            |part: &Monomial| Vec::from_iter(part.variables().filter(|&variable| !is_common(variable)));
         let (mut rest, mut basis, mut names) = (specified.clone(), Vec::new(), Vec::new());
         for (index, (group, part)) in groups.iter().zip(&parts).enumerate() {
-            let own = &group.merged.weights;
+            let group_weights = &group.merged.weights;
             match parts[..index].iter().position(|other| other == part) {
                 // Only known values separate the two groups, so another reading decides.
-                Some(other) => drop(groups[other].merged.weights.ratio_to(own)?),
-                None if *part == Monomial::default() => rest = rest.minus(own)?,
+                Some(other) => drop(groups[other].merged.weights.ratio_to(group_weights)?),
+                None if *part == Monomial::default() => rest = rest.minus(group_weights)?,
                 None => {
-                    basis.push(own);
-                    let texts =
-                        own_variables(part).into_iter().map(|variable| weights.factors[variable as usize].text());
+                    basis.push(group_weights);
+                    let texts = distinguishing_variables(part)
+                        .into_iter()
+                        .map(|variable| weights.factors[variable as usize].text());
                     names.push(BTreeSet::from_iter(texts));
                 }
             }
@@ -335,8 +338,10 @@ impl<'f> ArrayWeights<'f> {
         };
         let needed_names =
             BTreeSet::from_iter((0..basis.len()).filter(|&index| is_needed(index)).map(|index| &names[index]));
-        (!basis.is_empty() && rest.is_combination_of(&basis, 0.0) && names.iter().all(|own| needed_names.contains(own)))
-            .then(|| parts.iter().flat_map(own_variables).collect())
+        (!basis.is_empty()
+            && rest.is_combination_of(&basis, 0.0)
+            && names.iter().all(|texts| needed_names.contains(texts)))
+        .then(|| parts.iter().flat_map(distinguishing_variables).collect())
     }
 }
 

@@ -100,11 +100,11 @@ impl<'f> ArrayWeights<'f> {
         let mut is_listed = index_vec![false; samples.len()];
         reads.iter().for_each(|read| is_listed[read.element] = true);
         let array = &samples[reads[0].element].array;
-        let is_own = |element: ElementId| {
+        let is_of_array = |element: ElementId| {
             is_listed[element]
                 || samples[element].is_in_inner_loop && samples[element].array.eq_ignore_ascii_case(array)
         };
-        let structure = Structure::new(formula, samples, is_own, &names);
+        let structure = Structure::new(formula, samples, is_of_array, &names);
         ArrayWeights { formula, samples, reads, names, structure, is_listed, uniform_values: OnceCell::new() }
     }
 
@@ -145,7 +145,7 @@ impl<'f> ArrayWeights<'f> {
         self.is_listed[element]
     }
 
-    pub(super) fn is_own_field(&self, field: usize) -> bool {
+    pub(super) fn is_field_of_array(&self, field: usize) -> bool {
         self.reads.iter().any(|read| self.samples[read.element].field == field)
     }
 
@@ -224,7 +224,7 @@ impl<'f> ArrayWeights<'f> {
         let (mut fields, mut has_gradient) = (Vec::new(), false);
         for variable in monomial.variables().chain(monomial.infinitesimal) {
             match factors[variable as usize] {
-                Factor::Slope(field, _) if self.is_own_field(field) => return Err(Obstacle::OwnGradient),
+                Factor::Slope(field, _) if self.is_field_of_array(field) => return Err(Obstacle::OwnGradient),
                 Factor::Slope(..) => has_gradient |= monomial.exponent(variable) >= 0,
                 Factor::Field(field, _) => fields.push(field),
                 Factor::Symbol(..)

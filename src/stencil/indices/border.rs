@@ -165,8 +165,8 @@ impl ValueContext<'_> {
                     .enumerate()
                     .filter(|(other, _)| *other != number)
                     .flat_map(|(_, values)| values);
-                let own_value = IndexSum::atom(IndexAtom::Variable(counter.symbol));
-                let offsets: Vec<i64> = others.filter_map(|value| value.form.distance_from(&own_value)).collect();
+                let counter_value = IndexSum::atom(IndexAtom::Variable(counter.symbol));
+                let offsets: Vec<i64> = others.filter_map(|value| value.form.distance_from(&counter_value)).collect();
                 let is_at = |sign: i64| offsets.is_empty() || offsets.iter().any(|offset| offset.signum() != -sign);
                 let is_within = |&width: &u64| {
                     let [lower, upper] = [-1, 1].map(|sign| if is_at(sign) { width.cast_signed() } else { 0 });

@@ -90,8 +90,8 @@ impl<'t> ValueContext<'t> {
     /// any other statement are not part of the root's computation.
     pub fn is_in_nest_of(&self, root: FlowPosition, position: FlowPosition) -> bool {
         let loops = &self.flow.loops;
-        let (own_loop, root_loop) = (loops.innermost(position), loops.innermost(root));
-        own_loop == root_loop || loops.self_and_ancestors(root_loop).any(|id| Some(id) == own_loop)
+        let (statement_loop, root_loop) = (loops.innermost(position), loops.innermost(root));
+        statement_loop == root_loop || loops.self_and_ancestors(root_loop).any(|id| Some(id) == statement_loop)
     }
 
     /// Returns whether a statement is in a loop inside the innermost loop of a root, or in any loop if the root is in

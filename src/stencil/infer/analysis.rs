@@ -175,7 +175,7 @@ impl Infer {
         }
         let mut statements = BTreeSet::from_iter(branches::annotated_spans(view, view, primary.0));
         let mut add = |configured_view: &FileView<'_>| {
-            let (inference, checked_file) = self.infer_in_own_configuration(configured_view, context);
+            let (inference, checked_file) = self.infer_in_configuration_of(configured_view, context);
             inclusions.extend(self.configuration_inclusions(configured_view, &inference, &checked_file)?);
             Some(inference)
         };
@@ -191,7 +191,7 @@ impl Infer {
     }
 
     /// Like [`Infer::infer_and_check`], but `context` may belong to another file or configuration.
-    fn infer_in_own_configuration(
+    fn infer_in_configuration_of(
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,
@@ -229,7 +229,7 @@ impl Infer {
         let inclusions_for = |path: &Path| {
             self.inclusions.get_or_compute(path, |path| {
                 let view = context.project.read(path).ok()?;
-                let (inference, checked_file) = self.infer_in_own_configuration(&view, context);
+                let (inference, checked_file) = self.infer_in_configuration_of(&view, context);
                 self.all_inclusions(&view, context, (&inference, &checked_file))
             })
         };
@@ -241,7 +241,7 @@ impl Infer {
         if agreement.included_computations(tree, inference).is_empty() {
             return Vec::new();
         }
-        let own_inclusions = if view.configuration().is_primary() {
+        let file_inclusions = if view.configuration().is_primary() {
             self.inclusions
                 .get_or_compute(view.path(), |_| self.all_inclusions(view, context, (inference, checked_file)))
         } else {
@@ -249,7 +249,7 @@ impl Infer {
         };
         agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
         let mut included_files =
-            own_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
+            file_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
         if self.options.filter != InferenceFilter::default() {
             included_files.clear();
         }

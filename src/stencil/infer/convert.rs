@@ -302,7 +302,7 @@ pub fn specifications_of(
             .operator
             .as_ref()
             .zip(stated)
-            .and_then(|(own, stated)| with_factors_of(computation, index, &own.sum, stated));
+            .and_then(|(inferred, stated)| with_factors_of(computation, index, &inferred.sum, stated));
         sum.map_or(line.text, |sum| format!("{} {sum} :: {}", line.kind, access.spelling))
     };
     lines.into_iter().map(text).collect()

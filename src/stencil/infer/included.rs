@@ -122,10 +122,10 @@ impl InclusionAgreement<'_> {
     fn is_agreed(&self, path: &Path, line: u32) -> bool {
         let Ok(real_path) = path.canonicalize() else { return false };
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
-        let own_path = self.project.contains_file(path).then_some(path);
+        let path_as_input = self.project.contains_file(path).then_some(path);
         let mut first_proposal = None;
         // Each includer costs a whole inference, so the first disagreement ends the search.
-        for file in includers.chain(own_path) {
+        for file in includers.chain(path_as_input) {
             let Some(inclusions) = (self.inclusions)(file) else { return false };
             let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real_path);
             // The indentation and the comment sign depend on the source form of the includer.

@@ -119,9 +119,9 @@ impl Stencil<'_> {
             });
             (names, indices)
         };
-        let (_, own_indices) = names_in(statement);
+        let (_, statement_indices) = names_in(statement);
         let test = |(names, indices): (Vec<Name>, Vec<Name>)| {
-            let count = |names: &[Name]| names.iter().filter(|name| own_indices.contains(name)).count();
+            let count = |names: &[Name]| names.iter().filter(|name| statement_indices.contains(name)).count();
             match (count(&names), count(&indices)) {
                 (0, _) => IndexTest::None,
                 (all, in_subscripts) if all > in_subscripts => IndexTest::Position,

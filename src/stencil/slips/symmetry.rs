@@ -22,9 +22,9 @@ impl Stencil<'_> {
         let distinct_count = |occurrences: &[Occurrence]| {
             BTreeSet::from_iter(occurrences.iter().map(|occurrence| &occurrence.offsets)).len()
         };
-        let own_field = self.formula.samples[occurrences[0].element].field;
+        let group_field = self.formula.samples[occurrences[0].element].field;
         let partner_reads = |&field: &usize| {
-            let samples = self.formula.samples.iter().filter(|sample| sample.field == field && field != own_field);
+            let samples = self.formula.samples.iter().filter(|sample| sample.field == field && field != group_field);
             Some(BTreeSet::from_iter(samples.map(|sample| &sample.offsets)).len()).filter(|&count| count > 1)
         };
         let read_count = distinct_count(occurrences) + group.fields.iter().filter_map(partner_reads).sum::<usize>();

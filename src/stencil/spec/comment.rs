@@ -71,7 +71,7 @@ pub struct SpecificationText {
     pub position: usize,
     whole: Arc<JoinedComment>,
     /// The part of the whole comment that `text` ends with.
-    own_range: Range<usize>,
+    range_in_whole: Range<usize>,
 }
 
 /// A specification comment with its continuation lines.
@@ -105,13 +105,13 @@ impl SpecificationText {
     /// Returns the source offset of a byte of the text. The end of the text maps to the offset after its last byte, and
     /// a repeated keyword to the start of the specification.
     pub fn source_offset(&self, offset: usize) -> u32 {
-        let remaining = self.text.len().saturating_sub(offset).min(self.own_range.len());
-        self.whole.source_offset(self.own_range.end - remaining)
+        let remaining = self.text.len().saturating_sub(offset).min(self.range_in_whole.len());
+        self.whole.source_offset(self.range_in_whole.end - remaining)
     }
 
     /// Returns whether a `;` follows the specification.
     pub fn is_followed(&self) -> bool {
-        self.own_range.end < self.whole.text.len()
+        self.range_in_whole.end < self.whole.text.len()
     }
 
     /// Returns the source offsets of the whole comment, from its keyword on.
@@ -140,9 +140,17 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
         }
         next = end;
         let (whole, has_own_line) = (Arc::new(whole), comments[first].has_own_line);
-        for (position, (own_range, text)) in whole.specifications().enumerate() {
+        for (position, (range_in_whole, text)) in whole.specifications().enumerate() {
             let (comments, whole) = (first..end, Arc::clone(&whole));
-            specifications.push(SpecificationText { text, marker, has_own_line, comments, position, whole, own_range });
+            specifications.push(SpecificationText {
+                text,
+                marker,
+                has_own_line,
+                comments,
+                position,
+                whole,
+                range_in_whole,
+            });
         }
     }
     specifications
@@ -267,7 +275,7 @@ mod tests {
         let source: String = lines.iter().map(|line| format!("!{line}\n")).collect();
         let texts = specification_texts(&comments);
         for text in &texts {
-            for (offset, byte) in text.text.iter().enumerate().skip(text.text.len() - text.own_range.len()) {
+            for (offset, byte) in text.text.iter().enumerate().skip(text.text.len() - text.range_in_whole.len()) {
                 assert_eq!(source.as_bytes()[text.source_offset(offset) as usize], *byte);
             }
         }

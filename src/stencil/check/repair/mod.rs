@@ -157,7 +157,9 @@ impl<'j, 's> Repairs<'j, 's> {
             let first = *elements.first().filter(|_| elements.len() > 1)?;
             elements
                 .iter()
-                .map(|element| element.iter().zip(first).map(|(own, first)| own.distance_from(first)).collect())
+                .map(|element| {
+                    element.iter().zip(first).map(|(coordinate, first)| coordinate.distance_from(first)).collect()
+                })
                 .collect()
         };
         let has_same_shape = |(&array, reads): (&ArrayId, &Vec<ClassifiedRead>)| {

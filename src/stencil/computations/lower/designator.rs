@@ -83,16 +83,16 @@ impl<'t> Lowering<'_, 't> {
         // The name of a whole array has its bounds, and the name of a section counts from 1.
         let is_whole =
             selector.parts.last()?.lists.is_empty() && matches!(classes.last(), Some(PartClass::Array { .. }));
-        let mut own_dimensions = written.dimensions.iter().cloned();
+        let mut written_dimensions = written.dimensions.iter().cloned();
         let mut dimensions = Dimensions::new();
         for ReferenceDimension { kind, span } in target_dimensions {
             dimensions.push(match kind {
-                DimensionKind::Section(range, _) => compose(range, own_dimensions.next()?, is_whole),
+                DimensionKind::Section(range, _) => compose(range, written_dimensions.next()?, is_whole),
                 DimensionKind::Index(subscript) => ReferenceDimension { kind: DimensionKind::Index(subscript), span },
                 DimensionKind::Vector(_) | DimensionKind::Unknown => return None,
             });
         }
-        dimensions.extend(own_dimensions);
+        dimensions.extend(written_dimensions);
         key.components.extend(written.key.components.iter().copied());
         let is_composed = is_composed || selector.parts.iter().any(|part| !part.lists.is_empty());
         if !is_composed {

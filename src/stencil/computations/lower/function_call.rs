@@ -284,8 +284,8 @@ impl Lowering<'_, '_> {
                 (&Operation::Element(read), _) => node.operation = Operation::Sum(smallvec![elements[read.index()]?]),
                 (_, Some(&FreeVariable::Dummy(dummy))) => node.operation = Operation::Sum(smallvec![values[dummy]?]),
                 (Operation::Symbol(text), Some(FreeVariable::Nonlocal(path))) => {
-                    let own_name = tree.names.get(text.split('%').next()?);
-                    let symbol = own_name.and_then(|own_name| resolved.symbol_at(statement, own_name));
+                    let first_name = tree.names.get(text.split('%').next()?);
+                    let symbol = first_name.and_then(|first_name| resolved.symbol_at(statement, first_name));
                     let components: Option<Vec<_>> = text.split('%').skip(1).map(|name| tree.names.get(name)).collect();
                     let is_same = |&symbol: &SymbolId| variable_path(tree, resolved, symbol) == *path;
                     scalar = symbol.filter(is_same).map(|symbol| canonical_symbol(resolved, symbol)).zip(components);
@@ -306,9 +306,11 @@ impl Lowering<'_, '_> {
             }
             // The function's own variable may have the name of one in the caller.
             let namesake = node.name().and_then(|name| resolved.symbol_at(statement, tree.names.get(name)?));
-            let is_own =
-                |own: &Symbol| matches!(own.kind, SymbolKind::Variable) && !own.use_associated && !own.in_common;
-            node.is_outdated |= scalar.is_none() && namesake.is_some_and(|own| is_own(resolved.symbol(own)));
+            let is_unshared = |variable: &Symbol| {
+                matches!(variable.kind, SymbolKind::Variable) && !variable.use_associated && !variable.in_common
+            };
+            node.is_outdated |=
+                scalar.is_none() && namesake.is_some_and(|namesake| is_unshared(resolved.symbol(namesake)));
             copies.push(match scalar {
                 Some(scalar) => self.push_scalar(node, scalar),
                 None => self.push_node(node),
@@ -340,8 +342,9 @@ impl Lowering<'_, '_> {
     /// the caller and the function see the variable under the same name.
     fn caller_symbol(&self, symbol: SymbolId) -> Option<SymbolId> {
         let ExpressionContext { tree, resolved, statement } = self.context();
-        let own = resolved.symbol_at(statement, resolved.symbol(symbol).name)?;
-        (own == symbol || variable_path(tree, resolved, own) == variable_path(tree, resolved, symbol)).then_some(own)
+        let in_caller = resolved.symbol_at(statement, resolved.symbol(symbol).name)?;
+        (in_caller == symbol || variable_path(tree, resolved, in_caller) == variable_path(tree, resolved, symbol))
+            .then_some(in_caller)
     }
 
     /// Lowers an argument whose reads the summary lists. A variable therefore has no node.

@@ -38,8 +38,8 @@ impl<'t> Lowering<'_, 't> {
         let statement = flow.statements[position];
         let StatementKind::PointerAssignment { value, .. } = &tree.statements[statement].kind else { return None };
         // In any other place, the bounds of the section may be those of an earlier iteration.
-        let own_construct = tree.construct_ids_around(statement).next();
-        let is_current = own_construct.is_none_or(|id| {
+        let enclosing_construct = tree.construct_ids_around(statement).next();
+        let is_current = enclosing_construct.is_none_or(|id| {
             let next_branch = tree.constructs[id].headers.iter().find(|&&header| header > statement);
             next_branch.is_none_or(|&header| header > self.context().statement)
                 && tree.construct_ids_around(self.context().statement).any(|around| around == id)
@@ -54,7 +54,7 @@ impl Association {
     /// Returns whether two sections of one array begin a few elements apart.
     fn is_next_to(&self, other: &Association) -> bool {
         self.starts.iter().zip(&other.starts).any(|starts| match starts {
-            (Some(own), Some(other)) => own
+            (Some(start), Some(other)) => start
                 .distance_from(other)
                 .is_some_and(|offset| (1..=2 * MAX_BOUNDARY_WIDTH).contains(&offset.unsigned_abs())),
             // An omitted bound is the end of the array, and so is near a number.
@@ -116,19 +116,24 @@ impl PointerUses {
     }
 
     /// Returns whether a pointer keeps its target, and the target's name keeps its meaning, from their association on.
-    fn is_stable(&self, unit: &UnitContext<'_>, array: &ArrayKey, own: &Association) -> bool {
+    fn is_stable(&self, unit: &UnitContext<'_>, array: &ArrayKey, association: &Association) -> bool {
         let ValueContext { resolved, flow, changed_by_internal, .. } = unit.values;
-        let (pointer, target) = (resolved.symbol(own.pointer), resolved.symbol(array.symbol));
+        let (pointer, target) = (resolved.symbol(association.pointer), resolved.symbol(array.symbol));
         let is_local = |variable| unit.functions.procedures.is_local(flow.unit, variable);
         let moves = |symbol| self.moves.get(&symbol).map_or(&[][..], Vec::as_slice);
-        let is_private =
-            is_local(pointer) && !pointer.is_dummy && !pointer.in_common && !changed_by_internal.contains(&own.pointer);
+        let is_private = is_local(pointer)
+            && !pointer.is_dummy
+            && !pointer.in_common
+            && !changed_by_internal.contains(&association.pointer);
         let is_shared = !is_local(target) || changed_by_internal.contains(&array.symbol);
         let last_move = moves(array.symbol).last().max(flow.effects.calls.last().filter(|_| is_shared));
         let is_movable = target.is_pointer || target.is_allocatable || !array.components.is_empty();
         // A target that is a local pointer itself could make a chain of any length.
         let is_link = target.is_pointer && !moves(array.symbol).is_empty();
-        is_private && moves(own.pointer).len() == 1 && !is_link && !(is_movable && last_move > Some(&own.position))
+        is_private
+            && moves(association.pointer).len() == 1
+            && !is_link
+            && !(is_movable && last_move > Some(&association.position))
     }
 }
 
@@ -136,16 +141,17 @@ impl PointerUses {
 fn neighbour_pointers(unit: &UnitContext<'_>) -> FxHashMap<SymbolId, FlowPosition> {
     let (mut uses, mut pointers) = (PointerUses::default(), FxHashMap::default());
     unit.values.flow.statements.indices().for_each(|position| uses.record(&unit.values, position));
-    let is_read =
-        |own: &&Association| uses.read_arrays.contains(&ArrayKey { symbol: own.pointer, components: Vec::new() });
+    let is_read = |association: &&Association| {
+        uses.read_arrays.contains(&ArrayKey { symbol: association.pointer, components: Vec::new() })
+    };
     for (array, associations) in &uses.by_target {
-        for own in associations.iter().filter(|own| uses.is_stable(unit, array, own)) {
-            let has_neighbour = uses.read_arrays.contains(array) && own.starts.iter().any(Option::is_some)
+        for association in associations.iter().filter(|association| uses.is_stable(unit, array, association)) {
+            let has_neighbour = uses.read_arrays.contains(array) && association.starts.iter().any(Option::is_some)
                 || associations
                     .iter()
                     .take(MAX_COMPARED)
-                    .any(|other| own.is_next_to(other) && (is_read(&own) || is_read(&other)));
-            pointers.extend(has_neighbour.then_some((own.pointer, own.position)));
+                    .any(|other| association.is_next_to(other) && (is_read(&association) || is_read(&other)));
+            pointers.extend(has_neighbour.then_some((association.pointer, association.position)));
         }
     }
     pointers

@@ -96,14 +96,14 @@ pub(super) fn common_level(indices: &[&BasedIndex]) -> Option<i64> {
 /// of all reads in the dimension. One read of `a(2*i)` or `a(n)` has no origin, because it may be a slip for `a(i)`.
 fn is_origin(left: &LeftSide, index: &BasedIndex, indices: &[&BasedIndex]) -> bool {
     let is_scalar = index.name.is_some() && index.form.as_constant().is_none();
-    let is_own_origin = match index.kind {
+    let is_origin_by_kind = match index.kind {
         BaseKind::Section => true,
         BaseKind::Moving => is_scalar || indices.len() > 1,
         BaseKind::Point => is_scalar,
         BaseKind::Fixed => is_scalar && !left.is_in_loop,
         BaseKind::Reduced => false,
     };
-    is_own_origin || left.common_parts.contains(&index.base())
+    is_origin_by_kind || left.common_parts.contains(&index.base())
 }
 
 /// Returns the measure of a subscript that is not an offset.
@@ -115,16 +115,16 @@ fn fixed_index(read: &ClassifiedRead, dimension: usize, usage: &DimensionUse) ->
         .filter(|index| index.is_invariant() && (usage.uses_names || coordinate.reason().is_some()));
     if let Some(index) = index {
         let is_constant = index.form.as_constant().is_some();
-        let own_name = index
+        let base_name = index
             .name
             .as_ref()
             .and(index.text())
             .map(|name| (encode_fixed_index(&index.form, Some(&name)), name.into()));
         let written_name = index.written.clone().and_then(|name| Some((DecodedIndex::named(&name).encode()?, name)));
         let is_listed = |(code, _): &&(i64, Box<str>)| usage.listed_indices.contains(code);
-        let mut names = own_name.iter().chain(&written_name);
+        let mut names = base_name.iter().chain(&written_name);
         if let Some((code, name)) =
-            names.clone().find(is_listed).or_else(|| names.next().filter(|_| own_name.is_some() || !is_constant))
+            names.clone().find(is_listed).or_else(|| names.next().filter(|_| base_name.is_some() || !is_constant))
         {
             return Measure::Fixed(*code, Some(name.clone()));
         }

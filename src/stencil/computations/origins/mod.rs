@@ -58,10 +58,10 @@ impl Interpretation {
     /// Adds the regions that another interpretation of the same array uses.
     pub(super) fn join(&mut self, other: &Interpretation) {
         self.dimensions.resize(self.dimensions.len().max(other.dimensions.len()), DimensionUse::default());
-        for (own, other) in self.dimensions.iter_mut().zip(&other.dimensions) {
-            own.uses_offsets |= other.uses_offsets;
-            own.uses_fixed |= other.uses_fixed;
-            own.uses_names |= other.uses_names;
+        for (usage, other) in self.dimensions.iter_mut().zip(&other.dimensions) {
+            usage.uses_offsets |= other.uses_offsets;
+            usage.uses_fixed |= other.uses_fixed;
+            usage.uses_names |= other.uses_names;
         }
     }
 }

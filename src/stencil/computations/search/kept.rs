@@ -20,13 +20,13 @@ pub(super) struct PathSummary {
 impl FlowSearch<'_, '_> {
     /// Summarises the search path after a node was pushed on it.
     pub(super) fn summarise_path(&mut self, node: FlowNodeId) {
-        let (level, own_reads) = (self.state.path.len() - 1, self.statement_reads(node));
+        let (level, direct_reads) = (self.state.path.len() - 1, self.statement_reads(node));
         self.path_summaries.truncate(level);
         let previous = self.path_summaries.last().copied().unwrap_or_default();
         let has_same_variable =
-            matches!(&self.state.path[..], [.., consumer, own] if consumer.variable == own.variable);
-        let is_addition = own_reads.is_arithmetic && !own_reads.statement.reads.is_empty();
-        let updates_from = match (own_reads.is_arithmetic, has_same_variable) {
+            matches!(&self.state.path[..], [.., consumer, producer] if consumer.variable == producer.variable);
+        let is_addition = direct_reads.is_arithmetic && !direct_reads.statement.reads.is_empty();
+        let updates_from = match (direct_reads.is_arithmetic, has_same_variable) {
             (false, _) => level + 1,
             (true, false) => level,
             (true, true) => previous.updates_from,

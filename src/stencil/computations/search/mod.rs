@@ -151,13 +151,13 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Returns the reads that flow into the operands of the statement at a position.
     pub(super) fn operand_reads(&mut self, position: FlowPosition, operands: LoweredStatement) -> Root {
-        let own_reads = StatementReads { statement: Rc::new(operands), ..StatementReads::default() };
-        Root { is_assignment: false, ..self.search_from(FlowNode::Operands(position), Some(Rc::new(own_reads))) }
+        let direct_reads = StatementReads { statement: Rc::new(operands), ..StatementReads::default() };
+        Root { is_assignment: false, ..self.search_from(FlowNode::Operands(position), Some(Rc::new(direct_reads))) }
     }
 
-    fn search_from(&mut self, node: FlowNode, own_reads: Option<Rc<StatementReads>>) -> Root {
+    fn search_from(&mut self, node: FlowNode, direct_reads: Option<Rc<StatementReads>>) -> Root {
         let node = self.nodes.add(node);
-        self.statement_reads.push(own_reads);
+        self.statement_reads.push(direct_reads);
         self.reaching.push(None);
         self.is_plain_cache.push(None);
         self.state.add_node();
@@ -241,11 +241,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn absorbed_nodes(&mut self, root: &Root, mut visited: Vec<FlowNodeId>) -> Vec<FlowNodeId> {
         // Values that flow into an unknown call are not part of the root.
         visited.retain(|&node| {
-            self.statement_reads[node].as_ref().is_none_or(|own_reads| own_reads.unknown_call.is_none())
+            self.statement_reads[node].as_ref().is_none_or(|direct_reads| direct_reads.unknown_call.is_none())
         });
         let is_absorbed = |&node: &FlowNodeId| {
             let position = self.nodes.get(node).position();
-            let reads = self.statement_reads[node].iter().flat_map(|own_reads| &own_reads.statement.reads);
+            let reads = self.statement_reads[node].iter().flat_map(|direct_reads| &direct_reads.statement.reads);
             reads.into_iter().all(|read| belongs_to_root(self.unit, root.position, position, read))
         };
         let mut pending: Vec<FlowNodeId> = visited.iter().copied().filter(|node| !is_absorbed(node)).collect();
@@ -376,8 +376,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Adds the certain and possible array reads of a node to `root`, and returns the definitions that reach the node.
     fn record_reads(&mut self, root: &mut Root, node: FlowNodeId, distance: DistanceId) -> Rc<Inflow> {
-        let own_reads = self.statement_reads(node);
-        if own_reads.unknown_call.is_some() {
+        let direct_reads = self.statement_reads(node);
+        if direct_reads.unknown_call.is_some() {
             self.state.unknown_calls.push(node);
             return Rc::default();
         }
@@ -390,8 +390,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
             is_passed_to_unknown: read.is_passed_to_unknown,
         };
         let root_position = root.position;
-        let relevant_reads =
-            own_reads.statement.reads.iter().filter(|read| belongs_to_root(self.unit, root_position, position, read));
+        let relevant_reads = direct_reads
+            .statement
+            .reads
+            .iter()
+            .filter(|read| belongs_to_root(self.unit, root_position, position, read));
         root.contributions.extend(relevant_reads.map(contribution));
         let inflow = self.reaching_definitions(node).unwrap_or_else(|| {
             root.is_incomplete = true;
@@ -409,7 +412,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             return Rc::clone(cached_reads);
         }
         let unit = self.unit;
-        let own_reads = match self.nodes.get(node) {
+        let direct_reads = match self.nodes.get(node) {
             FlowNode::Statement(position) => match unit.values.assignment(position) {
                 Some((_, value)) => {
                     let statement = unit.assignment(position).unwrap_or_default();
@@ -430,7 +433,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
             }
             FlowNode::ReturnedValue(..) | FlowNode::Operands(_) => StatementReads::default(),
         };
-        Rc::clone(self.statement_reads[node].insert(Rc::new(own_reads)))
+        Rc::clone(self.statement_reads[node].insert(Rc::new(direct_reads)))
     }
 
     /// Returns the array reads that a call may make, for a call whose exact reads are unknown.
@@ -440,11 +443,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
         position: FlowPosition,
         call: Option<&SubroutineCall<'_, '_>>,
     ) -> Rc<StatementReads> {
-        let own_reads = self.unknown_calls.entry(position).or_insert_with(|| {
+        let direct_reads = self.unknown_calls.entry(position).or_insert_with(|| {
             let statement = Rc::new(passed_reads(self.unit, position, call));
             Rc::new(StatementReads { statement, unknown_call: Some(node), ..StatementReads::default() })
         });
-        Rc::clone(self.statement_reads[node].insert(Rc::clone(own_reads)))
+        Rc::clone(self.statement_reads[node].insert(Rc::clone(direct_reads)))
     }
 
     /// Returns the definitions that the search follows from a node, or `None` if the work limit was reached. There are
@@ -465,8 +468,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if limits::exceeds!(self.computed_count, FOUND) {
             return None;
         }
-        let (flow_node, own_reads) = (self.nodes.get(node), self.statement_reads(node));
-        let inflow = Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &own_reads, &mut self.distances));
+        let (flow_node, direct_reads) = (self.nodes.get(node), self.statement_reads(node));
+        let inflow =
+            Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &direct_reads, &mut self.distances));
         self.computed_count += inflow.edges.len() + inflow.unparsed.len() + 1;
         if self.cached_count < MAX_CACHED_DEFINITIONS {
             self.cached_count += inflow.edges.len() + 1;

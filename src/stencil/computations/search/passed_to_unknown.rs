@@ -40,9 +40,9 @@ impl FlowSearch<'_, '_> {
         let (first_new, zero_distance) = (root.contributions.len(), self.distances.get(0));
         for node in self.nodes_flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
-            let own_reads = self.statement_reads[node].as_ref();
-            let own_reads = own_reads.filter(|reads| reads.unknown_call.is_none_or(|call| call == node));
-            let reads = own_reads.into_iter().flat_map(|own_reads| &own_reads.statement.reads);
+            let direct_reads = self.statement_reads[node].as_ref();
+            let direct_reads = direct_reads.filter(|reads| reads.unknown_call.is_none_or(|call| call == node));
+            let reads = direct_reads.into_iter().flat_map(|direct_reads| &direct_reads.statement.reads);
             let relevant_reads = reads.filter(|read| belongs_to_root(self.unit, root.position, position, read));
             root.contributions.extend(relevant_reads.map(|read| Contribution {
                 read: Rc::clone(read),
@@ -102,8 +102,8 @@ impl FlowSearch<'_, '_> {
                     continue;
                 }
                 visited_nodes.insert(id.index());
-                let own_reads = self.statement_reads(id);
-                if let Some(call) = own_reads.unknown_call.filter(|&call| call != id) {
+                let direct_reads = self.statement_reads(id);
+                if let Some(call) = direct_reads.unknown_call.filter(|&call| call != id) {
                     pending.push(call);
                     continue;
                 }
@@ -116,7 +116,7 @@ impl FlowSearch<'_, '_> {
                     self.unit,
                     &self.nodes,
                     node,
-                    &own_reads,
+                    &direct_reads,
                     &mut visited_values,
                     &mut pending,
                 );

@@ -43,13 +43,13 @@ pub(super) fn reaching_definitions(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
-    own_reads: &StatementReads,
+    direct_reads: &StatementReads,
     distances: &mut Distances,
 ) -> Inflow {
     let effects = &unit.values.flow.effects;
     let enclosing_loop = unit.values.flow.loops.innermost(node.position());
     let mut inflow = Inflow::default();
-    for index in input_uses(unit, node, own_reads) {
+    for index in input_uses(unit, node, direct_reads) {
         let variable = effects.uses[index].variable;
         if unit.values.is_summarising && unit.values.flow.may_read_entry_value(index) {
             inflow.entry_variables.push(variable);
@@ -58,7 +58,7 @@ pub(super) fn reaching_definitions(
         let consumer = LazyCell::new(|| unit.values.next_consumer(index));
         for reaching in unit.values.flow.reaching_definitions(index) {
             let definition = effects.definitions[reaching.definition];
-            if !may_belong(unit, node, definition.position) || is_own_result(unit, node, definition) {
+            if !may_belong(unit, node, definition.position) || is_result_without_reads(unit, node, definition) {
                 continue;
             }
             if definition.kind == DefinitionKind::Unparsed {
@@ -89,13 +89,13 @@ pub(super) fn collect_unvisited_inputs(
     unit: &UnitContext<'_>,
     nodes: &Nodes,
     node: FlowNode,
-    own_reads: &StatementReads,
+    direct_reads: &StatementReads,
     visited_values: &mut FixedBitSet,
     sources: &mut Vec<FlowNodeId>,
 ) -> usize {
     let flow = unit.values.flow;
     let mut count = 0;
-    for index in input_uses(unit, node, own_reads) {
+    for index in input_uses(unit, node, direct_reads) {
         let add = |id| {
             let definition: Definition = flow.effects.definitions[id];
             if may_belong(unit, node, definition.position) {
@@ -108,7 +108,7 @@ pub(super) fn collect_unvisited_inputs(
 }
 
 /// Returns the variable uses whose values flow into a node.
-fn input_uses(unit: &UnitContext<'_>, node: FlowNode, own_reads: &StatementReads) -> Vec<usize> {
+fn input_uses(unit: &UnitContext<'_>, node: FlowNode, direct_reads: &StatementReads) -> Vec<usize> {
     let (flow, position) = (unit.values.flow, node.position());
     // A function also receives arguments inside a condition.
     let is_function = matches!(node, FlowNode::CallResult(..)) && !SubroutineCall::is_at(unit, position);
@@ -116,14 +116,14 @@ fn input_uses(unit: &UnitContext<'_>, node: FlowNode, own_reads: &StatementReads
         let Use { variable, is_data_flow, .. } = flow.effects.uses[index];
         match node {
             FlowNode::Statement(_) => is_data_flow,
-            FlowNode::CallResult(..) => own_reads.unknown_call.is_some() && (is_data_flow || is_function),
+            FlowNode::CallResult(..) => direct_reads.unknown_call.is_some() && (is_data_flow || is_function),
             FlowNode::ReturnedValue(_, returned_variable) => is_data_flow && variable == returned_variable,
             FlowNode::Operands(_) => false,
         }
     };
     let mut uses: Vec<usize> = flow.uses_at(position).filter(is_wanted).collect();
     uses.extend(
-        own_reads.statement.inputs.iter().filter_map(|input| unit.values.use_index(input.position, input.variable?)),
+        direct_reads.statement.inputs.iter().filter_map(|input| unit.values.use_index(input.position, input.variable?)),
     );
     uses.sort_unstable();
     uses.dedup();
@@ -137,12 +137,13 @@ fn input_uses(unit: &UnitContext<'_>, node: FlowNode, own_reads: &StatementReads
 
 /// Returns whether a definition is a result that adds no read: `status` from an earlier execution of
 /// `b(i) = f(a(i), status)`, or the result of an earlier call in a variable that the statement's own call may define.
-fn is_own_result(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
+fn is_result_without_reads(unit: &UnitContext<'_>, node: FlowNode, definition: Definition) -> bool {
     let ValueContext { tree, flow, .. } = unit.values;
     if let FlowNode::Operands(position) = node {
         let is_call = |definition: &Definition| definition.kind != DefinitionKind::Assignment;
-        let mut own_definitions = flow.effects.definitions_at(position).iter();
-        return is_call(&definition) && own_definitions.any(|own| own.variable == definition.variable && is_call(own));
+        let mut definitions_here = flow.effects.definitions_at(position).iter();
+        return is_call(&definition)
+            && definitions_here.any(|here| here.variable == definition.variable && is_call(here));
     }
     definition.kind == DefinitionKind::FunctionArgument
         && definition.position == node.position()

@@ -281,17 +281,18 @@ impl<'a, 't> AllPaths<'a, 't> {
 
     fn reaching(&mut self, node: FlowNodeId) -> Rc<Inflow> {
         let flow_node = self.nodes.get(node);
-        let own_reads = self.own_reads(node);
-        let find = || Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &own_reads, &mut self.distances));
+        let direct_reads = self.direct_reads(node);
+        let find =
+            || Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &direct_reads, &mut self.distances));
         Rc::clone(self.reaching.entry(node).or_insert_with(find))
     }
 
     fn is_unknown_call(&self, node: FlowNodeId) -> bool {
-        self.own_reads(node).unknown_call.is_some()
+        self.direct_reads(node).unknown_call.is_some()
     }
 
     /// Returns the reads in the statement of a node.
-    fn own_reads(&self, node: FlowNodeId) -> Rc<StatementReads> {
+    fn direct_reads(&self, node: FlowNodeId) -> Rc<StatementReads> {
         self.statements.borrow_mut().statement_reads(node)
     }
 
@@ -300,7 +301,7 @@ impl<'a, 't> AllPaths<'a, 't> {
     fn belonging(&self, root: FlowPosition, node: FlowNodeId) -> (bool, bool) {
         let position = self.nodes.get(node).position();
         let memberships = self
-            .own_reads(node)
+            .direct_reads(node)
             .statement
             .reads
             .iter()
@@ -315,8 +316,15 @@ impl<'a, 't> AllPaths<'a, 't> {
         while let Some(node) = pending.pop() {
             if self.passed_to_unknown.insert(node) {
                 let mut visited_values = FixedBitSet::with_capacity(self.unit.values.flow.values.all.len());
-                let (own_reads, node) = (self.own_reads(node), self.nodes.get(node));
-                collect_unvisited_inputs(self.unit, &self.nodes, node, &own_reads, &mut visited_values, &mut pending);
+                let (direct_reads, node) = (self.direct_reads(node), self.nodes.get(node));
+                collect_unvisited_inputs(
+                    self.unit,
+                    &self.nodes,
+                    node,
+                    &direct_reads,
+                    &mut visited_values,
+                    &mut pending,
+                );
             }
         }
     }

@@ -86,7 +86,7 @@ fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, user: Option<&Splice<
     let ValueContext { tree, flow, .. } = unit.values;
     let statement = &tree.statements[flow.statements[at]];
     let (target, ..) = assignment_of(&statement.kind).filter(|_| !tree.source.is_replaceable(statement.span))?;
-    let (reader, nesting) = user.map_or((flow.statements.last_idx(), 1), |own| (own.reader, own.nesting + 1));
+    let (reader, nesting) = user.map_or((flow.statements.last_idx(), 1), |user| (user.reader, user.nesting + 1));
     let mut splice = Splice { reader, nesting, ..Splice::new(unit, at, Detail::SetUp) };
     let value = splice.assignment(at, Distance::new())?;
     let context = unit.values.expression_context(at);

@@ -149,13 +149,13 @@ impl Splice<'_, '_> {
         steps: &mut Vec<Step>,
     ) -> Option<()> {
         let (values, flow) = (self.values, self.values.flow);
-        let own = &flow.loops.loops[id];
+        let do_loop = &flow.loops.loops[id];
         if root.is_some_and(|root| self.moves_left_side(id, root)) && flow.positions_of(id).contains(&self.root) {
             return self.list_body(id, root, bindings, steps);
         }
-        let ([counter], true) = (&own.variables[..], own.is_sequential) else { return None };
+        let ([counter], true) = (&do_loop.variables[..], do_loop.is_sequential) else { return None };
         let (first, limit) = values.loop_control(id, counter.symbol)?;
-        let evaluator = Evaluator { bindings: Some(&*bindings), ..Evaluator::new(values, own.first_position) };
+        let evaluator = Evaluator { bindings: Some(&*bindings), ..Evaluator::new(values, do_loop.first_position) };
         let (first, limit) = (evaluator.exact(first).form.as_constant()?, evaluator.exact(limit).form.as_constant()?);
         let step = counter.step?;
         for number in 0..limit.checked_sub(first)?.checked_add(step)?.checked_div(step)? {
@@ -250,9 +250,9 @@ impl Splice<'_, '_> {
             false => (!is_total).then(|| self.value_after_loop(before, distance)).flatten(),
         };
         self.iteration = iteration;
-        let is_own_total = is_total && values.assigned_scalar(self.root) == scalar.variable;
-        self.iteration.as_mut()?.has_unknown_start |= start.is_none() && !is_own_total;
-        if is_own_total || start.is_none() { self.start_value(node, start) } else { start }
+        let is_total_of_root = is_total && values.assigned_scalar(self.root) == scalar.variable;
+        self.iteration.as_mut()?.has_unknown_start |= start.is_none() && !is_total_of_root;
+        if is_total_of_root || start.is_none() { self.start_value(node, start) } else { start }
     }
 
     /// Returns the value so far of the element that the root assigns in the current loop, if `read` is that element.
@@ -296,11 +296,11 @@ impl Splice<'_, '_> {
 /// Returns whether a statement assigns the element that the root assigns, or `None` if that is unknown. An assignment
 /// to another element matters only if the loop reads its array, which is tested then.
 fn writes_total(statement: &LoweredStatement, root: &LoweredStatement) -> Option<bool> {
-    let may_overlap = |(own, total): (&Rc<ArrayReference>, &Rc<ArrayReference>)| {
+    let may_overlap = |(target, total): (&Rc<ArrayReference>, &Rc<ArrayReference>)| {
         let differ = |(left, right): (&Subscript, &Subscript)| {
             left.as_constant().zip(right.as_constant()).is_some_and(|(left, right)| left != right)
         };
-        own.array == total.array && !own.subscripts.iter().zip(&total.subscripts).any(differ)
+        target.array == total.array && !target.subscripts.iter().zip(&total.subscripts).any(differ)
     };
     let is_same = statement.written.iter().any(|target| is_written(root, target));
     (is_same || !statement.written.iter().zip(&root.written).any(may_overlap)).then_some(is_same)

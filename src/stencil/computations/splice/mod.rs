@@ -111,7 +111,7 @@ pub(super) fn splice_in_detail(
         }
         let dropped = || spliced.elements.iter().zip(&is_dropped).filter(|(_, is_dropped)| **is_dropped);
         reads.retain(|site| {
-            !dropped().any(|(own, _)| Rc::ptr_eq(&own.read, &site.read) && own.distance == site.distance)
+            !dropped().any(|(element, _)| Rc::ptr_eq(&element.read, &site.read) && element.distance == site.distance)
         });
     }
     Ok(Some((spliced, reads)))
@@ -259,9 +259,9 @@ impl<'a, 't> Splice<'a, 't> {
             let mut node = original.with_operands(|operand| copies[operand]);
             let scalar = scalars.next_if(|(scalar, _)| *scalar == id);
             // A scalar in the selector of an associate name is read at the ASSOCIATE statement.
-            let own_position = scalar.map_or(position, |(_, scalar)| scalar.position);
+            let read_position = scalar.map_or(position, |(_, scalar)| scalar.position);
             node.is_outdated |= (!self.is_in_table || self.reader != self.root)
-                && node.name().is_some_and(|name| self.is_hidden(name, own_position));
+                && node.name().is_some_and(|name| self.is_hidden(name, read_position));
             copies.push(match (&original.operation, scalar) {
                 (Operation::Symbol(name), Some(&(_, scalar))) => self.scalar(node, name, scalar, distance),
                 (&Operation::Element(read), _) => {

@@ -61,16 +61,16 @@ impl Splice<'_, '_> {
             && let [first, second] = terms[..]
         {
             let mut copies =
-                std::iter::successors(Some(second), |&own| match self.nodes[own].operation.operands()[..] {
+                std::iter::successors(Some(second), |&copy| match self.nodes[copy].operation.operands()[..] {
                     [operand] => Some(operand),
                     _ => None,
                 });
-            self.has_detail |=
-                self.facts[first].value == Some(Rational::ONE) && copies.any(|own| self.nodes[own].element().is_some());
+            self.has_detail |= self.facts[first].value == Some(Rational::ONE)
+                && copies.any(|copy| self.nodes[copy].element().is_some());
         }
         let operands = node.operation.operands();
         let operand_facts = || operands.iter().map(|&operand| self.facts[operand]);
-        let (value, own_hash) = match &node.operation {
+        let (value, operation_hash) = match &node.operation {
             Operation::Number => (Some(Rational::ONE), 0),
             Operation::Element(element) => (None, FxBuildHasher.hash_one(element)),
             Operation::Sum(_) => (operand_facts().try_fold(Rational::ZERO, |sum, facts| sum.plus(facts.value?)), 1),
@@ -82,8 +82,8 @@ impl Splice<'_, '_> {
             Operation::Symbol(name) | Operation::Opaque(name, _) => (None, FxBuildHasher.hash_one(name)),
             Operation::Named(name, value) => (self.facts[*value].value, FxBuildHasher.hash_one(name)),
         };
-        let own_hash =
-            FxBuildHasher.hash_one((own_hash, node.coefficient.numer(), node.coefficient.denom(), node.identity));
+        let operation_hash =
+            FxBuildHasher.hash_one((operation_hash, node.coefficient.numer(), node.coefficient.denom(), node.identity));
         let facts = NodeFacts {
             is_varying: matches!(node.operation, Operation::Element(_))
                 || operand_facts().any(|facts| facts.is_varying),
@@ -91,7 +91,7 @@ impl Splice<'_, '_> {
             has_name: matches!(node.operation, Operation::Named(..)) || operand_facts().any(|facts| facts.has_name),
             is_empty_entry,
             is_truncated: operand_facts().any(|facts| facts.is_truncated),
-            hash: operand_facts().fold(own_hash, |hash, facts| FxBuildHasher.hash_one((hash, facts.hash))),
+            hash: operand_facts().fold(operation_hash, |hash, facts| FxBuildHasher.hash_one((hash, facts.hash))),
             depth: operand_facts().map(|facts| facts.depth + 1).max().unwrap_or(0),
         };
         self.facts.push(facts);

@@ -33,8 +33,9 @@ impl Splice<'_, '_> {
     /// Returns whether a name has another declaration at a position than where the formula's value is used.
     pub(super) fn is_hidden(&self, name: &str, position: FlowPosition) -> bool {
         let ValueContext { tree, resolved, flow, .. } = self.values;
-        let symbol_at = |own: FlowPosition| resolved.symbol_at(flow.statements[own], tree.names.get(name)?);
-        position != self.reader && symbol_at(self.reader).is_some_and(|own| symbol_at(position) != Some(own))
+        let symbol_at = |at: FlowPosition| resolved.symbol_at(flow.statements[at], tree.names.get(name)?);
+        position != self.reader
+            && symbol_at(self.reader).is_some_and(|at_reader| symbol_at(position) != Some(at_reader))
     }
 
     /// Marks the names in the formula of another unit for which this unit has variables of its own.
@@ -43,8 +44,9 @@ impl Splice<'_, '_> {
         for node in &mut formula.nodes {
             let name = node.name().and_then(|text| tree.names.get(text.split(['(', '%']).next()?));
             let symbol = name.and_then(|name| resolved.symbol_at(flow.statements[self.reader], name));
-            let is_own = |own| self.unit.functions.procedures.is_local(flow.unit, own) && !own.in_common;
-            node.is_outdated |= symbol.map(|symbol| resolved.symbol(symbol)).is_some_and(is_own);
+            let is_local =
+                |variable| self.unit.functions.procedures.is_local(flow.unit, variable) && !variable.in_common;
+            node.is_outdated |= symbol.map(|symbol| resolved.symbol(symbol)).is_some_and(is_local);
         }
         formula
     }
@@ -60,9 +62,9 @@ pub(in crate::computations) fn has_other_subscripts(
     let context = values.expression_context(positions[0]);
     let symbol =
         |word| values.resolved.symbol_at(context.statement, values.tree.names.get(str::from_utf8(word).ok()?)?);
-    let has_changed = |own| {
-        values.resolved.symbol(own).is_scalar_variable()
-            && changes_between(values, own, positions, distance).next().is_some()
+    let has_changed = |variable| {
+        values.resolved.symbol(variable).is_scalar_variable()
+            && changes_between(values, variable, positions, distance).next().is_some()
     };
     (positions[0] != positions[1] || !distance.is_empty())
         && words(context.text(span).as_bytes()).filter_map(symbol).any(has_changed)
@@ -76,12 +78,14 @@ fn changes_between(
     distance: &Distance,
 ) -> impl Iterator<Item = FlowPosition> {
     let ValueContext { tree, resolved, flow, .. } = values;
-    let first = flow.effects.changes.partition_point(|own| own.0 < symbol);
+    let first = flow.effects.changes.partition_point(|change| change.0 < symbol);
     let is_earlier = from != to || !distance.is_empty();
-    let changes =
-        flow.effects.changes[first..].iter().take_while(move |own| is_earlier && own.0 == symbol).map(|own| own.1);
+    let changes = flow.effects.changes[first..]
+        .iter()
+        .take_while(move |change| is_earlier && change.0 == symbol)
+        .map(|change| change.1);
     let is_between = move |&at: &FlowPosition| {
-        let is_in = |id, own| values.begins_in(id, Some(own));
+        let is_in = |id, position| values.begins_in(id, Some(position));
         from < at && at < to && distance.is_empty()
             || distance.iter().any(|&(id, _)| is_in(id, at) || flow.position(flow.loops.loops[id].header) == Some(at))
             || at > to && flow.loops.loops.indices().any(|id| is_in(id, at) && is_in(id, to) && !is_in(id, from))
@@ -90,8 +94,8 @@ fn changes_between(
         let text = tree.source.texts.bytes(tree.statements[flow.statements[at]].span);
         let is_alias = |word: &[u8]| {
             let name = tree.names.get(&String::from_utf8_lossy(word).to_ascii_lowercase());
-            let own = name.and_then(|name| resolved.symbol_at(flow.statements[at], name));
-            own.is_some_and(|own| canonical_symbol(resolved, own) == symbol)
+            let named = name.and_then(|name| resolved.symbol_at(flow.statements[at], name));
+            named.is_some_and(|named| canonical_symbol(resolved, named) == symbol)
         };
         contains_word(text, tree.names.text(resolved.symbol(symbol).name).as_bytes()) || words(text).any(is_alias)
     };
