@@ -12,7 +12,7 @@ use super::sets::{self, ComparedSets};
 use super::{doubt, notation, weights};
 use crate::attach::{AttachedSpecification, finding, name_span, whole_span};
 use crate::computations::{ArrayAccess, Axis, Computation, ConstantNames, LeftSide, Offsets, Reason, RelativeRead};
-use crate::formula::Obstacle;
+use crate::formula::{Disagreement, Obstacle};
 use crate::index_record::{IndexRecord, index_records};
 use crate::infer::Approximation;
 use crate::rules;
@@ -47,6 +47,7 @@ pub(super) fn violation_finding(
     {
         return not_checked_finding(input, &claim.claim, &explanation);
     }
+
     let name = &claim.claim.variable.text;
     let specification = &claim.claim.attached.specification;
     let new_finding = |rule, message| root_finding(input, claim.claim.computation, rule, message);
@@ -85,38 +86,12 @@ pub(super) fn violation_finding(
             explain_region(input, &mut finding, claim, access, not_allowed.as_deref(), not_read.as_deref());
         }
         Violation::Undescribed(reason, span) => return not_specifiable_finding(input, claim.claim, *reason, *span),
-        Violation::Weights(_) if let Some(unknown) = weights::unknown_name_finding(input, &claim.claim) => {
-            finding = unknown
-        }
-        Violation::Weights(disagreement) => {
-            if disagreement.unknowns.is_empty() {
-                let message = format!("The weights of '{name}' do not match its specification");
-                finding = new_finding(&rules::WEIGHTS_DIFFER, message);
-                mark_specification(input, &mut finding, &claim.claim, "specifies the weights");
-                if let Some(named) = weights::with_constants_named(&claim.claim) {
-                    finding.add_remark(format!(
-                        "A PARAMETER that is a simple fraction counts with its value, unless it is named, as in {named}"
-                    ));
-                }
-            } else {
-                finding = not_checked_finding(input, &claim.claim, &weights::unknowns_text(&disagreement.unknowns));
-                let words = || disagreement.unknowns.iter().flat_map(|text| camfort_source::words(text.as_bytes()));
-                for (name, obstacle) in
-                    input.detail.obstacles.iter().filter(|own| words().any(|word| word == own.0.as_bytes()))
-                {
-                    finding.add_remark(format!("The definition of '{name}' is not used: {obstacle}"));
-                }
-                if specification.operator().is_some_and(|operator| !operator.names().is_empty()) {
-                    finding.add_remark(
-                        "If such a value holds a stated factor, name it in the operator in place of that factor",
-                    );
-                }
-            }
-            weights::explain(&mut finding, specification.operator(), disagreement);
-        }
+        Violation::Weights(disagreement) => finding = weights_finding(input, &claim.claim, disagreement),
         Violation::UnknownWeights(obstacle) => {
             finding = not_checked_finding(input, &claim.claim, &obstacle.to_string());
-            obstacle.span().into_iter().for_each(|span| mark(input, &mut finding, span, "hides the weights", true));
+            if let Some(span) = obstacle.span() {
+                mark(input, &mut finding, span, "hides the weights", true);
+            }
         }
         Violation::Undecided(reason) => {
             let message = format!("The specification of '{name}' could not be decided: {reason}");
@@ -130,6 +105,47 @@ pub(super) fn violation_finding(
         }
     }
     finding.notes.extend(inferred_texts.iter().cloned().map(Note::Inferred));
+    finding
+}
+
+/// Builds the finding for an array whose weights do not agree with its operator.
+fn weights_finding(input: CheckInput<'_>, claim: &Claim<'_>, disagreement: &Disagreement) -> Finding {
+    if let Some(finding) = weights::unknown_name_finding(input, claim) {
+        return finding;
+    }
+
+    let mut finding = if disagreement.unknowns.is_empty() {
+        wrong_weights_finding(input, claim)
+    } else {
+        unknown_values_finding(input, claim, disagreement)
+    };
+    weights::explain(&mut finding, claim.attached.specification.operator(), disagreement);
+    finding
+}
+
+fn wrong_weights_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Finding {
+    let message = format!("The weights of '{}' do not match its specification", claim.variable.text);
+    let mut finding = root_finding(input, claim.computation, &rules::WEIGHTS_DIFFER, message);
+    mark_specification(input, &mut finding, claim, "specifies the weights");
+    if let Some(named) = weights::with_constants_named(claim) {
+        finding.add_remark(format!(
+            "A PARAMETER that is a simple fraction counts with its value, unless it is named, as in {named}"
+        ));
+    }
+    finding
+}
+
+/// Builds the S018 finding for an operator that holds only if some unknown values are the right ones.
+fn unknown_values_finding(input: CheckInput<'_>, claim: &Claim<'_>, disagreement: &Disagreement) -> Finding {
+    let mut finding = not_checked_finding(input, claim, &weights::unknowns_text(&disagreement.unknowns));
+    for (name, obstacle) in &input.detail.obstacles {
+        if disagreement.unknowns.iter().any(|unknown| unknown.mentions(name)) {
+            finding.add_remark(format!("The definition of '{name}' is not used: {obstacle}"));
+        }
+    }
+    if claim.attached.specification.operator().is_some_and(|operator| !operator.names().is_empty()) {
+        finding.add_remark("If such a value holds a stated factor, name it in the operator in place of that factor");
+    }
     finding
 }
 
@@ -171,6 +187,7 @@ fn explain_region(
         Approximation::Exact if not_allowed.is_none() => "requires",
         Approximation::Exact | Approximation::AtMost => "allows",
     };
+
     let offsets = |witness: &[i64]| witness.iter().copied().map(Some).collect::<Offsets>();
     let indices = |witness: &[i64]| index_records(&offsets(witness), &names);
     let reference =
@@ -180,6 +197,7 @@ fn explain_region(
         let record = WitnessRecord { offset: indices(witness), is_read: true, reference: reference(witness) };
         finding.add_record(DataRecord::WITNESS, &record);
     }
+
     let region_phrase = notation::with_noun(&format!("offset{}", plural_suffix(&sets.specified)), &region_text);
     mark_specification(input, finding, &claim.claim, &format!("{verb} {region_phrase}"));
     if let Some(witness) = not_read {
@@ -221,6 +239,7 @@ fn explain_direction(
     if offending_reads.is_empty() {
         offending_reads.extend(directed_reads);
     }
+
     let number = dimension + 1;
     for (read, direction) in offending_reads.iter().take(MAX_MARKED_REFERENCES) {
         let label = format!("dimension {number} runs over {}", words_for(*direction));
@@ -274,6 +293,7 @@ fn mark_not_allowed(input: CheckInput<'_>, finding: &mut Finding, claim: &Denote
         let count = offending_reads.len() - MAX_MARKED_REFERENCES;
         finding.add_remark(format!("{count} more reads also violate the specification"));
     }
+
     // A dimension without an induction variable allows every offset, which is more than a constant in it does.
     let constrains = |offsets: &Offsets| {
         claim.denotation.union.schemes().iter().any(|scheme| {
@@ -309,14 +329,17 @@ pub(super) fn not_checked_finding(input: CheckInput<'_>, claim: &Claim<'_>, expl
 pub(super) fn not_specifiable_finding(input: CheckInput<'_>, claim: Claim<'_>, reason: Reason, span: Span) -> Finding {
     use Reason::{ConfigurationsDiffer, InsideMacro, MissingInclude, SectionLength, UnknownAge};
     let is_unknown = matches!(reason, UnknownAge | MissingInclude | SectionLength | ConfigurationsDiffer | InsideMacro);
-    let explanation = is_unknown.then(|| reason.explanation().to_owned());
-    if let Some(explanation) =
-        explanation.or_else(|| doubt::doubt_about_undescribed(input, claim.computation, reason, span))
-    {
+    let doubt = if is_unknown {
+        Some(reason.explanation().to_owned())
+    } else {
+        doubt::doubt_about_undescribed(input, claim.computation, reason, span)
+    };
+    if let Some(explanation) = doubt {
         let mut finding = not_checked_finding(input, &claim, &explanation);
         mark(input, &mut finding, span, reason.name(), true);
         return finding;
     }
+
     let (name, explanation) = (&claim.variable.text, reason.explanation());
     let message = format!("No specification can describe the reads of '{name}': {explanation}");
     let mut finding = root_finding(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
@@ -334,11 +357,16 @@ pub(super) fn not_read_finding(
     computation: &Computation,
 ) -> Finding {
     let tree = input.scopes.tree;
-    let formula = computation.formula.as_ref().ok().filter(|_| attachment.specification.operator().is_some());
-    let inner_read = formula.and_then(|formula| formula.read_in_inner_loop(&variable.key()));
-    let explanation = inner_read.map(|span| Obstacle::InnerLoop(span).to_string());
-    let explanation =
-        explanation.or_else(|| doubt::doubt_about_unread(input, attachment.statement, computation, variable));
+    let has_operator = attachment.specification.operator().is_some();
+    let inner_read = match &computation.formula {
+        Ok(formula) if has_operator => formula.read_in_inner_loop(&variable.key()),
+        _ => None,
+    };
+    let explanation = match inner_read {
+        Some(span) => Some(Obstacle::InnerLoop(span).to_string()),
+        None => doubt::doubt_about_unread(input, attachment.statement, computation, variable),
+    };
+
     let (rule, message) = match &explanation {
         None => (&rules::ARRAY_NOT_READ, format!("'{}' is not read by this computation", variable.text)),
         Some(explanation) => {
@@ -352,6 +380,7 @@ pub(super) fn not_read_finding(
         mark(input, &mut finding, span, "hides the weights", true);
         return finding;
     }
+
     let read: Vec<String> = arrays(computation).map(|array| format!("'{}'", array.spelling())).collect();
     finding.add_remark(match read.as_slice() {
         [] => "No array is read here".to_owned(),

@@ -13,7 +13,7 @@ use camfort_source::join_with_and;
 use super::claim::Claim;
 use super::input::CheckInput;
 use crate::attach::{RegionScopes, finding, whole_span};
-use crate::formula::{Disagreement, MAX_SEARCH_STEPS, base_name};
+use crate::formula::{Disagreement, MAX_SEARCH_STEPS, UnknownValue, base_name};
 use crate::rules;
 
 /// The maximum number of offsets in a table of weights. Of more, only those that differ are shown.
@@ -26,9 +26,13 @@ const MAX_GROUPS: usize = 4;
 const MAX_UNKNOWNS: usize = 4;
 
 /// Returns the reason why an operator is not checked, given the unknown values that could make it true.
-pub(super) fn unknowns_text(unknowns: &BTreeSet<String>) -> String {
-    let mut texts = Vec::from_iter(unknowns.iter().take(MAX_UNKNOWNS).cloned());
-    texts.extend((unknowns.len() > MAX_UNKNOWNS).then(|| "others".to_owned()));
+pub(super) fn unknowns_text(unknowns: &BTreeSet<UnknownValue>) -> String {
+    let sorted_texts = BTreeSet::from_iter(unknowns.iter().map(UnknownValue::text));
+    let mut texts = Vec::from_iter(sorted_texts);
+    if texts.len() > MAX_UNKNOWNS {
+        texts.truncate(MAX_UNKNOWNS);
+        texts.push("others".to_owned());
+    }
     format!("it holds only for certain values of {}, which are unknown", join_with_and(texts))
 }
 

@@ -32,6 +32,8 @@ pub struct TokenEdit {
     pub label: String,
     /// The change as a clause: `'6' is changed to '8'`.
     pub clause: String,
+    /// Whether the edit negates a whole term, and does not change a written sign, number or name.
+    pub negates_term: bool,
 }
 
 impl Formula {
@@ -123,7 +125,7 @@ impl Formula {
             let (label, clause) = (format!("should be {shown}"), format!("'{old}' is changed to {shown}"));
             // The operator may not say which subscripts the other array needs.
             let replacement = (!old.contains('(') || name.contains('(')).then_some(new);
-            edits.push(TokenEdit { span: node.span, replacement, label, clause });
+            edits.push(TokenEdit { span: node.span, replacement, label, clause, negates_term: false });
         }
         edits
     }
@@ -156,25 +158,34 @@ impl Formula {
         before.retain(|(byte, _)| !byte.is_ascii_whitespace());
         let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
         let is_written = |sign: u8, origin: u32| source.texts.bytes(Span::new(origin, origin + 1)) == [sign];
-        let edit = |span, replacement: Option<String>, label: &str, clause| {
-            Some(TokenEdit { span, replacement, label: label.to_owned(), clause })
+        let sign_edit = |origin: u32, replacement: String, label, clause| TokenEdit {
+            span: Span::new(origin, origin + 1),
+            replacement: Some(replacement),
+            label,
+            clause,
+            negates_term: false,
         };
         match before[..] {
-            [.., (b'=' | b'(' | b',', _), (b'-', origin)] if !is_sum && is_written(b'-', origin) => edit(
-                Span::new(origin, origin + 1),
-                Some(String::new()),
-                "should not be here",
-                format!("the '-' before {name} is removed"),
-            ),
+            // A unary minus, as in `b(i) = -a(i)`, is removed and does not become a plus.
+            [.., (b'=' | b'(' | b',', _), (b'-', origin)] if !is_sum && is_written(b'-', origin) => {
+                let clause = format!("the '-' before {name} is removed");
+                Some(sign_edit(origin, String::new(), "should not be here".to_owned(), clause))
+            }
             [.., (sign @ (b'+' | b'-'), origin)] if !is_sum && is_written(sign, origin) => {
                 let (old, new) = if sign == b'+' { ('+', '-') } else { ('-', '+') };
                 let clause = format!("the '{old}' before {name} is changed to '{new}'");
-                edit(Span::new(origin, origin + 1), Some(new.to_string()), &format!("should be '{new}'"), clause)
+                Some(sign_edit(origin, new.to_string(), format!("should be '{new}'"), clause))
             }
             _ => {
                 let negation = if is_sum { format!("-({text})") } else { format!("-{text}") };
                 let replacement = (!statement.from_macro && !text.contains('\n')).then_some(negation);
-                edit(node.span, replacement, "should be negated", format!("{name} is negated"))
+                Some(TokenEdit {
+                    span: node.span,
+                    replacement,
+                    label: "should be negated".to_owned(),
+                    clause: format!("{name} is negated"),
+                    negates_term: true,
+                })
             }
         }
     }
@@ -207,5 +218,6 @@ fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
         replacement,
         label: format!("should be {new_text}"),
         clause: format!("'{text}' is changed to {new_text}"),
+        negates_term: false,
     })
 }

@@ -26,6 +26,7 @@ mod names;
 mod naming;
 mod spacing;
 mod structure;
+mod unknowns;
 mod verdict;
 mod weights;
 
@@ -36,6 +37,7 @@ pub use fingerprint::text_hash;
 pub use names::StatedNames;
 pub use naming::{NamedWeights, OperatorCache};
 pub use structure::Reading;
+pub use unknowns::UnknownValue;
 pub use verdict::{Comparison, Disagreement};
 pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Occurrence, Sample, WrittenGroup};
 

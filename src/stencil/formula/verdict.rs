@@ -4,19 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
 use camfort_math::operator::{
-    Mismatch, Monomial, NamedFactors, Operator, OperatorSum, PartialSums, Point, Rational, TRIAL_COUNT, Term, Variable,
-    WeightGroup, Weights,
+    Mismatch, Operator, OperatorSum, PartialSums, Point, Rational, TRIAL_COUNT, Term, WeightGroup,
 };
-
 use rustc_hash::FxHashMap;
 
-use super::derivatives::{Factor, Setting, opaque_text};
-use super::spacing::{is_reciprocal_spacing, is_spacing};
-use super::weights::Groups;
-use super::{
-    ArrayDefinitions, ArrayWeights, CHOICE, CONDITIONAL, CONSTRUCTOR, ElementId, LOOP_VARIABLE, Obstacle, Operation,
-    Reading, START, Sample, WrittenGroup,
-};
+use super::derivatives::Setting;
+use super::{ArrayDefinitions, ArrayWeights, ElementId, Obstacle, Reading, Sample, UnknownValue};
 
 /// An operator that is prepared for comparisons with the weights of one array.
 pub struct Comparison<'o> {
@@ -28,12 +21,11 @@ pub struct Comparison<'o> {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Disagreement {
     pub mismatch: Mismatch,
-    /// Values that are unknown and could make the operator true, as texts for a message. If there are none, the
-    /// operator is false.
-    pub unknowns: BTreeSet<String>,
+    /// The unknown values that could make the operator true. If there are none, the operator is false.
+    pub unknowns: BTreeSet<UnknownValue>,
 }
 
-impl<'f> ArrayWeights<'f> {
+impl ArrayWeights<'_> {
     /// Prepares comparisons with an operator, whose names must be those given to [`ArrayWeights::new`].
     ///
     /// # Errors
@@ -210,138 +202,6 @@ impl<'f> ArrayWeights<'f> {
             }
         }
         self.structure.hidden_factor.clone().map_or(Ok(None), Err)
-    }
-
-    /// Returns the unknown values in the unmatched groups, if some choice of them gives the unmatched terms.
-    fn decisive_unknowns(
-        &self,
-        sums: &PartialSums<'_>,
-        weights: &Groups<'f>,
-        mismatch: &Mismatch,
-    ) -> Option<BTreeSet<String>> {
-        let unmatched = weights.groups.iter().filter(|group| mismatch.groups.contains(&group.merged));
-        let stated = |group: &WrittenGroup| group.merged.factor.restricted_to(&self.names.factors);
-        let classes =
-            BTreeSet::from_iter(mismatch.terms.iter().map(|term| term.names.restricted_to(&self.names.factors)));
-        let class_of = |names: &NamedFactors| {
-            let terms = mismatch.terms.iter().filter(|term| term.names.restricted_to(&self.names.factors) == *names);
-            (sums.weights_of(terms), Vec::from_iter(unmatched.clone().filter(|group| stated(group) == *names)))
-        };
-        let mut variables = BTreeSet::new();
-        if unmatched.clone().all(|group| classes.contains(&stated(group))) {
-            for (specified, groups) in classes.iter().map(class_of) {
-                variables.extend(self.adjustable_variables(&specified?, &groups, weights)?);
-            }
-        } else if unmatched.clone().all(|group| stated(group).is_empty()) {
-            // Weights without a known value may include the stated factors, and so may the argument of a set-up
-            // routine. If nothing divides the weights, an unknown scalar may be the reciprocal of a stated divisor, and
-            // an array may hold any stated factor.
-            let groups = Vec::from_iter(unmatched.clone());
-            variables = self.adjustable_variables(&mismatch.specified, &groups, weights).unwrap_or_default();
-            let divisors =
-                || groups.iter().flat_map(|group| group.merged.factor.powers()).filter(|(_, power)| *power < 0);
-            let (has_no_divisor, has_spacing) =
-                (divisors().next().is_none(), divisors().any(|(name, _)| is_spacing(name)));
-            let states_divisor = !self.names.by_direction[1].is_empty();
-            #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor has no part that is unknown")]
-            let may_hold_factor = |&variable: &Variable| match weights.factors[variable as usize] {
-                Factor::Symbol(text, _) | Factor::Field(_, text)
-                    if states_divisor && !has_spacing && is_reciprocal_spacing(text) =>
-                {
-                    true
-                }
-                Factor::Symbol(text, _) => {
-                    has_no_divisor && self.names.by_direction[0].is_empty() && text != LOOP_VARIABLE
-                }
-                Factor::Field(field, _) => has_no_divisor && !self.is_field_of_array(field),
-                Factor::Opaque(name, _) => {
-                    name == CHOICE || has_no_divisor && ["merge", CONDITIONAL, CONSTRUCTOR].contains(&name)
-                }
-                Factor::Argument(..) => true,
-                _ => false,
-            };
-            let used = groups.iter().flat_map(|group| group.monomial.variables());
-            variables.extend(used.filter(may_hold_factor).filter(|_| mismatch.actual == mismatch.specified));
-        }
-        // A total may start with the term of the central element.
-        let is_centre = |point: &Point| point.iter().all(|offset| *offset == 0);
-        let lacks_centre = !self.reads.iter().any(|read| is_centre(&read.offsets))
-            && mismatch.actual.minus(&mismatch.specified)?.entries().map(|(point, _)| is_centre(&point)).eq([true]);
-        if lacks_centre && self.formula.used_nodes().any(|(_, node)| node.operation == Operation::Symbol(START.into()))
-        {
-            return Some(BTreeSet::from(["the total before the loop".to_owned()]));
-        }
-        #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor is quoted")]
-        let text = |variable: Variable| match weights.factors[variable as usize] {
-            Factor::Opaque(CHOICE, _) => Some("a scalar that is set in several branches".to_owned()),
-            Factor::Opaque(name, _) => Some(opaque_text(name)),
-            Factor::Sum(_) => Some("a sum in a denominator".to_owned()),
-            ref factor => Some(format!("'{}'", factor.text()?)),
-        };
-        Some(variables.into_iter().filter_map(text).collect())
-    }
-
-    /// Returns the unknown values that can be chosen so that some groups add up to `specified`. An unknown factor of a
-    /// single group is taken to contain neither a sign, nor a number beside one that the code has.
-    fn adjustable_variables(
-        &self,
-        specified: &Weights,
-        groups: &[&WrittenGroup],
-        weights: &Groups<'f>,
-    ) -> Option<BTreeSet<Variable>> {
-        #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor is known only if it is stated")]
-        let is_known = |variable: Variable| match weights.factors[variable as usize] {
-            Factor::Literal(_)
-            | Factor::Rounded(..)
-            | Factor::Named(..)
-            | Factor::WholeSum(..)
-            | Factor::Symbol(LOOP_VARIABLE | "", _)
-            | Factor::Field(_, "") => true,
-            Factor::Field(field, _) if self.is_field_of_array(field) => true,
-            ref factor => {
-                factor.text().is_some_and(|text| self.names.factors.iter().any(|name| name.eq_ignore_ascii_case(&text)))
-            }
-        };
-        let unknown_part = |group: &WrittenGroup| group.monomial.without(|variable, _| is_known(variable));
-        let parts: Vec<Monomial> = groups.iter().map(|group| unknown_part(group)).collect();
-        if let [group] = groups {
-            let ratio = group.merged.weights.ratio_to(specified)?;
-            let lacks_number =
-                ratio > Rational::ONE && group.merged.weights.are_coprime_integers() && !group.has_gradient;
-            return Some(parts[0].variables().collect())
-                .filter(|variables: &BTreeSet<_>| lacks_number && !variables.is_empty());
-        }
-        let is_common =
-            |variable: Variable| parts.iter().all(|part| part.exponent(variable) == parts[0].exponent(variable));
-        let distinguishing_variables =
-            |part: &Monomial| Vec::from_iter(part.variables().filter(|&variable| !is_common(variable)));
-        let (mut rest, mut basis, mut names) = (specified.clone(), Vec::new(), Vec::new());
-        for (index, (group, part)) in groups.iter().zip(&parts).enumerate() {
-            let group_weights = &group.merged.weights;
-            match parts[..index].iter().position(|other| other == part) {
-                // Only known values separate the two groups, so another reading decides.
-                Some(other) => drop(groups[other].merged.weights.ratio_to(group_weights)?),
-                None if *part == Monomial::default() => rest = rest.minus(group_weights)?,
-                None => {
-                    basis.push(group_weights);
-                    let texts = distinguishing_variables(part)
-                        .into_iter()
-                        .map(|variable| weights.factors[variable as usize].text());
-                    names.push(BTreeSet::from_iter(texts));
-                }
-            }
-        }
-        // An independent group that the result does not need is a further term, unless it is one entry of a table.
-        let is_needed = |index: usize| {
-            let others = [&basis[..index], &basis[index + 1..]].concat();
-            !rest.is_combination_of(&others, 0.0) || basis[index].is_combination_of(&others, 0.0)
-        };
-        let needed_names =
-            BTreeSet::from_iter((0..basis.len()).filter(|&index| is_needed(index)).map(|index| &names[index]));
-        (!basis.is_empty()
-            && rest.is_combination_of(&basis, 0.0)
-            && names.iter().all(|texts| needed_names.contains(texts)))
-        .then(|| parts.iter().flat_map(distinguishing_variables).collect())
     }
 }
 

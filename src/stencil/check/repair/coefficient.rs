@@ -75,7 +75,7 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
         edits = formula.name_repairs(&powers, &grid_formula.samples, source, is_repaired);
     }
     // A written sign or number is a likelier slip than a whole term that lacks its sign.
-    let is_token = |edit: &TokenEdit| !edit.clause.ends_with("negated");
+    let is_token = |edit: &TokenEdit| !edit.negates_term;
     if edits.iter().any(is_token) {
         edits.retain(is_token);
     }
