@@ -51,6 +51,7 @@ pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> 
     };
     let grids = sum.operators().filter_map(|operator| Some(&*operator.grid.as_ref()?.array));
     let name = sum.names().into_iter().chain(grids).map(base_name).find(|name| is_unknown(name))?;
+
     let message = format!("The operator names '{name}', which is not a variable here");
     let mut finding = finding(tree, &rules::MALFORMED_SPECIFICATION, whole_span(&claim.attached.text), message);
     let distance = |candidate: &&String| strsim::osa_distance(candidate, &name.to_ascii_lowercase());
@@ -78,30 +79,38 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
     if let Some(sentence) = operator.and_then(|operator| factor_fault(&operator.names(), mismatch)) {
         return finding.add_remark(sentence);
     }
-    let label = |group: &WeightGroup| {
-        let is_distinguishing =
-            |(name, power): &(&str, i32)| groups.iter().any(|other| other.factor.power(name) != *power);
-        let distinguishing_factor: NamedFactors = group.factor.powers().filter(is_distinguishing).collect();
-        if distinguishing_factor.is_empty() {
-            "code".to_owned()
-        } else {
-            format!("code, times {}", distinguishing_factor.applied_to("1"))
-        }
-    };
-    let labels: Vec<String> = groups.iter().take(MAX_GROUPS).map(label).collect();
+
+    let labels: Vec<String> = groups.iter().take(MAX_GROUPS).map(|group| row_label(group, groups)).collect();
     // If all terms agree, the table shows only what the code has besides.
-    let mut rows = Vec::from_iter((!terms.is_empty()).then_some(("specified", specified)));
+    let mut rows = Vec::new();
+    if !terms.is_empty() {
+        rows.push(("specified", specified));
+    }
     rows.extend(labels.iter().zip(groups).map(|(label, group)| (label.as_str(), &group.weights)));
-    rows.extend(groups.is_empty().then_some(("code", actual)));
+    if groups.is_empty() {
+        rows.push(("code", actual));
+    }
     finding.add_table(weight_table(&rows));
     if groups.len() > MAX_GROUPS {
         finding.add_remark(format!("The table shows {MAX_GROUPS} of the code's {} terms", groups.len()));
     }
+
     let grid = terms.iter().flat_map(|term| &term.operators).find_map(|operator| grid_text(operator, mismatch.trial));
     match grid {
         Some(grid) => finding.add_remark(format!("These are the weights on a stretched grid on which {grid}")),
         None if disagreement.unknowns.is_empty() => finding.add_remark(diagnosis(mismatch)),
         None => {}
+    }
+}
+
+/// Returns the label of a group in a table of weights, with the factors that distinguish it from the other groups.
+fn row_label(group: &WeightGroup, groups: &[WeightGroup]) -> String {
+    let is_distinguishing = |(name, power): &(&str, i32)| groups.iter().any(|other| other.factor.power(name) != *power);
+    let distinguishing_factor: NamedFactors = group.factor.powers().filter(is_distinguishing).collect();
+    if distinguishing_factor.is_empty() {
+        "code".to_owned()
+    } else {
+        format!("code, times {}", distinguishing_factor.applied_to("1"))
     }
 }
 
@@ -121,14 +130,14 @@ fn factor_fault(names: &[&str], Mismatch { terms, specified, groups, actual, .. 
     if !is_uniform || actual != specified || group.factor.restricted_to(names) == term.names.restricted_to(names) {
         return None;
     }
+
     // Only the divisors are shown if the fault is in them.
     let is_divided =
         term.names.powers().all(|(_, power)| power < 0) && names.iter().all(|name| group.factor.power(name) <= 0);
     let divisor = |factor: &NamedFactors| {
         let divisors = factor.powers().filter(|(_, power)| *power < 0).map(|(name, power)| (name, -power));
-        Some(NamedFactors::from_iter(divisors))
-            .filter(|divisors| !divisors.is_empty())
-            .map(|divisors| divisors.applied_to("1"))
+        let divisors = NamedFactors::from_iter(divisors);
+        if divisors.is_empty() { None } else { Some(divisors.applied_to("1")) }
     };
     Some(match (divisor(&group.factor), divisor(&term.names)) {
         (Some(found), Some(wanted)) if is_divided => {
@@ -150,6 +159,7 @@ pub(crate) fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
     if points.len() > MAX_COLUMNS && rows.len() > 1 {
         points.retain(|point| rows.iter().any(|(_, weights)| weights.get(point) != rows[0].1.get(point)));
     }
+
     let offset_text =
         |point: &Point| match Vec::from_iter(dimensions.iter().map(|&dimension| signed(point[dimension])))[..] {
             [] => "0".to_owned(),
@@ -162,6 +172,7 @@ pub(crate) fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
         [heading.as_str()].into_iter().chain(rows.iter().map(|(label, _)| *label)).map(str::to_owned).collect();
     let width = lines.iter().map(String::len).max().unwrap_or(0);
     lines.iter_mut().for_each(|line| *line = format!("{line:width$}"));
+
     for point in points.iter().take(MAX_COLUMNS) {
         let cells: Vec<String> = [offset_text(point)]
             .into_iter()
@@ -170,7 +181,9 @@ pub(crate) fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
         let width = cells.iter().map(String::len).max().unwrap_or(0);
         lines.iter_mut().zip(cells).for_each(|(line, cell)| *line += &format!("  {cell:>width$}"));
     }
-    lines.iter_mut().filter(|_| points.len() > MAX_COLUMNS).for_each(|line| *line += "  …");
+    if points.len() > MAX_COLUMNS {
+        lines.iter_mut().for_each(|line| *line += "  …");
+    }
     lines
 }
 
@@ -231,9 +244,14 @@ fn consistency_fault(terms: &[Term], specified: &Weights, actual: &Weights) -> O
         };
         return Some(format!("The weights add up to {total}, {consequence}"));
     }
+
     let [Term { operators, .. }] = terms else { return None };
     let [operator] = &operators[..] else { return None };
-    let dimension = Some(operator.dimension - 1).filter(|&dimension| actual.shifted_dimensions() == [dimension])?;
+    let dimension = operator.dimension - 1;
+    if actual.shifted_dimensions() != [dimension] {
+        return None;
+    }
+
     let coefficients = |k| {
         Some((
             k,

@@ -48,26 +48,25 @@ impl Formula {
     /// the weights of a formula are wrong.
     pub fn repairs(&self, mut error: impl FnMut(&Formula) -> Option<Weights>) -> Vec<CoefficientChange> {
         let mut changes: Vec<CoefficientChange> = self.sign_changes().collect();
-        let Some((point, old_error)) =
-            error(self).and_then(|weights| weights.entries().next()).filter(|_| !changes.is_empty())
-        else {
+        let Some((point, old_error)) = error(self).and_then(|weights| weights.entries().next()) else {
             return Vec::new();
         };
+        if changes.is_empty() {
+            return changes;
+        }
+
         let mut error_after =
             |change: &CoefficientChange| error(&self.with_coefficient(change.node, change.coefficient));
         let numbers = self.used_nodes().filter(|(_, node)| node.operation == Operation::Number && !node.is_foreign);
         for (node, number) in numbers {
-            // The error is nearly always a linear function of the number or of its reciprocal, which two values fix.
-            let mut solutions = || {
-                let doubled = CoefficientChange { node, coefficient: number.coefficient.times(2.into())? };
-                let ratio = old_error.over(error_after(&doubled)?.get(&point).plus(-old_error)?)?;
-                let divisor = Rational::ONE.plus(ratio.over(2.into())?)?;
-                Some([number.coefficient.times(Rational::ONE.plus(-ratio)?), number.coefficient.over(divisor)])
-            };
+            let Some(doubled) = number.coefficient.times(2.into()) else { continue };
+            let Some(new_error) = error_after(&CoefficientChange { node, coefficient: doubled }) else { continue };
+            let solutions = zeros_of_error(number.coefficient, old_error, new_error.get(&point));
             let has_same_sign = |value: &Rational| value.numer().signum() == number.coefficient.numer().signum();
-            let values = solutions().into_iter().flatten().flatten().filter(has_same_sign);
+            let values = solutions.into_iter().flatten().flatten().filter(has_same_sign);
             changes.extend(values.map(|coefficient| CoefficientChange { node, coefficient }));
         }
+
         changes.dedup();
         changes.retain(|change| error_after(change).is_some_and(|weights| weights.is_empty()));
         changes
@@ -82,60 +81,54 @@ impl Formula {
         source: &Prescanned,
         mut is_repaired: impl FnMut(&Formula) -> bool,
     ) -> Vec<TokenEdit> {
-        let old_name = |node: &Node| {
-            let base = if let Operation::Product(factors) = &node.operation
-                && let [(base, _)] = factors[..]
-            {
-                &self.nodes[base]
-            } else {
-                node
-            };
-            name_in(base, samples).filter(|_| base.literal == 0.0).map(|name| base_name(name).to_ascii_lowercase())
-        };
-        let resembles = |old: &str, new: &str| {
-            let [old, new] = [old, new].map(last_name);
-            2 * strsim::levenshtein(&old, &new) <= old.len().max(new.len())
-        };
+        if limits::exceeds!(self.nodes.len(), MAX_NODES) {
+            return Vec::new();
+        }
+
         let replacements =
             BTreeSet::from_iter(powers.iter().flat_map(|&(name, power)| [(name, 1), (name, power.abs())]));
         let mut edits: Vec<TokenEdit> = Vec::new();
-        let is_small = !limits::exceeds!(self.nodes.len(), MAX_NODES);
-        for (id, node) in self.used_nodes().filter(|(_, node)| is_small && !node.is_foreign) {
+        for (id, node) in self.used_nodes().filter(|(_, node)| !node.is_foreign) {
             let old = String::from_utf8_lossy(source.texts.bytes(node.span));
             let is_written = |name: &String| old.to_ascii_lowercase().starts_with(name);
-            let Some(old_name) = old_name(node).filter(is_written) else { continue };
+            let Some(old_name) = self.factor_name(node, samples).filter(is_written) else { continue };
             // If another name is enough, its power need not be marked too.
-            let is_marked = edits.iter().any(|edit| node.span.encloses(edit.span));
-            let Some(&(name, power)) = replacements
-                .iter()
-                .filter(|(name, _)| !is_marked && resembles(&old_name, name))
-                .find(|&&(name, power)| is_repaired(&self.with_power(id, name, power)))
-            else {
-                continue;
-            };
-            let new = if power == 1 { name.to_owned() } else { format!("{name}**{power}") };
-            if old.replace(' ', "").eq_ignore_ascii_case(&new) {
+            if edits.iter().any(|edit| node.span.encloses(edit.span)) {
                 continue;
             }
-            let shown = if old.contains('(') && !name.contains('(') {
-                format!("an element of '{new}'")
-            } else {
-                format!("'{new}'")
-            };
-            let (label, clause) = (format!("should be {shown}"), format!("'{old}' is changed to {shown}"));
-            // The operator may not say which subscripts the other array needs.
-            let replacement = (!old.contains('(') || name.contains('(')).then_some(new);
-            edits.push(TokenEdit { span: node.span, replacement, label, clause, negates_term: false });
+
+            let mut similar = replacements.iter().filter(|(name, _)| resembles(&old_name, name));
+            let repair = similar.find(|&&(name, power)| is_repaired(&self.with_power(id, name, power)));
+            if let Some(&(name, power)) = repair {
+                edits.extend(name_edit(node.span, &old, name, power));
+            }
         }
         edits
     }
 
+    /// Returns the lower-case name in a factor such as `dx`, `dx(i)` or `dx**2`. A literal has none.
+    fn factor_name(&self, node: &Node, samples: &IndexSlice<ElementId, [Sample]>) -> Option<String> {
+        let base = if let Operation::Product(factors) = &node.operation
+            && let [(base, _)] = factors[..]
+        {
+            &self.nodes[base]
+        } else {
+            node
+        };
+        if base.literal != 0.0 {
+            return None;
+        }
+        Some(base_name(name_in(base, samples)?).to_ascii_lowercase())
+    }
+
     /// Returns the formula with a power of a name in place of one operation.
     fn with_power(&self, id: NodeId, name: &str, power: i32) -> Formula {
-        let has_name = |node: &&Node| matches!(&node.operation, Operation::Symbol(text) | Operation::Named(text, _) if text.eq_ignore_ascii_case(name));
+        let has_name = |node: &&Node| node.name().is_some_and(|text| text.eq_ignore_ascii_case(name));
         let identity = self.nodes.iter().find(has_name).map_or(0, |node| node.identity);
         let symbol =
             Node { identity, ..Node::new(Operation::Symbol(name.to_ascii_lowercase().into()), Span::default(), false) };
+
+        // An operand must come before its use, so the symbol becomes the first node.
         let shifted = self.nodes.iter().map(|node| node.with_operands(|operand| operand + 1));
         let mut changed = Formula { nodes: [symbol].into_iter().chain(shifted).collect() };
         changed.nodes[id + 1].operation = Operation::Product(smallvec![(NodeId::new(0), power)]);
@@ -152,10 +145,12 @@ impl Formula {
         if change.coefficient != -node.coefficient {
             return number_edit(node.span, &text, change.coefficient * change.coefficient.numer().signum());
         }
+
         let characters = (statement.start as usize..statement.end as usize)
             .map(|index| (source.cooked[index], source.origins[index]));
         let mut before: Vec<(u8, u32)> = characters.take_while(|&(_, origin)| origin != node.span.start).collect();
         before.retain(|(byte, _)| !byte.is_ascii_whitespace());
+
         let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
         let is_written = |sign: u8, origin: u32| source.texts.bytes(Span::new(origin, origin + 1)) == [sign];
         let sign_edit = |origin: u32, replacement: String, label, clause| TokenEdit {
@@ -191,6 +186,40 @@ impl Formula {
     }
 }
 
+/// Returns two values of a number at which the error of a weight may vanish, given the errors with that number and with
+/// its double. The error is nearly always linear in the number, as in `8*a(i)`, or in its reciprocal, as in `a(i)/12`.
+fn zeros_of_error(number: Rational, error: Rational, error_if_doubled: Rational) -> Option<[Option<Rational>; 2]> {
+    let ratio = error.over(error_if_doubled.plus(-error)?)?;
+    let as_multiplier = number.times(Rational::ONE.plus(-ratio)?);
+    let as_divisor = number.over(Rational::ONE.plus(ratio.over(2.into())?)?);
+    Some([as_multiplier, as_divisor])
+}
+
+/// Returns whether two names differ in at most half of their letters, as `dx` and `dy` do.
+fn resembles(old: &str, new: &str) -> bool {
+    let [old, new] = [old, new].map(last_name);
+    2 * strsim::levenshtein(&old, &new) <= old.len().max(new.len())
+}
+
+/// Returns the edit that replaces the text `old` with a power of a name, unless that changes nothing.
+fn name_edit(span: Span, old: &str, name: &str, power: i32) -> Option<TokenEdit> {
+    let new = if power == 1 { name.to_owned() } else { format!("{name}**{power}") };
+    if old.replace(' ', "").eq_ignore_ascii_case(&new) {
+        return None;
+    }
+
+    // The operator may not say which subscripts the other array needs.
+    let lacks_subscripts = old.contains('(') && !name.contains('(');
+    let shown = if lacks_subscripts { format!("an element of '{new}'") } else { format!("'{new}'") };
+    Some(TokenEdit {
+        span,
+        replacement: if lacks_subscripts { None } else { Some(new) },
+        label: format!("should be {shown}"),
+        clause: format!("'{old}' is changed to {shown}"),
+        negates_term: false,
+    })
+}
+
 /// Returns the edit that gives a literal or a named constant another magnitude. A literal keeps its kind.
 fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
     let (mantissa, suffix) = text
@@ -199,6 +228,7 @@ fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
     if !is_real && !value.is_integer() {
         return None;
     }
+
     let has_scale =
         suffix.split('_').next().is_some_and(|exponent| exponent.contains(|digit| ('1'..='9').contains(&digit)));
     let point = if !value.is_integer() || !mantissa.contains('.') {
@@ -208,9 +238,10 @@ fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
     } else {
         ".0"
     };
-    let replacement = decimal_text(value)
-        .filter(|_| !mantissa.is_empty() && !has_scale)
-        .map(|digits| format!("{digits}{point}{suffix}"));
+    // A named constant has no digits to replace, and those of `1.25e-1` are not its value.
+    let digits = if mantissa.is_empty() || has_scale { None } else { decimal_text(value) };
+    let replacement = digits.map(|digits| format!("{digits}{point}{suffix}"));
+
     let new_text =
         replacement.as_ref().map_or(value.to_string().replace('/', "./"), |replacement| format!("'{replacement}'"));
     Some(TokenEdit {

@@ -39,17 +39,19 @@ impl ArrayDefinition {
     /// Returns the text that a reference in the definition has for the element with the given subscripts: `dz(k+1)` for
     /// `dz(m)` in the definition of `rdz(m)`, given `k+1`. The subscripts are `?` if one cannot be translated.
     fn translated(&self, reference: &str, subscripts: &str) -> String {
-        let index = |text: &str| {
-            if let ("", _) = split_index(text)? {
-                return Some(text.to_owned());
-            }
-            let (dimension, distance) = self.distance_from_left(text)?;
-            let (name, start) = split_index(subscripts.split(',').nth(dimension)?)?;
-            Some(index_text(name, start.checked_add(distance)?))
-        };
+        let index = |text| self.translated_subscript(text, subscripts);
         let list = reference.strip_suffix(')').and_then(|rest| rest.split_once('('));
         let indices: Option<Vec<String>> = list.and_then(|(_, list)| list.split(',').map(index).collect());
         format!("{}({})", base_name(reference), indices.map_or("?".to_owned(), |indices| indices.join(",")))
+    }
+
+    fn translated_subscript(&self, text: &str, subscripts: &str) -> Option<String> {
+        if let ("", _) = split_index(text)? {
+            return Some(text.to_owned());
+        }
+        let (dimension, distance) = self.distance_from_left(text)?;
+        let (name, start) = split_index(subscripts.split(',').nth(dimension)?)?;
+        Some(index_text(name, start.checked_add(distance)?))
     }
 
     /// Returns the position that a reference in the definition has for one `element` of the defined array, if all its
@@ -87,12 +89,13 @@ fn add_sample(samples: &mut IndexVec<ElementId, Sample>, sample: Sample) -> Elem
 /// Splits a subscript such as `k+1` into its name, which is empty for a number, and its offset.
 fn split_index(text: &str) -> Option<(&str, i64)> {
     let has_name = text.starts_with(char::is_alphabetic);
-    let end = if has_name {
-        text.find(|character: char| !character.is_alphanumeric() && character != '_').unwrap_or(text.len())
-    } else {
-        0
-    };
-    Some((&text[..end], if end == text.len() && has_name { 0 } else { text[end..].parse().ok()? }))
+    if !has_name {
+        return Some(("", text.parse().ok()?));
+    }
+    match text.find(|character: char| !character.is_alphanumeric() && character != '_') {
+        Some(end) => Some((&text[..end], text[end..].parse().ok()?)),
+        None => Some((text, 0)),
+    }
 }
 
 impl ArrayWeights<'_> {
@@ -102,36 +105,53 @@ impl ArrayWeights<'_> {
         &self,
         definitions: &ArrayDefinitions,
     ) -> Option<(Formula, IndexVec<ElementId, Sample>)> {
-        let (mut nodes, mut samples) = (IndexVec::<NodeId, Node>::new(), self.samples.to_vec());
-        let (mut copies, mut values) = (IndexVec::<NodeId, NodeId>::new(), FxHashMap::default());
+        let mut nodes = IndexVec::<NodeId, Node>::new();
+        let mut samples = self.samples.to_vec();
+        let mut copies = IndexVec::<NodeId, NodeId>::new();
+        let mut values = FxHashMap::default();
         for original in &self.formula.nodes {
             let node = original.with_operands(|operand| copies[operand]);
-            let element = node
-                .element()
-                .filter(|&element| !self.is_listed(element) && !self.names.mentions(&self.samples[element].array));
-            let Some((element, definition)) =
-                element.and_then(|element| Some((element, definitions.get(&self.samples[element].field)?.as_ref()?)))
-            else {
+            let Some((element, definition)) = self.defined_coefficient(&node, definitions) else {
                 copies.push(nodes.push(node));
                 continue;
             };
+
+            // The elements of an array share one frozen definition, unless the operator tells `dz(k)` from `dz(k+1)`.
             let sample @ Sample { array, field, offsets, .. } = &self.samples[element];
             let is_exact =
                 definition.formula.nodes.iter().filter_map(Node::name).any(|text| self.needs_subscripts(text));
             let value = *values
                 .entry((field, is_exact.then_some(offsets)))
                 .or_insert_with(|| self.add_definition(definition, sample, node.span, &mut nodes, &mut samples));
-            let mut factors = smallvec![(
-                nodes.push(Node::new(Operation::Named(array.to_ascii_lowercase().into(), value), node.span, false)),
-                1
-            )];
+
+            let named = Node::new(Operation::Named(array.to_ascii_lowercase().into(), value), node.span, false);
+            let mut factors = smallvec![(nodes.push(named), 1)];
+            // A field without a name keeps `gain(i+1) - gain(i)` from cancelling.
             if !is_exact && self.samples.iter().any(|other| other.field == *field && other.offsets != *offsets) {
                 factors.push((nodes.push(Node::new(Operation::Element(element), node.span, false)), 1));
                 samples[element].array = "".into();
             }
             copies.push(nodes.push(Node { operation: Operation::Product(factors), ..node }));
         }
-        (!values.is_empty() && !limits::exceeds!(nodes.len(), 2 * MAX_NODES)).then_some((Formula { nodes }, samples))
+
+        if values.is_empty() || limits::exceeds!(nodes.len(), 2 * MAX_NODES) {
+            return None;
+        }
+        Some((Formula { nodes }, samples))
+    }
+
+    /// Returns the element that a node is, with its definition, if it is a coefficient that the operator does not name.
+    fn defined_coefficient<'d>(
+        &self,
+        node: &Node,
+        definitions: &'d ArrayDefinitions,
+    ) -> Option<(ElementId, &'d ArrayDefinition)> {
+        let element = node.element()?;
+        let sample = &self.samples[element];
+        if self.is_listed(element) || self.names.mentions(&sample.array) {
+            return None;
+        }
+        Some((element, definitions.get(&sample.field)?.as_ref()?))
     }
 
     /// Returns whether the operator tells the elements of an array apart.
@@ -162,7 +182,9 @@ impl ArrayWeights<'_> {
                     copy.operation = element.map_or_else(|| Operation::Symbol(translated.into()), Operation::Element);
                     copy.identity = 0;
                 } else if is_frozen && text.contains('(') && definition.translated(text, "?").ends_with("(?)") {
-                    (copy.operation, copy.identity) = (Operation::Symbol(base_name(text).into()), 0);
+                    // `rho(i)` and `rho(i+1)` become the one symbol `rho`, but `dl(1)` keeps its subscript.
+                    copy.operation = Operation::Symbol(base_name(text).into());
+                    copy.identity = 0;
                 }
             }
             nodes.push(copy);

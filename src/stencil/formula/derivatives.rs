@@ -94,10 +94,17 @@ impl<'f> Derivatives<'f> {
         let result = Derivatives { by_element: FxHashMap::default(), factors: Vec::new(), rounding: 0.0 };
         let (values, variables) = (index_vec![None; count], FxHashMap::default());
         let mut evaluation = Evaluation { array, reading, setting, values, variables, result, budget };
+
+        // Each node comes after its operands, so its derivative is complete when the backward pass reaches it.
         let mut derivatives: IndexVec<NodeId, Option<Polynomial>> = index_vec![None; count];
-        derivatives.last_mut().into_iter().for_each(|result| *result = Some(Polynomial::constant(Rational::ONE)));
+        if let Some(result) = derivatives.last_mut() {
+            *result = Some(Polynomial::constant(Rational::ONE));
+        }
         for (id, node) in array.formula.nodes.iter_enumerated().rev() {
-            let Some(outer) = derivatives[id].take().filter(|_| array.structure.roles[id].varies) else { continue };
+            let Some(outer) = derivatives[id].take() else { continue };
+            if !array.structure.roles[id].varies {
+                continue;
+            }
             let outer = outer.scaled(node.coefficient).ok_or(Obstacle::TooLarge)?;
             evaluation.propagate(id, outer, &mut |operand, derivative| {
                 derivatives[operand] = Some(match derivatives[operand].take() {
@@ -107,6 +114,7 @@ impl<'f> Derivatives<'f> {
                 Ok(())
             })?;
         }
+
         let mut result = evaluation.result;
         if setting.uses_all_literals {
             result.insert_literals().ok_or(Obstacle::TooLarge)?;
@@ -114,35 +122,43 @@ impl<'f> Derivatives<'f> {
         Ok(result)
     }
 
+    /// Returns the value of a variable that is a rounded literal. A literal that is not a simple fraction stays a
+    /// symbol if it multiplies all weights, as in `9.80665*(h(i+1) - h(i))`.
+    fn literal_to_insert(&self, variable: Variable) -> Option<f64> {
+        let Factor::Rounded(text, bits) = self.factors[variable as usize] else { return None };
+        if text.is_some() && self.has_one_power(variable) { None } else { Some(f64::from_bits(bits)) }
+    }
+
+    /// Returns whether a variable has the same power in all terms.
+    fn has_one_power(&self, variable: Variable) -> bool {
+        let mut powers = self.by_element.values().flatten().map(|(monomial, _)| monomial.exponent(variable));
+        powers.next().is_some_and(|first| powers.all(|power| power == first))
+    }
+
     /// Replaces the rounded literals by their values. Returns `None` if a number gets too large.
     fn insert_literals(&mut self) -> Option<()> {
         let mut errors: FxHashMap<(ElementId, Monomial), f64> = FxHashMap::default();
-        let is_common = |variable: Variable| {
-            let mut powers = self.by_element.values().flatten().map(|(monomial, _)| monomial.exponent(variable));
-            powers.next().is_some_and(|first| powers.all(|power| power == first))
-        };
-        let literal = |(variable, factor): (Variable, &Factor<'_>)| {
-            let Factor::Rounded(text, bits) = *factor else { return None };
-            (text.is_none() || !is_common(variable)).then(|| f64::from_bits(bits))
-        };
-        let literals = Vec::from_iter((0..).zip(&self.factors).map(literal));
+        let variables = 0..self.factors.len() as Variable;
+        let literals = Vec::from_iter(variables.map(|variable| self.literal_to_insert(variable)));
         for (&element, terms) in &mut self.by_element {
             for (monomial, weight) in terms {
                 let mut relative_error = 0.0;
-                for (variable, literal) in
-                    monomial.variables().filter_map(|variable| Some((variable, literals[variable as usize]?)))
-                {
+                for variable in monomial.variables() {
+                    let Some(literal) = literals[variable as usize] else { continue };
                     let exponent = monomial.exponent(variable);
                     *weight = weight.times(literal_value(literal)?.power(exponent)?)?;
                     relative_error += f64::from(exponent.abs()) * last_place(literal) / literal;
                 }
+
                 let infinitesimal = monomial.infinitesimal;
                 *monomial = monomial.without(|variable, _| literals[variable as usize].is_some());
                 monomial.infinitesimal = infinitesimal;
+
                 let magnitude = (*weight.numer() as f64 / *weight.denom() as f64).abs();
                 *errors.entry((element, monomial.clone())).or_default() += relative_error * magnitude;
             }
         }
+
         self.rounding = errors.into_values().fold(0.0, f64::max);
         Some(())
     }
@@ -161,34 +177,13 @@ impl<'f> Evaluation<'_, 'f> {
         let inside = |text: String| Obstacle::Inside(text, *span);
         match operation {
             Operation::Element(element) if array.is_listed(*element) => {
-                drop(self.result.by_element.insert(*element, outer.terms().to_vec()))
+                self.result.by_element.insert(*element, outer.terms().to_vec());
             }
             Operation::Element(_) => self.freeze(&outer, || Obstacle::InnerLoop(*span))?,
             Operation::Sum(terms) => {
                 terms.iter().filter(|&&term| roles[term].varies).try_for_each(|&term| add(term, outer.clone()))?;
             }
-            Operation::Product(factors) => {
-                for (index, &(factor, exponent)) in factors.iter().enumerate().filter(|(_, (id, _))| roles[*id].varies)
-                {
-                    let mut others = factors[..index].iter().chain(&factors[index + 1..]);
-                    let cofactor = others.try_fold(outer.clone(), |product, &(other, exponent)| {
-                        self.times_power(product, other, exponent)
-                    });
-                    let cofactor = cofactor.ok_or(Obstacle::TooLarge)?;
-                    if exponent < 0 && roles[factor].has_varying_sum {
-                        let span = array.formula.nodes[factor].span;
-                        self.freeze(&cofactor, || Obstacle::Inside("a sum in a denominator".to_owned(), span))?;
-                        continue;
-                    }
-                    let derivative = self.times_power(cofactor, factor, exponent - 1);
-                    add(
-                        factor,
-                        derivative
-                            .and_then(|power| power.scaled(i128::from(exponent).into()))
-                            .ok_or(Obstacle::TooLarge)?,
-                    )?;
-                }
-            }
+            Operation::Product(factors) => self.apply_product_rule(factors, &outer, add)?,
             Operation::Named(name, _) if roles[id].is_stated => {
                 self.freeze(&outer, || inside(format!("the factor '{name}'")))?
             }
@@ -208,11 +203,46 @@ impl<'f> Evaluation<'_, 'f> {
         Ok(())
     }
 
+    /// Passes the derivative with respect to a product on to the factors that depend on the array.
+    fn apply_product_rule(
+        &mut self,
+        factors: &[(NodeId, i32)],
+        outer: &Polynomial,
+        add: &mut dyn FnMut(NodeId, Polynomial) -> Result<(), Obstacle>,
+    ) -> Result<(), Obstacle> {
+        for (index, &(factor, exponent)) in factors.iter().enumerate() {
+            let role = self.array.structure.roles[factor];
+            if !role.varies {
+                continue;
+            }
+
+            let mut cofactor = outer.clone();
+            for &(other, other_exponent) in factors[..index].iter().chain(&factors[index + 1..]) {
+                cofactor = self.times_power(cofactor, other, other_exponent).ok_or(Obstacle::TooLarge)?;
+            }
+
+            // The denominator of `(h(i+1) - h(i))/(h(i+1) + h(i))` can only be a coefficient.
+            if exponent < 0 && role.has_varying_sum {
+                let span = self.array.formula.nodes[factor].span;
+                self.freeze(&cofactor, || Obstacle::Inside("a sum in a denominator".to_owned(), span))?;
+                continue;
+            }
+
+            let power = self.times_power(cofactor, factor, exponent - 1).ok_or(Obstacle::TooLarge)?;
+            let derivative = power.scaled(i128::from(exponent).into()).ok_or(Obstacle::TooLarge)?;
+            add(factor, derivative)?;
+        }
+        Ok(())
+    }
+
     /// Checks that a value that depends on the array is only the coefficient of a difference of that array, as the
     /// first factor in `abs(u(i))*(u(i+1) - u(i))` is. Its own change then adds nothing to the weights on a uniform
     /// field. `cofactor` is everything that multiplies the value.
     fn freeze(&self, cofactor: &Polynomial, obstacle: impl FnOnce() -> Obstacle) -> Result<(), Obstacle> {
-        let is_slope_of_array = |variable: Variable| matches!(self.result.factors[variable as usize], Factor::Slope(field, _) if self.array.is_field_of_array(field));
+        let is_slope_of_array = |variable: Variable| {
+            let factor = &self.result.factors[variable as usize];
+            matches!(*factor, Factor::Slope(field, _) if self.array.is_field_of_array(field))
+        };
         let vanishes = |(monomial, _): &(Monomial, Rational)| {
             let mut multipliers = monomial.variables().filter(|&variable| monomial.exponent(variable) > 0);
             multipliers.any(is_slope_of_array) || monomial.infinitesimal.is_some_and(is_slope_of_array)
@@ -241,6 +271,7 @@ impl<'f> Evaluation<'_, 'f> {
         if let Some(value) = &self.values[id] {
             return Some(value.clone());
         }
+
         let (array, node) = (self.array, &self.array.formula.nodes[id]);
         let is_rounded = self.setting.uses_all_literals && last_place(node.literal) > 0.0;
         let value = match &node.operation {
@@ -264,7 +295,9 @@ impl<'f> Evaluation<'_, 'f> {
             Operation::Element(element) => self.element(*element)?,
             Operation::Sum(_) if self.is_whole(id) => {
                 let part = array.structure.roles[id].part;
-                self.symbol(Factor::WholeSum(part, (part.leading_zeros() == 0).then_some(id)))
+                // Several parts may share the last bit of a reading, and only their nodes distinguish them.
+                let is_last_bit = part.leading_zeros() == 0;
+                self.symbol(Factor::WholeSum(part, is_last_bit.then_some(id)))
             }
             Operation::Sum(terms) => {
                 let sum = terms.iter().try_fold(Polynomial::default(), |sum, &term| sum.plus(&self.value(term)?))?;
@@ -327,6 +360,8 @@ impl<'f> Evaluation<'_, 'f> {
         if sum.terms().len() == 1 {
             return Some(sum);
         }
+
+        // The denominators `a - b` and `b - a` share one symbol.
         let is_negative = sum.terms().iter().all(|(_, coefficient)| *coefficient < Rational::ZERO)
             || self.variables.contains_key(&Factor::Sum(sum.clone().scaled(-size.recip())?));
         let scale = if is_negative { -size } else { size };

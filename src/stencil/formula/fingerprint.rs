@@ -44,7 +44,7 @@ impl Formula {
                     .iter()
                     .fold(Value::ONE, |result, &(factor, exponent)| result * values[factor].power(exponent)),
                 Operation::Opaque(name, arguments) => {
-                    let expanded = is_comparing.then(|| self.expanded(name, arguments, &values)).flatten();
+                    let expanded = if is_comparing { self.expanded(name, arguments, &values) } else { None };
                     expanded.unwrap_or_else(|| opaque_value(name, identity, arguments, &values))
                 }
                 Operation::Named(_, definition) => values[*definition],
@@ -79,13 +79,16 @@ impl Formula {
         })
     }
 
-    /// Returns the greatest of some values, each times `factor`, unless there are too many.
-    fn greatest(&self, arguments: &[NodeId], factor: Rational, values: &Values) -> Option<Value> {
-        let (mut candidates, mut steps) = (Vec::new(), 0..8 * MAX_CANDIDATES);
+    /// Returns the distinct values of some arguments, each times `factor`, unless there are too many. Nested functions
+    /// are flattened, so that `max(a, max(b, c))` equals `max(a, b, c)`.
+    fn candidates(&self, arguments: &[NodeId], factor: Rational, values: &Values) -> Option<Vec<Value>> {
+        let mut candidates = Vec::new();
+        let mut steps_left = 8 * MAX_CANDIDATES;
         let mut pending: Vec<_> = arguments.iter().map(|&argument| (argument, factor)).collect();
         while let Some((id, outer_factor)) = pending.pop() {
             let Node { coefficient, operation, .. } = &self.nodes[id];
-            let factor = steps.next().and(outer_factor.times(*coefficient))?;
+            steps_left = steps_left.checked_sub(1)?;
+            let factor = outer_factor.times(*coefficient)?;
             let nested_name = if factor > Rational::ZERO { "max" } else { "min" };
             let is_nested = matches!(operation, Operation::Opaque(name, _) if generic_name(name) == nested_name);
             if is_nested || matches!(operation, Operation::Sum(terms) if terms.len() == 1) {
@@ -94,11 +97,19 @@ impl Formula {
                 candidates.push(Value::number(outer_factor) * values[id]);
             }
         }
+
         candidates.sort_unstable_by_key(|candidate| candidate.fingerprint());
         candidates.dedup_by_key(|candidate| candidate.fingerprint());
+        (1..=MAX_CANDIDATES).contains(&candidates.len()).then_some(candidates)
+    }
+
+    /// Returns the greatest of some values, each times `factor`, unless there are too many.
+    fn greatest(&self, arguments: &[NodeId], factor: Rational, values: &Values) -> Option<Value> {
+        let candidates = self.candidates(arguments, factor, values)?;
+
         // A candidate counts where it exceeds all others. It is measured from the mean, so that a common term can move
         // into the function or out of it.
-        let count = Some(candidates.len()).filter(|count| (1..=MAX_CANDIDATES).contains(count))?;
+        let count = candidates.len();
         let mean = candidates.iter().copied().reduce(Value::add)? * Value::number(Rational::new(1, count as i128));
         let mut greatest = mean;
         for &candidate in &candidates {

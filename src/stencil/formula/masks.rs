@@ -30,20 +30,19 @@ impl ArrayWeights<'_> {
         if limits::exceeds!(masks.len(), MAX_MASKS) {
             return Err(Obstacle::TooLarge);
         }
+
         let (mut settings, mut conditions) = (Vec::new(), Vec::new());
         for (mask, id) in masks {
             let [off, on] = [false, true].map(|value| self.reads_in(&self.with_settings(&[(mask, value)])));
-            let is_open = |reads: &BTreeSet<ElementId>, other: &BTreeSet<ElementId>| {
-                let (gained, lost) = (self.neighbours(&(reads - other)), self.neighbours(&(other - reads)));
-                other.is_subset(reads) || lost.is_subset(&gained) && lost != gained
-            };
-            match (is_open(&off, &on), is_open(&on, &off)) {
+            let open_value = match (self.is_open(&off, &on), self.is_open(&on, &off)) {
                 (true, true) => continue,
                 (false, false) => return Err(Obstacle::Mask(self.formula.nodes[id].span)),
-                (_, value) => settings.push((mask, value)),
-            }
+                (_, is_open_if_on) => is_open_if_on,
+            };
+            settings.push((mask, open_value));
+
             // Different tests of one array, such as `u > 0` and `u <= 0`, may exclude each other.
-            let test = (opaque_name(&self.formula.nodes[id]), settings.last().map(|setting| setting.1));
+            let test = (opaque_name(&self.formula.nodes[id]), open_value);
             let fields = self.structure.roles[id].fields;
             if conditions
                 .iter()
@@ -56,41 +55,68 @@ impl ArrayWeights<'_> {
         Ok((!settings.is_empty()).then(|| self.with_settings(&settings)))
     }
 
+    /// Returns whether the setting with `reads` is open, given the reads of the other setting. In
+    /// `merge(a(i+1), a(i), wet(i))` the true setting is open, because the false one only drops a neighbour.
+    fn is_open(&self, reads: &BTreeSet<ElementId>, other_reads: &BTreeSet<ElementId>) -> bool {
+        let gained = self.neighbours(&(reads - other_reads));
+        let lost = self.neighbours(&(other_reads - reads));
+        other_reads.is_subset(reads) || lost.is_subset(&gained) && lost != gained
+    }
+
     /// Returns the distinct masks, each with one of its nodes.
     fn masks(&self, definitions: &ArrayDefinitions) -> Vec<(Mask, NodeId)> {
-        let (nodes, one) = (&self.formula.nodes, Value::ONE.fingerprint());
-        let beside_one = |node: &Node, sign: i128| {
-            let Operation::Sum(terms) = &node.operation else { return None };
-            let [first, id] = terms[..] else { return None };
-            (self.uniform_values()[first].fingerprint() == one && nodes[id].coefficient == sign.into()).then_some(id)
-        };
-        // A Courant number is computed, and may occur as `1 + r` too.
-        let added = Vec::from_iter(nodes.iter().filter_map(|node| beside_one(node, 1)).map(|id| self.operand(id)));
-        let is_arithmetic = |node: &Node| {
-            matches!(node.operation, Operation::Sum(_) | Operation::Product(_)) && node.operation.operands().len() > 1
-        };
-        let may_be_computed = |element: ElementId| {
-            let definition = definitions.get(&self.samples[element].field);
-            definition.is_none_or(|found| {
-                found.as_ref().is_some_and(|found| found.formula.used_nodes().any(|(_, node)| is_arithmetic(node)))
-            })
-        };
+        // A Courant number is not a mask. It is computed, and may occur as `1 + r` too.
+        let added_terms = self.formula.nodes.iter().filter_map(|node| self.term_beside_one(node, 1));
+        let added = Vec::from_iter(added_terms.map(|id| self.operand(id)));
         let is_mask_array = |&id: &NodeId| {
-            let is_given = matches!(nodes[self.condition(id).0].operation, Operation::Element(element) if !may_be_computed(element));
-            is_given && self.structure.roles[id].stated_powers == [false; 2] && !added.contains(&self.operand(id))
+            self.is_given_element(id, definitions)
+                && !self.structure.roles[id].has_stated_name()
+                && !added.contains(&self.operand(id))
         };
-        let mask = |(_, node): (NodeId, &Node)| {
-            let condition = branches(node).map(|[condition, ..]| self.condition(condition).0);
-            let id = condition.or_else(|| beside_one(node, -1).filter(is_mask_array))?;
-            let operands = nodes[id].operation.operands();
-            let is_constant = nodes[id].name().is_some_and(|text| text.starts_with('.'))
-                || !operands.is_empty() && operands.iter().all(|&operand| self.structure.roles[operand].is_number);
-            (!self.structure.roles[id].varies && !is_constant).then(|| (self.operand(id), id))
-        };
-        let mut masks = Vec::from_iter(self.formula.used_nodes().filter_map(mask));
+
+        let mut masks = Vec::new();
+        for (_, node) in self.formula.used_nodes() {
+            let candidate = match branches(node) {
+                Some([condition, ..]) => Some(self.condition(condition).0),
+                None => self.term_beside_one(node, -1).filter(is_mask_array),
+            };
+            if let Some(id) = candidate
+                && !self.structure.roles[id].varies
+                && !self.is_constant_condition(id)
+            {
+                masks.push((self.operand(id), id));
+            }
+        }
         masks.sort_unstable();
         masks.dedup_by_key(|(mask, _)| *mask);
         masks
+    }
+
+    /// Returns the term `m` of a node that is `1 + m` or `1 - m`, as `sign` selects.
+    fn term_beside_one(&self, node: &Node, sign: i128) -> Option<NodeId> {
+        let Operation::Sum(terms) = &node.operation else { return None };
+        let [first, second] = terms[..] else { return None };
+        let starts_with_one = self.uniform_values()[first].fingerprint() == Value::ONE.fingerprint();
+        (starts_with_one && self.formula.nodes[second].coefficient == sign.into()).then_some(second)
+    }
+
+    /// Returns whether a node copies an element of an array for which the search for a definition found no arithmetic.
+    fn is_given_element(&self, id: NodeId, definitions: &ArrayDefinitions) -> bool {
+        let Some(element) = self.formula.nodes[self.condition(id).0].element() else { return false };
+        match definitions.get(&self.samples[element].field) {
+            // There was no search, so the array may be computed.
+            None => false,
+            Some(None) => true,
+            Some(Some(definition)) => !definition.formula.used_nodes().any(|(_, node)| is_arithmetic(node)),
+        }
+    }
+
+    /// Returns whether a condition is a literal such as `.true.`, or compares known numbers.
+    fn is_constant_condition(&self, id: NodeId) -> bool {
+        let node = &self.formula.nodes[id];
+        let operands = node.operation.operands();
+        node.name().is_some_and(|text| text.starts_with('.'))
+            || !operands.is_empty() && operands.iter().all(|&operand| self.structure.roles[operand].is_number)
     }
 
     /// Returns the fingerprint of a node without its coefficient.
@@ -125,6 +151,7 @@ impl ArrayWeights<'_> {
                 let (mask, is_negated) = self.condition(condition);
                 Some(if setting(self.operand(mask))? != is_negated { first } else { second })
             });
+
             let number = |operand: &NodeId| numbers[operand.index()];
             let value = match (&node.operation, branch) {
                 (_, Some(branch)) => number(&branch),
@@ -141,14 +168,14 @@ impl ArrayWeights<'_> {
                 }
                 _ => None,
             };
-            let value = value.filter(|value| [0, 1, -1].map(Rational::from).contains(value));
+
+            let value = value.filter(is_zero_or_unit);
             match (value, branch) {
                 (Some(value), _) => (node.operation, node.coefficient) = (Operation::Number, node.coefficient * value),
                 (None, Some(branch)) => node.operation = Operation::Sum(smallvec![branch]),
                 (None, None) => {}
             }
-            numbers
-                .push(value.map(|_| node.coefficient).filter(|result| [0, 1, -1].map(Rational::from).contains(result)));
+            numbers.push(value.map(|_| node.coefficient).filter(is_zero_or_unit));
         }
         formula
     }
@@ -163,6 +190,14 @@ impl ArrayWeights<'_> {
         let reads = self.reads.iter().filter(|read| elements.contains(&read.element));
         reads.map(|read| &read.offsets).filter(|offsets| offsets.iter().any(|offset| *offset != 0)).collect()
     }
+}
+
+fn is_arithmetic(node: &Node) -> bool {
+    matches!(node.operation, Operation::Sum(_) | Operation::Product(_)) && node.operation.operands().len() > 1
+}
+
+fn is_zero_or_unit(value: &Rational) -> bool {
+    [0, 1, -1].map(Rational::from).contains(value)
 }
 
 fn opaque_name(node: &Node) -> Option<&str> {

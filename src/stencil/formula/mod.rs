@@ -95,20 +95,19 @@ pub struct Node {
 
 impl Node {
     pub fn new(operation: Operation, span: Span, is_integer: bool) -> Self {
-        let (literal, is_term, is_foreign, is_argument, is_outdated, is_alias, identity) = Default::default();
         Node {
             coefficient: Rational::ONE,
-            literal,
+            literal: 0.0,
             operation,
             span,
-            is_term,
+            is_term: false,
             is_integer,
-            is_foreign,
-            is_argument,
-            is_outdated,
-            is_alias,
+            is_foreign: false,
+            is_argument: false,
+            is_outdated: false,
+            is_alias: false,
             constant: None,
-            identity,
+            identity: 0,
         }
     }
 
@@ -199,11 +198,16 @@ pub(crate) fn base_name(text: &str) -> Cow<'_, str> {
         return text.into();
     }
     let mut depth = 0;
-    let is_outside = |&character: &char| {
-        depth += i32::from(character == '(') - i32::from(character == ')');
-        depth == 0 && character != ')'
-    };
-    text.chars().filter(is_outside).collect()
+    let mut name = String::new();
+    for character in text.chars() {
+        match character {
+            '(' => depth += 1,
+            ')' => depth -= 1,
+            _ if depth == 0 => name.push(character),
+            _ => {}
+        }
+    }
+    name.into()
 }
 
 /// Returns the text of a subscript, given its name, which may be empty, and its offset: `k`, `k+1` or `2`.
@@ -230,7 +234,10 @@ impl Formula {
 
     /// Prepares the formula for use in another file, where its spans mean nothing.
     pub(crate) fn mark_as_foreign(&mut self) {
-        self.nodes.iter_mut().for_each(|node| (node.is_foreign, node.span) = (true, Span::default()));
+        for node in &mut self.nodes {
+            node.is_foreign = true;
+            node.span = Span::default();
+        }
     }
 
     /// Returns the formula with another coefficient in one node.

@@ -67,14 +67,18 @@ impl<'f> StatedNames<'f> {
     ) -> Option<Cow<'f, str>> {
         let name = name_in(node, samples).filter(|name| self.has_subscripts_of(name))?;
         let sample = node.element().map(|element| &samples[element]);
-        let is_it =
+        let denotes_node =
             |factor: &&&str| sample.map_or_else(|| factor.eq_ignore_ascii_case(name), |sample| sample.is_named(factor));
-        if let Some(&factor) = self.factors.iter().find(is_it) {
+        if let Some(&factor) = self.factors.iter().find(denotes_node) {
             return Some(factor.into());
         }
+
+        // Beside `dz(k+1)`, a factor `dz` stands for all other elements.
         let is_whole_stated = self.factors.iter().any(|factor| factor.eq_ignore_ascii_case(&base_name(name)));
-        (!is_whole_stated)
-            .then(|| sample.map_or(name.into(), |sample| format!("{name}({})", sample.subscripts[0]).into()))
+        if is_whole_stated {
+            return None;
+        }
+        Some(sample.map_or(name.into(), |sample| format!("{name}({})", sample.subscripts[0]).into()))
     }
 }
 

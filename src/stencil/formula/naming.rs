@@ -59,6 +59,7 @@ impl<'f> ArrayWeights<'f> {
             let next = numbers.len();
             *numbers.entry(number).or_insert(next)
         };
+
         let nodes = Vec::from_iter(self.formula.nodes.iter().map(|node| {
             let Node {
                 coefficient,
@@ -77,6 +78,7 @@ impl<'f> ArrayWeights<'f> {
             let flags = [is_term, is_integer, is_foreign, is_argument, is_outdated, is_alias];
             (coefficient.into_raw(), literal.to_bits(), operation, flags, constant, renumber(*identity))
         }));
+
         let samples = Vec::from_iter(self.samples.iter().map(
             |Sample { array, field, offsets, origins, subscripts: _, is_in_inner_loop }| {
                 (array, field, offsets, Vec::from_iter(origins.iter().copied().map(&mut renumber)), is_in_inner_loop)
@@ -115,23 +117,17 @@ impl<'f> ArrayWeights<'f> {
     /// Returns the operator of a candidate with its divisors and multipliers, if it has any. Without the other names,
     /// the parts of the formula are different and groups may merge, so the result need not hold.
     fn with_names(&self, plain: &Candidate<'f>, budget: &mut Budget) -> Option<OperatorSum> {
-        // An integer is a count, and `two` is a number.
-        let may_be_spacing = |id: &&NodeId| {
-            let node = &self.formula.nodes[**id];
-            !node.is_integer && node.constant != Some(ConstantKind::Numeral)
-        };
-        let named = |ids: &[NodeId], is_wanted: fn(&str) -> bool| {
-            let names = ids.iter().filter(may_be_spacing).filter_map(|&id| self.name_of(id));
-            Vec::from_iter(BTreeSet::from_iter(names.filter(|name| is_wanted(name))))
-        };
-        let (divisors, reciprocals) =
-            (named(&self.structure.divisors, |_| true), named(&self.structure.multipliers, is_reciprocal_spacing));
+        let divisors = self.possible_spacings(&self.structure.divisors);
+        let mut reciprocals = self.possible_spacings(&self.structure.multipliers);
+        reciprocals.retain(|name| is_reciprocal_spacing(name));
         let mut names = Vec::from_iter(BTreeSet::from_iter(divisors.iter().chain(&reciprocals).copied()));
         let spacing_of = |term: &Term| self.spacing_of(term, [&reciprocals, &divisors]);
         let multipliers = self.missing_numbers(plain);
         if multipliers.is_empty() && (names.is_empty() || plain.sum.terms.iter().all(|term| term.derivative() == 0)) {
             return None;
         }
+
+        // All these names are stated at first. The best reading shows the most spacings without changing the terms.
         let by_direction = [[&multipliers[..], &reciprocals].concat(), divisors.clone()];
         names.extend(multipliers.iter().filter(|name| !names.contains(name)).collect::<Vec<_>>());
         let names = StatedNames { factors: names, by_direction, grids: Vec::new() };
@@ -149,12 +145,27 @@ impl<'f> ArrayWeights<'f> {
                 best = Some((count, sum));
             }
         }
+
+        // Only the spacings and the missing numbers stay in the operator.
         let (_, mut sum) = best?;
         let mut stated: Vec<&str> = sum.terms.iter().filter_map(spacing_of).chain(multipliers).collect();
         stated.sort_unstable();
         stated.dedup();
         sum.terms.iter_mut().for_each(|term| term.names = term.names.restricted_to(&stated));
         (!stated.is_empty()).then_some(sum)
+    }
+
+    /// Returns the sorted names of the factors that may be a spacing or its reciprocal.
+    fn possible_spacings(&self, factors: &[NodeId]) -> Vec<&'f str> {
+        let mut names = BTreeSet::new();
+        for &id in factors {
+            let node = &self.formula.nodes[id];
+            // An integer is a count, and `two` is a number.
+            if !node.is_integer && node.constant != Some(ConstantKind::Numeral) {
+                names.extend(self.name_of(id));
+            }
+        }
+        Vec::from_iter(names)
     }
 
     /// Returns the best candidate with the fewest replaced sums, unless it gets shorter if the coefficients are frozen.
@@ -168,12 +179,13 @@ impl<'f> ArrayWeights<'f> {
         if !has_terms {
             return None;
         }
+
         let mut best: Option<Candidate<'f>> = None;
         let rank = |Candidate { sum, .. }: &Candidate<'f>| (sum.terms.len(), !has_unit_factors(sum));
         for base in self.structure.bases() {
             let other = self.best_candidate(vocabulary, base, budget);
             best = best.into_iter().chain(other).min_by_key(rank);
-            if best.as_ref().is_some_and(|best| rank(best) == (1, false)) {
+            if best.as_ref().is_some_and(|best| best.sum.terms.len() == 1 && has_unit_factors(&best.sum)) {
                 break;
             }
         }
@@ -190,12 +202,14 @@ impl<'f> ArrayWeights<'f> {
             let Ok(weights) = self.groups_in(reading, &Setting::default(), budget) else { break };
             let Some(candidate) = self.candidate(vocabulary, reading, weights, budget) else { continue };
             let terms = &candidate.sum.terms;
+
             // `dt = 0.5` completes `dt*(q(i+1) - q(i-1))` by chance, but `a = 9.0/8` joins two differences to one.
             let is_as_short =
                 |first: &Candidate<'f>| first.sum.terms.len() <= terms.len() && !has_partial_numbers(first);
             if reading & tunable_constants != 0 && first.as_ref().is_some_and(is_as_short) {
                 continue;
             }
+
             // A scalar that multiplies only some derivatives, as a Courant number does, is a parameter of the scheme.
             let has_parameter = index == 0
                 && terms.len() == candidate.weights.groups.len()
@@ -203,10 +217,13 @@ impl<'f> ArrayWeights<'f> {
             if has_parameter || has_unit_factors(&candidate.sum) {
                 return Some(candidate);
             }
+
             // Other fractions come from tuned constants, whose values a comment must not record.
             let is_simple =
                 reading & !numerals == 0 || terms.iter().all(|term| COMMON_DENOMINATOR % term.factor.denom() == 0);
-            first = first.or(is_simple.then_some(candidate));
+            if is_simple && first.is_none() {
+                first = Some(candidate);
+            }
         }
         first
     }
@@ -220,34 +237,22 @@ impl<'f> ArrayWeights<'f> {
         budget: &mut Budget,
     ) -> Option<Candidate<'f>> {
         let cost = weights.groups.iter().map(|group| NAMING_STEPS * group.merged.weights.len()).sum();
-        budget.spend(cost).ok().filter(|()| weights.uses_all_reads)?;
+        budget.spend(cost).ok()?;
+        if !weights.uses_all_reads {
+            return None;
+        }
         if vocabulary == Vocabulary::Elements && !weights.groups.iter().all(|group| self.is_added(group, &weights)) {
             return None;
         }
+
         let groups: Vec<&WeightGroup> = weights.groups.iter().map(|group| &group.merged).collect();
         let sum = OperatorSum::from_groups(&groups, &self.names.factors, vocabulary)?;
         // Terms that add up to nothing describe nothing.
-        Weights::sum(groups.iter().flat_map(|group| group.weights.entries())).filter(|total| !total.is_empty())?;
-        // By the product rule, a coefficient between two differences is differentiated too. No author would say so.
-        let is_coefficient = |group: &WrittenGroup| {
-            let has_derivative = |group_sum: OperatorSum| group_sum.terms.iter().any(|term| term.derivative() > 0);
-            group.has_gradient && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_derivative)
-        };
-        // Any two weights are a multiple of an interpolation to some position.
-        let is_chance = |term: &Term| {
-            magnitude(term) != Rational::ONE && term.operators.iter().any(|operator| *operator.at.denom() > 2)
-        };
-        // `(a(i) + a(i+2))/2` happens to be `value + diff(at=1)`.
-        let is_split_pair = matches!(groups[..], [group] if group.weights.len() == 2)
-            && sum.terms.len() > 1
-            && sum.operators().any(|operator| operator.derivative > 0 && operator.at != Rational::ZERO);
-        if is_split_pair
-            || weights.groups.iter().any(is_coefficient)
-            || sum.terms.iter().any(is_chance)
-            || sum.operators().any(is_contrived)
-        {
+        let total = Weights::sum(groups.iter().flat_map(|group| group.weights.entries()))?;
+        if total.is_empty() || has_accidental_name(&sum, &weights.groups) {
             return None;
         }
+
         // Multiplying out `w(i-2)*(x - y) - w(i-1)*(u + y)` would give each element several terms.
         let has_neighbour_term = sum.terms.iter().any(|term| term.is_element() && !term.operators.is_empty());
         if has_neighbour_term && sum.terms.len() > self.reads.len() {
@@ -269,25 +274,32 @@ impl<'f> ArrayWeights<'f> {
     /// Returns the scalars without a known value that probably stand for numbers, as `half` does in
     /// `half*(a(i) + a(i+1))`. Each is the only one that multiplies weights which lack their numeric factor.
     fn missing_numbers(&self, candidate: &Candidate<'f>) -> Vec<&'f str> {
-        let missing_number = |WrittenGroup { merged, monomial, fields, .. }: &WrittenGroup| {
-            // A power of the array brings its exponent into the weights.
-            if fields.iter().any(|&field| self.is_field_of_array(field)) {
-                return None;
+        if !candidate.sum.terms.iter().any(|term| magnitude(term) > Rational::ONE) {
+            return Vec::new();
+        }
+        let Groups { groups, factors, .. } = &candidate.weights;
+        groups.iter().filter_map(|group| self.missing_number(group, factors)).collect()
+    }
+
+    fn missing_number(&self, group: &WrittenGroup, factors: &[Factor<'f>]) -> Option<&'f str> {
+        let WrittenGroup { merged, monomial, fields, .. } = group;
+        // A power of the array brings its exponent into the weights.
+        if fields.iter().any(|&field| self.is_field_of_array(field)) {
+            return None;
+        }
+        let [term] = &OperatorSum::from_weights(&merged.weights)?.terms[..] else { return None };
+
+        let mut multipliers = Vec::new();
+        for variable in monomial.variables() {
+            if let Factor::Symbol(name, _) = factors[variable as usize]
+                && monomial.exponent(variable) > 0
+            {
+                multipliers.push(name);
             }
-            let [term] = &OperatorSum::from_weights(&merged.weights)?.terms[..] else { return None };
-            let mut multipliers =
-                monomial.variables().filter(|&variable| monomial.exponent(variable) > 0).filter_map(|variable| {
-                    if let Factor::Symbol(name, _) = candidate.weights.factors[variable as usize] {
-                        Some(name)
-                    } else {
-                        None
-                    }
-                });
-            let name = multipliers.next().filter(|name| multipliers.next().is_none() && is_factor_name(name))?;
-            (magnitude(term) > Rational::ONE && merged.weights.are_coprime_integers()).then_some(name)
-        };
-        let has_number = candidate.sum.terms.iter().any(|term| magnitude(term) > Rational::ONE);
-        candidate.weights.groups.iter().filter(|_| has_number).filter_map(missing_number).collect()
+        }
+        let [name] = multipliers[..] else { return None };
+        (is_factor_name(name) && magnitude(term) > Rational::ONE && merged.weights.are_coprime_integers())
+            .then_some(name)
     }
 
     /// Returns the name of a scalar or of the array of an element, if a specification can state it.
@@ -308,6 +320,26 @@ impl<'f> ArrayWeights<'f> {
             ([], &[name]) => (name, false),
             _ => return None,
         };
+        if self.varies_across(name, term) {
+            return None;
+        }
+        if is_reciprocal {
+            return Some(name);
+        }
+
+        // In `g(i)*(p(i+1) - p(i))/rho(i)`, the multiplier may be a reciprocal of the spacing.
+        let is_array = |name: &str| self.samples.iter().any(|sample| sample.array.eq_ignore_ascii_case(name));
+        let is_rival =
+            |other: &'f str| !reciprocals.contains(&other) && is_array(other) && !self.varies_across(other, term);
+        let mut multipliers = self.structure.multipliers.iter().filter_map(|&id| self.name_of(id));
+        let has_rival = is_array(name) && multipliers.any(is_rival);
+        // In `(p(i+1) - p(i))/(x(i+1) - x(i))/rho`, the sum may be the spacing.
+        if has_rival || self.structure.has_divisor_sum { None } else { Some(name) }
+    }
+
+    /// Returns whether an array varies along an axis that a term does not differentiate, as `h` does in
+    /// `(p(i+1,j) - p(i,j))/h(j)`.
+    fn varies_across(&self, array: &str, term: &Term) -> bool {
         let is_differentiated = |dimension: usize| {
             term.operators.iter().any(|operator| operator.derivative > 0 && operator.dimension == dimension)
         };
@@ -317,16 +349,34 @@ impl<'f> ArrayWeights<'f> {
         let is_other = |origin| {
             other_axes.iter().any(|axis| axis.1 == origin) && differentiated_axes.iter().all(|axis| axis.1 != origin)
         };
-        let elements =
-            |name: &'f str| self.samples.iter().filter(move |sample| sample.array.eq_ignore_ascii_case(name));
-        let is_across = |name| elements(name).flat_map(|sample| &sample.origins).any(is_other);
-        // Of two arrays along the axis, the multiplier may be a reciprocal of the spacing, and the divisor a density.
-        let mut arrays = self.structure.multipliers.iter().filter_map(|&id| self.name_of(id));
-        let is_rival =
-            |other: &'f str| !reciprocals.contains(&other) && elements(other).next().is_some() && !is_across(other);
-        let has_rival = divisors.contains(&name) && elements(name).next().is_some() && arrays.any(is_rival);
-        (!is_across(name) && (is_reciprocal || !has_rival && !self.structure.has_divisor_sum)).then_some(name)
+        let elements = self.samples.iter().filter(|sample| sample.array.eq_ignore_ascii_case(array));
+        elements.flat_map(|sample| &sample.origins).any(is_other)
     }
+}
+
+/// Returns whether an operator has the weights of some groups, but is not the scheme that their author meant.
+fn has_accidental_name(sum: &OperatorSum, groups: &[WrittenGroup]) -> bool {
+    // `(a(i) + a(i+2))/2` happens to be `value + diff(at=1)`.
+    let is_split_pair = matches!(groups, [group] if group.merged.weights.len() == 2)
+        && sum.terms.len() > 1
+        && sum.operators().any(|operator| operator.derivative > 0 && operator.at != Rational::ZERO);
+    is_split_pair
+        || groups.iter().any(is_differentiated_coefficient)
+        || sum.terms.iter().any(is_chance_interpolation)
+        || sum.operators().any(is_contrived)
+}
+
+/// Returns whether a group is a derivative only by the product rule, as that of `k` is in
+/// `k(i+1)*(t(i+1) - t(i)) - k(i)*(t(i) - t(i-1))`.
+fn is_differentiated_coefficient(group: &WrittenGroup) -> bool {
+    let has_derivative = |sum: OperatorSum| sum.terms.iter().any(|term| term.derivative() > 0);
+    group.has_gradient && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_derivative)
+}
+
+/// Returns whether a term needs both a factor and an unusual position. Any two weights, such as those of
+/// `2*a(i) + 3*a(i+1)`, are a multiple of an interpolation to some position.
+fn is_chance_interpolation(term: &Term) -> bool {
+    magnitude(term) != Rational::ONE && term.operators.iter().any(|operator| *operator.at.denom() > 2)
 }
 
 /// Returns whether several numbers of an operator are only parts of their coefficients, as in `2*value + 8*diff`.

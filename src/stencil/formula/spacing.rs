@@ -23,20 +23,22 @@ pub(super) fn last_name(designator: &str) -> String {
 pub(super) fn is_spacing(designator: &str) -> bool {
     let name = last_name(designator);
     let first_word = name.split('_').next().unwrap_or_default();
-    let is_axis = |text: &str| {
-        let word = text
-            .trim_start_matches('_')
-            .split(|character: char| !character.is_ascii_alphabetic())
-            .next()
-            .unwrap_or_default();
-        let suffixes = |axes: &'static [&str]| axes.iter().filter_map(move |axis| word.strip_prefix(axis));
-        // `dxdt` is a rate, and `dxdy` an area.
-        suffixes(&AXES).any(|suffix| !suffix.contains('d'))
-            || suffixes(&SHORT_AXES).any(|suffix| suffix.len() <= 1 && POINTS.contains(suffix))
-    };
     WORDS.contains(&first_word.trim_end_matches(|character: char| character.is_ascii_digit()))
         || ["delta", "del", "d"].iter().filter_map(|prefix| name.strip_prefix(prefix)).any(is_axis)
         || matches!(first_word.as_bytes(), [b'e', b'1'..=b'3', b'a'..=b'z', ..] if first_word.len() <= 4)
+}
+
+/// Returns whether the rest of a name after `d` or `delta` denotes a coordinate.
+fn is_axis(text: &str) -> bool {
+    let word = text
+        .trim_start_matches('_')
+        .split(|character: char| !character.is_ascii_alphabetic())
+        .next()
+        .unwrap_or_default();
+    let suffixes = |axes: &'static [&str]| axes.iter().filter_map(move |axis| word.strip_prefix(axis));
+    // `dxdt` is a rate, and `dxdy` an area.
+    suffixes(&AXES).any(|suffix| !suffix.contains('d'))
+        || suffixes(&SHORT_AXES).any(|suffix| suffix.len() <= 1 && POINTS.contains(suffix))
 }
 
 /// Returns whether a variable is named like the reciprocal of a spacing, such as `rdx`, `dzi` or `over_h`.

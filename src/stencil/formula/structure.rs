@@ -57,6 +57,47 @@ pub(super) struct Role {
     has_number: bool,
 }
 
+impl Role {
+    /// Returns the properties that a node takes from its operands, given the roles of the nodes before it.
+    fn inherited(node: &Node, roles: &IndexSlice<NodeId, [Role]>) -> Self {
+        let operands = node.operation.operands();
+        let any = |property: fn(&Role) -> bool| operands.iter().any(|&operand| property(&roles[operand]));
+        let stated_powers = [0, 1].map(|side: usize| {
+            if let Operation::Product(factors) = &node.operation {
+                // A division exchanges the two signs.
+                factors.iter().any(|&(id, exponent)| roles[id].stated_powers[side ^ usize::from(exponent < 0)])
+            } else {
+                operands.iter().any(|&id| roles[id].stated_powers[side])
+            }
+        });
+        Role {
+            varies: any(|role| role.varies),
+            has_varying_sum: any(|role| role.has_varying_sum),
+            stated_powers,
+            fields: operands.iter().fold(0, |fields, &operand| fields | roles[operand].fields),
+            has_difference: any(|role| role.has_difference),
+            has_selection: any(|role| role.has_selection) || branches(node).is_some(),
+            has_grid: any(|role| role.has_grid),
+            has_number: node.coefficient != Rational::ONE,
+            ..Role::default()
+        }
+    }
+
+    /// Returns whether a name that the operator states occurs in the value.
+    pub(super) fn has_stated_name(&self) -> bool {
+        self.stated_powers != [false; 2]
+    }
+}
+
+/// The key under which several nodes are one part.
+#[derive(PartialEq, Eq, Hash)]
+enum PartKey<'f> {
+    /// The name and the definition of a scalar.
+    Scalar(&'f str, NodeId),
+    /// The fingerprint of a sum.
+    Sum(Option<u64>),
+}
+
 /// A scalar or a sum that a reading may replace.
 #[derive(Clone, Copy)]
 struct Part {
@@ -104,6 +145,17 @@ struct Usage {
     is_in_scalar: bool,
 }
 
+impl Usage {
+    fn join(&mut self, other: Usage) {
+        self.is_differentiated |= other.is_differentiated;
+        self.is_outermost |= other.is_outermost;
+        self.parents |= other.parents;
+        self.multiplies |= other.multiplies;
+        self.divides |= other.divides;
+        self.is_in_scalar |= other.is_in_scalar;
+    }
+}
+
 impl Structure {
     /// Analyses a formula. `is_of_array` selects the elements of the array.
     pub(super) fn new(
@@ -117,39 +169,18 @@ impl Structure {
             let is_stated = |name: &&str| text.as_ref().is_some_and(|text| name.eq_ignore_ascii_case(text));
             names.by_direction.each_ref().map(|names| names.iter().any(is_stated))
         };
+
         let mut roles: IndexVec<NodeId, Role> = IndexVec::with_capacity(formula.nodes.len());
         for node in &formula.nodes {
             let operands = node.operation.operands();
             let any = |property: fn(&Role) -> bool| operands.iter().any(|&operand| property(&roles[operand]));
-            let mut role = Role {
-                varies: any(|role| role.varies),
-                has_varying_sum: any(|role| role.has_varying_sum),
-                stated_powers: [any(|role| role.stated_powers[0]), any(|role| role.stated_powers[1])],
-                fields: operands.iter().fold(0, |fields, &operand| fields | roles[operand].fields),
-                has_difference: any(|role| role.has_difference),
-                has_selection: any(|role| role.has_selection) || branches(node).is_some(),
-                has_grid: any(|role| role.has_grid),
-                has_number: node.coefficient != Rational::ONE,
-                ..Role::default()
-            };
-            if let Operation::Product(factors) = &node.operation {
-                let has_power = |side: usize| {
-                    factors.iter().any(|&(id, exponent)| roles[id].stated_powers[side ^ usize::from(exponent < 0)])
-                };
-                role.stated_powers = [0, 1].map(has_power);
-            }
+            let mut role = Role::inherited(node, &roles);
             match &node.operation {
                 Operation::Number | Operation::Sum(_) | Operation::Product(_) => {
                     (role.is_literal, role.is_number) = (!any(|role| !role.is_literal), !any(|role| !role.is_number));
                     let is_sum = operands.len() > 1 && matches!(node.operation, Operation::Sum(_));
                     role.has_varying_sum |= role.varies && is_sum;
-                    let fields = |is_negative: bool| {
-                        let terms = operands
-                            .iter()
-                            .filter(|&&id| (formula.nodes[id].coefficient < Rational::ZERO) == is_negative);
-                        terms.fold(0, |fields, &term| fields | roles[term].fields)
-                    };
-                    role.has_difference |= is_sum && fields(false) & fields(true) != 0;
+                    role.has_difference |= is_sum && subtracts_within_field(formula, &roles, &operands);
                     role.has_number |= if is_sum { role.is_literal } else { any(|role| role.has_number) };
                 }
                 Operation::Symbol(_) => {
@@ -178,6 +209,7 @@ impl Structure {
             }
             roles.push(role);
         }
+
         let mut structure = Structure { roles, ..Structure::default() };
         structure.find_parts(formula, samples, names);
         structure
@@ -186,18 +218,23 @@ impl Structure {
     /// Follows the uses of the nodes from the result, and numbers the parts on which a weight may depend.
     fn find_parts(&mut self, formula: &Formula, samples: &IndexSlice<ElementId, [Sample]>, names: &StatedNames<'_>) {
         let mut usages = index_vec![Usage::default(); formula.nodes.len()];
-        usages.last_mut().into_iter().for_each(|result| result.is_differentiated = true);
-        let (mut all_values, mut indices): ([Option<Values>; 2], FxHashMap<_, usize>) = Default::default();
+        if let Some(result) = usages.last_mut() {
+            result.is_differentiated = true;
+        }
+        let mut cached_values = [None, None];
+        let mut indices = FxHashMap::default();
         let has_unknown_scalar = formula.used_nodes().any(|(id, node)| {
             matches!(node.operation, Operation::Symbol(_))
                 && !self.roles[id].is_number
-                && self.roles[id].stated_powers == [false; 2]
+                && !self.roles[id].has_stated_name()
         });
+
         for (id, node) in formula.nodes.iter_enumerated().rev() {
             let (mut usage, role) = (usages[id], self.roles[id]);
             usage.is_differentiated &= role.varies;
             let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
             self.has_sign |= usage.is_differentiated && (is_sum || node.coefficient < Rational::ZERO);
+
             // A total may start with that of another loop, but not with a further term of this stencil.
             let is_start = usage.is_differentiated
                 && role.has_varying_sum
@@ -205,43 +242,57 @@ impl Structure {
             let is_evaluated = usage.is_outermost || usage.parents != 0;
             let is_stencil = || !has_unknown_scalar && is_mean_or_spacing(formula, samples, node, usage);
             if is_start || is_evaluated && self.is_part(formula, id, usage) && !is_stencil() {
-                let identity = if let Operation::Named(name, definition) = &node.operation {
-                    Ok((&**name, *definition))
-                } else {
-                    // A sum that is written twice is one factor. Its arrays are frozen, unless it subtracts them.
-                    let element = |element: ElementId| match role.has_difference {
-                        true => samples[element].identity(element),
-                        false => samples[element].field as u64,
-                    };
-                    let values = all_values[usize::from(role.has_difference)]
-                        .get_or_insert_with(|| formula.values(&element, false));
-                    let terms = node.operation.operands().into_iter().map(|term| values[term]);
-                    Err(terms.reduce(|sum, term| sum + term).map(|sum| sum.fingerprint()))
-                };
-                let has_stated_name = role.stated_powers != [false; 2];
-                let is_scalar = identity.is_ok() || role.is_number || usage.is_in_scalar;
-                let index = *indices.entry(identity).or_insert(self.parts.len());
-                let part = Part {
-                    node: id,
-                    parents: 0,
-                    is_outermost: is_start,
-                    is_scalar,
-                    has_stated_name,
-                    constant: node.constant,
-                };
-                self.parts.extend((index == self.parts.len()).then_some(part));
+                let key = self.part_key(formula, samples, id, &mut cached_values);
+                let is_scalar = matches!(key, PartKey::Scalar(..)) || role.is_number || usage.is_in_scalar;
+                let index = *indices.entry(key).or_insert(self.parts.len());
+                if index == self.parts.len() {
+                    self.parts.push(Part {
+                        node: id,
+                        parents: 0,
+                        is_outermost: is_start,
+                        is_scalar,
+                        has_stated_name: role.has_stated_name(),
+                        constant: node.constant,
+                    });
+                }
                 self.parts[index].parents |= usage.parents;
                 self.parts[index].is_outermost |= usage.is_outermost;
                 self.roles[id].part = bit(index);
+                // The operands matter only in the readings that replace this part.
                 if !is_start {
                     (usage.is_outermost, usage.parents) = (false, bit(index));
                 }
             }
+
             if is_evaluated && self.hidden_factor.is_none() {
                 self.hidden_factor = self.factor_obstacle(formula, samples, names, id);
             }
             self.pass_on(node, id, usage, &mut usages);
         }
+    }
+
+    /// Returns the key of a part. `cached_values` has the values of all nodes, with frozen arrays and without.
+    fn part_key<'f>(
+        &self,
+        formula: &'f Formula,
+        samples: &IndexSlice<ElementId, [Sample]>,
+        id: NodeId,
+        cached_values: &mut [Option<Values>; 2],
+    ) -> PartKey<'f> {
+        let operation = &formula.nodes[id].operation;
+        if let Operation::Named(name, definition) = operation {
+            return PartKey::Scalar(name, *definition);
+        }
+
+        // A sum that is written twice is one factor. Its arrays are frozen, so `k(i-1) + k(i)` equals `k(i) + k(i+1)`,
+        // unless it subtracts them.
+        let has_difference = self.roles[id].has_difference;
+        let element = |element: ElementId| {
+            if has_difference { samples[element].identity(element) } else { samples[element].field as u64 }
+        };
+        let values = cached_values[usize::from(has_difference)].get_or_insert_with(|| formula.values(&element, false));
+        let terms = operation.operands().into_iter().map(|term| values[term]);
+        PartKey::Sum(terms.reduce(|sum, term| sum + term).map(|sum| sum.fingerprint()))
     }
 
     /// Returns the reason why a factor of the weights may be a stated one, or may not be, whatever its name says.
@@ -252,25 +303,32 @@ impl Structure {
         names: &StatedNames<'_>,
         id: NodeId,
     ) -> Option<Obstacle> {
-        let (node, is_stated) = (&formula.nodes[id], |factor: NodeId| self.roles[factor].stated_powers != [false; 2]);
+        let (node, is_stated) = (&formula.nodes[id], |factor: NodeId| self.roles[factor].has_stated_name());
         let obstacle = |factor: &Node, clause| {
             Some(Obstacle::Factor(base_name(name_in(factor, samples)?).into(), clause, node.span))
         };
+
+        // `sqrt(dx)` and `abs(dx)` hide a power of `dx`.
         if let Operation::Opaque(name, operands) = &node.operation
             && [POWER, "sqrt", "dsqrt", "abs", "dabs"].contains(&&**name)
         {
             let base = copied_node(formula, *operands.first()?).filter(|&copied| is_stated(copied))?;
             return obstacle(&formula.nodes[base], "also occurs inside a function");
         }
+
         let text = names.element_text(node, samples);
         let is_unplaced =
             matches!(&node.operation, Operation::Symbol(symbol) if node.is_foreign && names.is_grid(symbol));
         if is_unplaced || text.as_ref().is_some_and(|text| text.contains('?') || self.roles[id].varies) {
             return obstacle(node, "has subscripts that cannot be compared");
         }
+
+        // After `c = 1/dx; dx = 2*dx`, the `dx` in `c` is not the one that the operator names.
         let is_named = !matches!(node.operation, Operation::Named(..)) || self.roles[id].is_stated;
-        (node.is_outdated && is_named && is_stated(id))
-            .then(|| obstacle(node, "has another value here than at the assignment"))?
+        if node.is_outdated && is_named && is_stated(id) {
+            return obstacle(node, "has another value here than at the assignment");
+        }
+        None
     }
 
     /// Returns whether a node may stay whole, and then gives other weights. A scalar that merely abbreviates a product
@@ -299,15 +357,7 @@ impl Structure {
 
     /// Passes the usage of a node on to its operands.
     fn pass_on(&mut self, node: &Node, id: NodeId, usage: Usage, usages: &mut IndexSlice<NodeId, [Usage]>) {
-        let mut add = |operand: NodeId, more: Usage| {
-            let total = &mut usages[operand];
-            total.is_differentiated |= more.is_differentiated;
-            total.is_outermost |= more.is_outermost;
-            total.parents |= more.parents;
-            total.multiplies |= more.multiplies;
-            total.divides |= more.divides;
-            total.is_in_scalar |= more.is_in_scalar;
-        };
+        let mut add = |operand: NodeId, more: Usage| usages[operand].join(more);
         let varies = |operand: NodeId| self.roles[operand].varies;
         match &node.operation {
             Operation::Sum(terms) => {
@@ -319,6 +369,7 @@ impl Structure {
             Operation::Product(factors) => {
                 let varying_count = factors.iter().filter(|(factor, _)| varies(*factor)).count();
                 for &(factor, exponent) in factors {
+                    // A factor stays in a derivative if another factor varies, or if it has a power as in `a(i)**2`.
                     let is_cofactor =
                         usage.is_differentiated && (varying_count > usize::from(varies(factor)) || exponent != 1);
                     let (same, inverse) = (usage.multiplies || is_cofactor, usage.divides);
@@ -338,11 +389,15 @@ impl Structure {
             | Operation::Opaque(..)
             | Operation::Named(..) => {}
         }
+
         let has_name = matches!(node.operation, Operation::Symbol(_) | Operation::Element(_) | Operation::Named(..));
         if has_name && !self.roles[id].varies && !node.is_foreign {
-            self.divisors.extend(usage.divides.then_some(id));
-            self.multipliers
-                .extend((usage.multiplies && !matches!(node.operation, Operation::Named(..))).then_some(id));
+            if usage.divides {
+                self.divisors.push(id);
+            }
+            if usage.multiplies && !matches!(node.operation, Operation::Named(..)) {
+                self.multipliers.push(id);
+            }
         }
     }
 
@@ -423,7 +478,9 @@ impl Structure {
         for reading in &mut readings {
             let is_reached = |part: &Part, reading: Reading| part.is_outermost || part.parents & reading != 0;
             for (index, part) in self.parts.iter().enumerate().take(Reading::BITS as usize - 1) {
-                *reading &= if is_reached(part, *reading) { Reading::MAX } else { !bit(index) };
+                if !is_reached(part, *reading) {
+                    *reading &= !bit(index);
+                }
             }
         }
         readings.sort_unstable_by_key(|reading| (reading.count_ones(), *reading));
@@ -439,6 +496,19 @@ impl Sample {
     }
 }
 
+/// Returns whether some field occurs both in a positive and in a negative term, as in `x(i+1) - x(i)`.
+fn subtracts_within_field(formula: &Formula, roles: &IndexSlice<NodeId, [Role]>, terms: &[NodeId]) -> bool {
+    let (mut added, mut subtracted) = (0, 0);
+    for &term in terms {
+        if formula.nodes[term].coefficient < Rational::ZERO {
+            subtracted |= roles[term].fields;
+        } else {
+            added |= roles[term].fields;
+        }
+    }
+    added & subtracted != 0
+}
+
 /// Returns whether a node is a sum of elements of one field, other than a difference that multiplies the weights.
 /// `k(i) + k(i+1)` is twice a mean, and the divisor `x(i+1) - x(i-1)` is twice a spacing. Such a sum stays whole only
 /// if an unknown scalar may supply the half.
@@ -447,7 +517,8 @@ fn is_mean_or_spacing(formula: &Formula, samples: &IndexSlice<ElementId, [Sample
     let terms = || terms.iter().map(|&term| &formula.nodes[term]);
     let field = |term: &Node| if let Operation::Element(id) = term.operation { Some(samples[id].field) } else { None };
     let is_gradient = usage.multiplies && !usage.divides && terms().any(|term| term.coefficient < Rational::ZERO);
-    !is_gradient && terms().map(field).reduce(|first, other| first.filter(|_| first == other)).flatten().is_some()
+    let Some(first_field) = terms().next().and_then(field) else { return false };
+    !is_gradient && terms().all(|term| field(term) == Some(first_field))
 }
 
 /// Returns the text of a symbol or a scalar, or the name of the array of an element.
@@ -457,7 +528,10 @@ pub(super) fn name_in<'f>(node: &'f Node, samples: &'f IndexSlice<ElementId, [Sa
 
 /// Returns the operation that a node stands for without its parentheses, unless that is multiplied by a number.
 fn copied_node(formula: &Formula, id: NodeId) -> Option<NodeId> {
-    let node = Some(&formula.nodes[id]).filter(|node| node.coefficient == Rational::ONE)?;
+    let node = &formula.nodes[id];
+    if node.coefficient != Rational::ONE {
+        return None;
+    }
     if let Operation::Sum(terms) = &node.operation
         && let [term] = terms[..]
     {
@@ -473,14 +547,19 @@ fn bit(index: usize) -> Reading {
 
 /// Returns all subsets of a set of parts, or of a large set only the smallest and their complements.
 fn tried_subsets(set: Reading) -> Vec<Reading> {
-    let is_large = limits::exceeds!(set.count_ones() as usize, MAX_FREE_PARTS);
-    subsets(set).into_iter().flat_map(|few| [Some(few), is_large.then_some(set & !few)]).flatten().collect()
+    if limits::exceeds!(set.count_ones() as usize, MAX_FREE_PARTS) {
+        subsets(set).into_iter().flat_map(|few| [few, set & !few]).collect()
+    } else {
+        subsets(set)
+    }
 }
 
 /// Returns the smallest subsets of a set of parts, up to half the limit on readings.
 fn subsets(set: Reading) -> Vec<Reading> {
-    let (mut subsets, mut next): (Vec<Reading>, _) = (vec![0], 0);
-    while let Some(&subset) = subsets.get(next).filter(|_| subsets.len() < MAX_READINGS / 2) {
+    let mut subsets: Vec<Reading> = vec![0];
+    let mut next = 0;
+    while next < subsets.len() && subsets.len() < MAX_READINGS / 2 {
+        let subset = subsets[next];
         let later_parts = (Reading::BITS - subset.leading_zeros()..Reading::BITS).map(|index| 1 << index);
         subsets.extend(later_parts.filter(|part| set & part != 0).map(|part| subset | part));
         next += 1;

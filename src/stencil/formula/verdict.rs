@@ -33,44 +33,64 @@ impl ArrayWeights<'_> {
     /// If the operator is too large, or the budget is exhausted.
     pub fn comparison<'o>(&self, sum: &'o OperatorSum, budget: &mut Budget) -> Result<Comparison<'o>, Obstacle> {
         let trial_count = if sum.operators().any(|operator| operator.grid.is_some()) { TRIAL_COUNT } else { 1 };
-        let prepare = |trial| {
-            let mut elements: FxHashMap<ElementId, Rational> = FxHashMap::default();
-            for operator in sum.operators() {
-                let value = |(element, sample)| Some((element, sample, self.grid_value(operator, trial, sample)?));
-                let values: Vec<(_, &Sample, _)> = self.samples.iter_enumerated().filter_map(value).collect();
-                // The columns of an array are different grids.
-                let on_first_line = values.iter().filter(|(_, sample, _)| sample.field == values[0].1.field);
-                elements.extend(on_first_line.map(|&(element, _, value)| (element, value)));
-            }
-            // Without subscripts, the array of a grid stands for its value at the assigned element.
-            let value_of = |name: &str| {
-                let is_grid = |operator: &&Operator| {
-                    operator.grid.as_ref().is_some_and(|grid| grid.array.eq_ignore_ascii_case(name))
-                };
-                let at_centre =
-                    sum.operators().find(is_grid).and_then(|operator| Some(operator.trial_grid(trial)?.element(0)));
-                at_centre.or_else(|| {
-                    elements.iter().find(|(element, _)| self.samples[**element].is_named(name)).map(|entry| *entry.1)
-                })
-            };
-            let sums = PartialSums::new(sum, self.reads[0].offsets.len(), trial, &value_of, budget)
-                .map_err(|_| Obstacle::TooLarge)?;
-            let uses_all_literals = sum.operators().any(|operator| operator.free_count() > 0);
-            Ok((sums, Setting { elements, uses_all_literals }))
-        };
-        Ok(Comparison { trials: (0..trial_count).map(prepare).collect::<Result<_, _>>()? })
+        let uses_all_literals = sum.operators().any(|operator| operator.free_count() > 0);
+        let rank = self.reads[0].offsets.len();
+
+        let mut trials = Vec::new();
+        for trial in 0..trial_count {
+            let elements = self.grid_elements(sum, trial);
+            let value_of = |name: &str| self.factor_on_grid(name, sum, trial, &elements);
+            let sums = PartialSums::new(sum, rank, trial, &value_of, budget).map_err(|_| Obstacle::TooLarge)?;
+            trials.push((sums, Setting { elements, uses_all_literals }));
+        }
+        Ok(Comparison { trials })
+    }
+
+    /// Returns the values that the elements of an operator's grids have in a trial.
+    fn grid_elements(&self, sum: &OperatorSum, trial: usize) -> FxHashMap<ElementId, Rational> {
+        let mut elements: FxHashMap<ElementId, Rational> = FxHashMap::default();
+        for operator in sum.operators() {
+            let value = |(element, sample)| Some((element, sample, self.grid_value(operator, trial, sample)?));
+            let values: Vec<(_, &Sample, _)> = self.samples.iter_enumerated().filter_map(value).collect();
+            // The columns of an array are different grids.
+            let on_first_line = values.iter().filter(|(_, sample, _)| sample.field == values[0].1.field);
+            elements.extend(on_first_line.map(|&(element, _, value)| (element, value)));
+        }
+        elements
+    }
+
+    /// Returns the value that a stated factor such as `dz` or `dz(k+1)` has in a trial, if it belongs to a grid.
+    fn factor_on_grid(
+        &self,
+        name: &str,
+        sum: &OperatorSum,
+        trial: usize,
+        elements: &FxHashMap<ElementId, Rational>,
+    ) -> Option<Rational> {
+        // Without subscripts, the array of a grid stands for its value at the assigned element.
+        if let Some(operator) = sum.operators().find(|operator| has_grid(operator, name))
+            && let Some(grid) = operator.trial_grid(trial)
+        {
+            return Some(grid.element(0));
+        }
+        elements.iter().find(|(element, _)| self.samples[**element].is_named(name)).map(|(_, value)| *value)
     }
 
     /// Returns the value of an element on a trial grid, if it belongs to the grid of an operator and lies on the line
     /// along which that operator acts.
     fn grid_value(&self, operator: &Operator, trial: usize, sample: &Sample) -> Option<Rational> {
-        operator.grid.as_ref().filter(|grid| grid.array.eq_ignore_ascii_case(&sample.array))?;
+        if !has_grid(operator, &sample.array) {
+            return None;
+        }
+
         let (read, read_sample) = (&self.reads[0], &self.samples[self.reads[0].element]);
         let read_dimension = operator.dimension - 1;
         // Several fixed subscripts may have the same origin.
         let mut dimensions = (0..sample.origins.len())
             .filter(|&other| sample.origins.get(other) == read_sample.origins.get(read_dimension));
         let dimension = dimensions.clone().find(|&other| other == read_dimension).or_else(|| dimensions.next())?;
+
+        // A sample counts from the origin of its field. The first read relates that origin to the assigned element.
         let from_left = |dimension: usize, read_dimension: usize| {
             sample.offsets[dimension]
                 .saturating_sub(read_sample.offsets[read_dimension])
@@ -81,8 +101,10 @@ impl ArrayWeights<'_> {
                 Some(read_dimension) => from_left(other, read_dimension) == 0,
                 None => sample.offsets[other] == 0,
             };
-        let is_on_line = (0..sample.origins.len()).filter(|&other| other != dimension).all(is_on_line);
-        operator.trial_grid(trial).filter(|_| is_on_line).map(|grid| grid.element(from_left(dimension, read_dimension)))
+        if !(0..sample.origins.len()).filter(|&other| other != dimension).all(is_on_line) {
+            return None;
+        }
+        Some(operator.trial_grid(trial)?.element(from_left(dimension, read_dimension)))
     }
 
     /// Returns `None` if the weights agree with an operator, whose names must be those given to [`ArrayWeights::new`].
@@ -104,6 +126,8 @@ impl ArrayWeights<'_> {
         if verdict == Ok(None) {
             return verdict;
         }
+
+        // A mask, as in `merge(a(i+1), a(i), wet(i))`, may hide the weights.
         let interior = self.open_interior(definitions)?;
         let interior = interior
             .as_ref()
@@ -111,6 +135,8 @@ impl ArrayWeights<'_> {
         if let Some(interior) = &interior {
             verdict = compare(interior);
         }
+
+        // A coefficient array, as in `gain(i) = dt/dx`, may hide a stated factor.
         let Ok(Some(Disagreement { mismatch, unknowns })) = &verdict else { return verdict };
         let Some((formula, samples)) = interior.as_ref().unwrap_or(self).with_definitions(definitions) else {
             return verdict;
@@ -145,6 +171,8 @@ impl ArrayWeights<'_> {
         if budget.is_exhausted() {
             return Err(Obstacle::TooLarge);
         }
+
+        // A reading in which the operator may still be true comes before any in which it is false.
         let closest = disagreements
             .into_values()
             .rev()
@@ -197,12 +225,19 @@ impl ArrayWeights<'_> {
             if let Some(mismatch) = sums.mismatch(&groups, is_read, budget).map_err(|_| Obstacle::TooLarge)? {
                 budget.spend(mismatch.groups.len().pow(2) * mismatch.actual.len()).map_err(|_| Obstacle::TooLarge)?;
                 let unknowns = self.decisive_unknowns(sums, &weights, &mismatch).unwrap_or_default();
-                let hidden = self.structure.hidden_factor.clone().filter(|_| mismatch.actual == mismatch.specified);
-                return hidden.map_or(Ok(Some(Disagreement { mismatch, unknowns })), Err);
+                // If only the factors differ, a hidden one may be the cause.
+                return match &self.structure.hidden_factor {
+                    Some(obstacle) if mismatch.actual == mismatch.specified => Err(obstacle.clone()),
+                    _ => Ok(Some(Disagreement { mismatch, unknowns })),
+                };
             }
         }
         self.structure.hidden_factor.clone().map_or(Ok(None), Err)
     }
+}
+
+fn has_grid(operator: &Operator, array: &str) -> bool {
+    operator.grid.as_ref().is_some_and(|grid| grid.array.eq_ignore_ascii_case(array))
 }
 
 /// Returns the size of the numbers by which the weights are wrong. It is large if a constant such as 9.81 was replaced.

@@ -166,6 +166,7 @@ impl<'f> ArrayWeights<'f> {
         budget: &mut Budget,
     ) -> Result<Groups<'f>, Obstacle> {
         let Derivatives { by_element, factors, rounding } = Derivatives::new(self, reading, setting, budget)?;
+
         let mut by_factor: BTreeMap<(&Point, &Monomial), Vec<Occurrence>> = BTreeMap::new();
         for GridRead { element, offsets, fixed_indices } in &self.reads {
             for (monomial, weight) in by_element.get(element).into_iter().flatten() {
@@ -174,13 +175,17 @@ impl<'f> ArrayWeights<'f> {
             }
         }
         budget.spend(self.reads.len() + by_factor.len().pow(2)).map_err(|_| Obstacle::TooLarge)?;
+
         let mut sums: BTreeMap<(&Point, &Monomial), (Vec<Occurrence>, Weights)> = BTreeMap::new();
         for (factor, occurrences) in by_factor {
             let weights =
                 Weights::sum(occurrences.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)));
             let weights = weights.ok_or(Obstacle::TooLarge)?;
-            sums.extend((!weights.is_empty()).then_some((factor, (occurrences, weights))));
+            if !weights.is_empty() {
+                sums.insert(factor, (occurrences, weights));
+            }
         }
+
         // A group with a slope only corrects the group without it, if there is one.
         let is_slope = |variable: Variable| matches!(factors[variable as usize], Factor::Slope(..));
         let is_correction = |&(indices, monomial): &(&Point, &Monomial)| {
@@ -189,6 +194,7 @@ impl<'f> ArrayWeights<'f> {
             bases.iter().any(|base| base != monomial && sums.contains_key(&(indices, base)))
         };
         let leading: Vec<_> = sums.iter().filter(|(factor, _)| !is_correction(factor)).collect();
+
         let mut groups: Vec<WrittenGroup> = Vec::with_capacity(leading.len());
         for ((_, monomial), (occurrences, weights)) in &leading {
             let merged = WeightGroup {
@@ -199,6 +205,8 @@ impl<'f> ArrayWeights<'f> {
             };
             groups.push(self.written_group(monomial, &factors, occurrences.clone(), merged)?);
         }
+
+        // An operator need not state a group that only extends the factor of another.
         for (index, ((indices, _), _)) in leading.iter().enumerate() {
             let is_extended = |(other, base): (usize, &WrittenGroup)| {
                 // In `(y - x(i))/(x(i+1) - x(i))`, the grid's origin would decide which term is the base.
@@ -209,6 +217,7 @@ impl<'f> ArrayWeights<'f> {
             };
             groups[index].merged.is_optional = groups.iter().enumerate().any(is_extended);
         }
+
         let weighted = sums.values().flat_map(|(occurrences, _)| occurrences).map(|occurrence| occurrence.element);
         let uses_all_reads = BTreeSet::from_iter(weighted).len() == by_element.len();
         Ok(Groups { groups, factors, uses_all_reads })
