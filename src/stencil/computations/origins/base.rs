@@ -39,12 +39,17 @@ impl Classifier<'_, '_> {
         is_written: bool,
     ) -> BasedIndex {
         let ValueContext { resolved, flow, .. } = self.unit.values;
-        let written = subscript.name_with_offset.filter(|_| is_written).and_then(|(name, offset)| {
-            Some((canonical_symbol(resolved, resolved.symbol_at(flow.statements[self.position], name)?), offset))
-        });
+        let written = match subscript.name_with_offset {
+            Some((name, offset)) if is_written => {
+                let symbol = resolved.symbol_at(flow.statements[self.position], name);
+                symbol.map(|symbol| (canonical_symbol(resolved, symbol), offset))
+            }
+            _ => None,
+        };
+
         let is_constant =
             |&(symbol, _): &(SymbolId, i64)| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
-        let source = index.derivation.source.filter(|_| index.form.as_constant().is_none());
+        let source = if index.form.as_constant().is_some() { None } else { index.derivation.source };
         // After `m = m + 1` in a loop, `a(m)` is not a neighbour of the old value.
         let is_counter = |&(symbol, _): &(SymbolId, i64)| {
             kind == BaseKind::Moving && source.is_some_and(|(source, _)| source == symbol)
@@ -52,11 +57,12 @@ impl Classifier<'_, '_> {
         let base = written
             .filter(|name| is_constant(name) || is_counter(name))
             .or(source.map(|(symbol, _)| (symbol, index.offset())));
+
         let text = |(symbol, offset)| shifted_name(&self.spelling(symbol, subscript.span), offset).into();
         BasedIndex {
             kind,
             name: base.map(|(symbol, _)| self.spelling(symbol, subscript.span).into()),
-            written: written.filter(|_| written != base).map(text),
+            written: if written == base { None } else { written.map(text) },
             form: index.form.clone(),
             offset: base.map_or(index.form.constant_term(), |(_, offset)| offset),
             value_of_name: written.and_then(|(_, offset)| index.form.as_constant()?.checked_sub(offset)),
@@ -71,6 +77,8 @@ impl Classifier<'_, '_> {
         String::from_utf8_lossy(words.find(|word| word.eq_ignore_ascii_case(name)).unwrap_or(name)).into()
     }
 
+    /// Returns whether a dummy argument selects a grid point, as `i` does in `slope = f(i+1) - f(i)`. A name in a
+    /// bound, as in `real f(n)`, is a size.
     fn is_point(&self, symbol: SymbolId) -> bool {
         let (values, variable) = (&self.unit.values, self.unit.values.resolved.symbol(symbol));
         variable.is_dummy
@@ -92,9 +100,12 @@ fn names_in_bounds(values: &ValueContext<'_>) -> FxHashSet<Name> {
             });
             continue;
         }
+
         let mut add_range = |ends: [Option<&Expression>; 2]| {
             let [lower, upper] = ends.map(|end| end.and_then(|end| ShiftedExpression::new(end).name));
-            names.extend(lower.into_iter().chain(upper).filter(|_| lower != upper));
+            if lower != upper {
+                names.extend(lower.into_iter().chain(upper));
+            }
         };
         if let Do { control: DoControl::Counted { lower, upper, .. }, .. } = kind {
             add_range([Some(&**lower), Some(&**upper)]);

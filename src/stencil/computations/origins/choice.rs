@@ -69,12 +69,18 @@ impl<'t> GridDimensions<'t> {
         arrays: impl Iterator<Item = (&'r ArrayKey, &'r [ClassifiedRead])>,
     ) -> BTreeSet<usize> {
         let mut rows = BTreeSet::new();
-        for (array, reads) in arrays.filter(|_| left.bases().next().is_some()) {
-            for (read, dimension) in
-                reads.iter().flat_map(|read| (0..read.coordinates.len()).map(move |dimension| (read, dimension)))
-            {
-                let origin = origin_on_left(left, read, dimension, false).map(|(left_dimension, _)| left_dimension);
-                rows.extend(origin.filter(|&left_dimension| self.is_row(left, left_dimension, array, dimension)));
+        if left.bases().next().is_none() {
+            return rows;
+        }
+        for (array, reads) in arrays {
+            for read in reads {
+                for dimension in 0..read.coordinates.len() {
+                    if let Some((left_dimension, _)) = origin_on_left(left, read, dimension, false)
+                        && self.is_row(left, left_dimension, array, dimension)
+                    {
+                        rows.insert(left_dimension);
+                    }
+                }
             }
         }
         rows
@@ -89,22 +95,22 @@ impl<'t> GridDimensions<'t> {
         read: &ClassifiedRead,
         dimension: usize,
     ) -> bool {
-        let Some((index, (left_dimension, offset))) =
-            read.based_index(dimension).zip(origin_on_left(left, read, dimension, false))
-        else {
-            return false;
-        };
+        let Some(index) = read.based_index(dimension) else { return false };
+        let Some((left_dimension, offset)) = origin_on_left(left, read, dimension, false) else { return false };
+        if index.kind == BaseKind::Point {
+            return true;
+        }
+
         // A coefficient may never have an offset. But the number in `d(1,j) = weight(2)*f(2,j)` is not a row.
         let (rank, left_rank) = (read.coordinates.len(), left.subscripts.len());
         let is_number = index.name.is_none() && index.form.as_constant().is_some();
         let is_like_left =
             !is_number || (left_dimension, rank) == (dimension, left_rank) || offset == 0 && rank < left_rank;
         let is_transposed = is_number && rank == left_rank && left_dimension != dimension;
-        index.kind == BaseKind::Point
-            || rows.contains(&left_dimension)
-                && !is_transposed
-                && !self.is_small(array, dimension)
-                && (is_like_left || self.has_offsets(array, dimension))
+        rows.contains(&left_dimension)
+            && !is_transposed
+            && !self.is_small(array, dimension)
+            && (is_like_left || self.has_offsets(array, dimension))
     }
 
     /// Returns the interpretation of an array in a computation that reads a neighbour, and whether the array is read as
@@ -117,10 +123,14 @@ impl<'t> GridDimensions<'t> {
         reads: &[ClassifiedRead],
     ) -> (Interpretation, bool) {
         let mut is_boundary_rule = false;
-        let usage = |dimension: usize| {
+        let mut dimensions = Vec::with_capacity(reads[0].coordinates.len());
+        for dimension in 0..reads[0].coordinates.len() {
             if reads.iter().any(|read| read.moves_in(dimension)) {
-                return DimensionUse { uses_offsets: true, ..DimensionUse::default() };
+                dimensions.push(DimensionUse { uses_offsets: true, ..DimensionUse::default() });
+                continue;
             }
+
+            // The subscripts in `f(m-1) + f(m)` and in `d(m) = f(m-1)` are offsets, although they do not move.
             let indices: Vec<&BasedIndex> = reads.iter().filter_map(|read| read.based_index(dimension)).collect();
             let is_point = indices.iter().any(|index| index.kind == BaseKind::Point);
             let is_small = self.is_small(array, dimension);
@@ -128,6 +138,8 @@ impl<'t> GridDimensions<'t> {
                 !is_small && (!common_parts_in(reads, dimension).is_empty() || common_level(&indices).is_some());
             let uses_offsets =
                 has_neighbours || reads.iter().any(|read| self.follows_row(left, rows, array, read, dimension));
+
+            // A boundary rule may read another row, as `u(1,j) = u(n,j)` does, or several, as `u(1,j) + u(n,j)` does.
             let is_at_other_row = |(left_dimension, row): (usize, &BasedIndex)| {
                 (left_dimension, left.subscripts.len()) == (dimension, reads[0].coordinates.len())
                     && row.is_invariant()
@@ -144,15 +156,15 @@ impl<'t> GridDimensions<'t> {
             let is_shifted = !uses_offsets && is_on_grid && indices.iter().any(is_shifted);
             let is_boundary = !is_small && (has_several || is_shifted || left.bases().any(is_at_other_row));
             is_boundary_rule |= is_boundary;
+
             let is_described = uses_offsets || is_boundary || is_point;
-            DimensionUse {
+            dimensions.push(DimensionUse {
                 uses_offsets,
                 uses_fixed: is_described,
                 uses_names: is_described,
                 listed_indices: Vec::new(),
-            }
-        };
-        let dimensions = (0..reads[0].coordinates.len()).map(usage).collect();
+            });
+        }
         (Interpretation { dimensions, has_free_origin: false }, is_boundary_rule)
     }
 }
@@ -200,23 +212,29 @@ fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
     for statement in &tree.statements {
         let Some((target, value, _)) = assignment_of(&statement.kind) else { continue };
         let scalar = target.as_name().map(|scalar| scalar.name);
-        scalars.extend(scalar.filter(|_| is_shifted(value) && ShiftedExpression::new(value).name != scalar));
-        let has_offset = |subscript: &Argument| {
-            if let ArgumentValue::Section(section) = &subscript.value {
-                return section.lower.iter().chain(&section.upper).any(|bound| is_shifted(bound));
-            }
-            subscript.expression().is_some_and(|index| {
-                is_shifted(index) || ShiftedExpression::new(index).name.is_some_and(|name| scalars.contains(&name))
-            })
-        };
+        // `k = k + 1` counts, and does not name a neighbour.
+        if is_shifted(value) && ShiftedExpression::new(value).name != scalar {
+            scalars.extend(scalar);
+        }
+
         walk_references(&tree.names, &statement.kind, &mut |reference, _| {
             let Some(last) = reference.parts.last() else { return };
             let subscripts = reference.parts.iter().filter_map(|part| part.lists.first()).flat_map(|list| &list.items);
-            let shifted_subscripts = subscripts.enumerate().filter(|(_, subscript)| has_offset(subscript));
+            let shifted_subscripts = subscripts.enumerate().filter(|(_, subscript)| has_offset(subscript, &scalars));
             dimensions.extend(shifted_subscripts.map(|(dimension, _)| (last.name.name, dimension)));
         });
     }
     dimensions
+}
+
+/// Returns whether a subscript adds a constant, or uses one of the `scalars` whose definitions do.
+fn has_offset(subscript: &Argument, scalars: &FxHashSet<Name>) -> bool {
+    if let ArgumentValue::Section(section) = &subscript.value {
+        return section.lower.iter().chain(&section.upper).any(|bound| is_shifted(bound));
+    }
+    subscript.expression().is_some_and(|index| {
+        is_shifted(index) || ShiftedExpression::new(index).name.is_some_and(|name| scalars.contains(&name))
+    })
 }
 
 pub(crate) fn is_shifted(expression: &Expression) -> bool {

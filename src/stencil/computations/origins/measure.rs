@@ -49,11 +49,15 @@ fn measure_as_used(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize, 
             let left_dimension = left.subscripts.iter().position(|candidate| *candidate == Some(axis))?;
             return Some(Measure::Left(left_dimension, offset.saturating_sub(left.origin(axis))));
         }
-        let (left_dimension, offset) =
-            origin_on_left(left, Some(read).filter(may_be_offset)?, dimension, !usage.uses_fixed)?;
+        if !may_be_offset(&read) {
+            return None;
+        }
+        let (left_dimension, offset) = origin_on_left(left, read, dimension, !usage.uses_fixed)?;
         Some(if any_moves { Measure::Left(left_dimension, offset) } else { Measure::Row(left_dimension, offset) })
     };
     let measures: Vec<Option<Measure>> = reads.iter().map(from_left).collect();
+
+    // The other reads may share an origin that is not on the left side, as in `s = f(m-1) + f(m)`.
     let others = || reads.iter().zip(&measures).filter_map(|(read, measure)| measure.is_none().then_some(read));
     let free_axes: BTreeSet<Axis> = others().filter_map(|read| read.coordinates[dimension].axis()).collect();
     let indices: Vec<&BasedIndex> =
@@ -65,11 +69,13 @@ fn measure_as_used(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize, 
     let level = common_level(&indices);
     let origin = indices.iter().find(|index| has_one_origin && (level.is_some() || is_origin(left, index, &indices)));
     let is_from_origin = |index: &&BasedIndex| origin.is_some_and(|origin| origin.form.has_same_terms(&index.form));
+
     // Offsets count from a scalar only if all reads get their common part through it.
     let zero_of = |index: &BasedIndex| index.form.constant_term().saturating_sub(index.offset);
     let zeros: BTreeSet<i64> = indices.iter().copied().filter(is_from_origin).map(zero_of).collect();
     let common_zero = if zeros.len() == 1 { zeros.first().copied() } else { None };
     let zero = level.or(common_zero).unwrap_or(0);
+
     let other_measure = |read: &ClassifiedRead| match (&read.coordinates[dimension], read.based_index(dimension)) {
         (Coordinate::Relative(..), _) if free_axes.len() > 1 => {
             Measure::Open(Some(Reason::InconsistentInductionVariables))
@@ -113,28 +119,30 @@ fn fixed_index(read: &ClassifiedRead, dimension: usize, usage: &DimensionUse) ->
     let index = read
         .based_index(dimension)
         .filter(|index| index.is_invariant() && (usage.uses_names || coordinate.reason().is_some()));
-    if let Some(index) = index {
-        let is_constant = index.form.as_constant().is_some();
-        let base_name = index
-            .name
-            .as_ref()
-            .and(index.text())
-            .map(|name| (encode_fixed_index(&index.form, Some(&name)), name.into()));
-        let written_name = index.written.clone().and_then(|name| Some((DecodedIndex::named(&name).encode()?, name)));
-        let is_listed = |(code, _): &&(i64, Box<str>)| usage.listed_indices.contains(code);
-        let mut names = base_name.iter().chain(&written_name);
-        if let Some((code, name)) =
-            names.clone().find(is_listed).or_else(|| names.next().filter(|_| base_name.is_some() || !is_constant))
-        {
-            return Measure::Fixed(*code, Some(name.clone()));
-        }
+    if let Some((code, name)) = index.and_then(|index| fixed_name(index, &usage.listed_indices)) {
+        return Measure::Fixed(code, Some(name));
     }
+
     match coordinate {
         Coordinate::Absolute(index) => index
             .encoded
             .map_or(Measure::Open(None), |code| Measure::Fixed(code, read.subscripts[dimension].constant_name.clone())),
         Coordinate::Relative(..) | Coordinate::Other(..) => Measure::Open(coordinate.reason()),
     }
+}
+
+/// Returns the code and the name of a fixed index. After `last = m - 1`, the index of `f(last)` has the names `m-1` and
+/// `last`. A name that the specification lists is preferred.
+fn fixed_name(index: &BasedIndex, listed_indices: &[i64]) -> Option<(i64, Box<str>)> {
+    let base_text = if index.name.is_some() { index.text() } else { None };
+    let base_name = base_text.map(|name| (encode_fixed_index(&index.form, Some(&name)), name.into()));
+    let written_name = index.written.clone().and_then(|name| Some((DecodedIndex::named(&name).encode()?, name)));
+    if let Some(listed) = base_name.iter().chain(&written_name).find(|(code, _)| listed_indices.contains(code)) {
+        return Some(listed.clone());
+    }
+
+    // After `k = 2`, the index of `f(k)` is described by its number.
+    if index.form.as_constant().is_some() { base_name } else { base_name.or(written_name) }
 }
 
 /// Returns the dimension of the left side (from 0) from whose subscript a read's differs by a constant, and that

@@ -40,17 +40,25 @@ impl Splice<'_, '_> {
         let (symbol, array) = (read.array.symbol, resolved.symbol(read.array.symbol));
         if !read.array.components.is_empty() || !read.is_known_array || !has_only_its_name(array) {
             return None;
-        } else if !array.use_associated && !array.in_common {
+        }
+
+        // A work array must be assigned earlier in this unit.
+        if !array.use_associated && !array.in_common {
             let at = flow.position(functions.definitions.only_assignment(symbol)?).filter(|&at| at < position)?;
             return definition_at(self.unit, at, Some(self));
         }
+
+        // A shared array may also be assigned in a set-up routine, in this file or in another.
         let variable = Variable::of(tree, resolved, symbol)?;
         let relation = functions.library.relation(&variable, &[], &tree.unit_path(flow.unit))?;
-        let definition = match only_statement(tree, &relation).map(|statement| (statement, flow.position(statement))) {
-            Some((_, Some(at))) => return definition_at(self.unit, at, Some(self)).filter(|_| at < position),
-            Some((statement, None)) => definition_in_set_up(functions, statement),
-            None => functions.library.related_array(&relation),
-        }?;
+        let definition = match only_statement(tree, &relation) {
+            Some(statement) if let Some(at) = flow.position(statement) => {
+                let definition = definition_at(self.unit, at, Some(self));
+                return if at < position { definition } else { None };
+            }
+            Some(statement) => definition_in_set_up(functions, statement)?,
+            None => functions.library.related_array(&relation)?,
+        };
         Some(ArrayDefinition { formula: self.with_namesakes(definition.formula), ..definition })
     }
 
@@ -64,6 +72,7 @@ impl Splice<'_, '_> {
                 *text = format!("{}(?)", base_name(text)).into();
             }
         }
+
         let value = self.import(&formula, element.span)?;
         let named = self.push(Node::new(Operation::Named(name.into(), value), element.span, false))?;
         let variation = Node::new(Operation::Symbol("".into()), element.span, false);
@@ -85,10 +94,15 @@ fn only_statement(tree: &Tree, relation: &Relation) -> Option<StatementId> {
 fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, user: Option<&Splice<'_, '_>>) -> Option<ArrayDefinition> {
     let ValueContext { tree, flow, .. } = unit.values;
     let statement = &tree.statements[flow.statements[at]];
-    let (target, ..) = assignment_of(&statement.kind).filter(|_| !tree.source.is_replaceable(statement.span))?;
+    let (target, ..) = assignment_of(&statement.kind)?;
+    if tree.source.is_replaceable(statement.span) {
+        return None;
+    }
+
     let (reader, nesting) = user.map_or((flow.statements.last_idx(), 1), |user| (user.reader, user.nesting + 1));
     let mut splice = Splice { reader, nesting, ..Splice::new(unit, at, Detail::SetUp) };
     let value = splice.assignment(at, Distance::new())?;
+
     let context = unit.values.expression_context(at);
     let subscripts = target.parts[0].lists.iter().flat_map(|list| &list.items).map(|item| context.text(item.span));
     Some(ArrayDefinition { formula: splice.into_value(value, user.is_none())?, subscripts: subscripts.collect() })

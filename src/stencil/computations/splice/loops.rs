@@ -45,26 +45,12 @@ impl Splice<'_, '_> {
         let scalar = values.assigned_scalar(self.root);
         let reads_result = root.scalars.iter().any(|(_, used)| scalar.is_some() && used.variable == scalar)
             || root.reads.iter().any(|read| is_written(root, read));
-        let subscripts = || root.reads.iter().flat_map(|read| &read.subscripts);
-        let mut left_subscripts = root.written.iter().flat_map(|target| &target.subscripts);
-        let is_wall = left_subscripts.any(|subscript| subscript.as_constant().is_some());
-        let runs_over_points = |id: LoopId| {
-            let is_counter = |symbol| flow.loops.loops[id].variables.iter().any(|counter| counter.symbol == symbol);
-            let is_added = |index: &Index| {
-                let is_alone = matches!(index.form.single_term(), Some((IndexAtom::Variable(_), _)));
-                index.variables().any(is_counter) && (!is_alone || is_wall && self.is_short(id, root))
-            };
-            let is_shifted = |subscript: &Subscript| match &subscript.kind {
-                SubscriptKind::Aligned { value, .. } => value.iter().any(|index| index.variables().any(is_counter)),
-                SubscriptKind::Index(_)
-                | SubscriptKind::Window(_)
-                | SubscriptKind::Other(_)
-                | SubscriptKind::Unaligned(_) => subscript.values().iter().any(is_added),
-            };
-            !self.moves_left_side(id, root) && subscripts().any(is_shifted)
-        };
-        // A total that is set again in a loop is not a total of that loop.
-        let inner = flow.loops.innermost(self.root).filter(|_| reads_result)?;
+        if !reads_result {
+            return None;
+        }
+
+        // A total that is set again in a loop, as by `total = 0`, is not a total of that loop.
+        let inner = flow.loops.innermost(self.root)?;
         let is_reset_in = |id: LoopId| {
             let definitions = scalar.iter().flat_map(|&scalar| flow.values.definitions.items(scalar));
             let mut positions = definitions.map(|&definition| flow.effects.definitions[definition].position);
@@ -73,10 +59,36 @@ impl Splice<'_, '_> {
         flow.loops
             .self_and_ancestors(Some(inner))
             .take_while(|&id| !is_reset_in(id))
-            .filter(|&id| runs_over_points(id))
+            .filter(|&id| self.runs_over_points(id, root))
             .last()
     }
 
+    /// Returns whether a loop runs over the points of a stencil, as that over `m` does in `d(i) = d(i) + c(m)*f(i+m)`.
+    fn runs_over_points(&self, id: LoopId, root: &LoweredStatement) -> bool {
+        if self.moves_left_side(id, root) {
+            return false;
+        }
+
+        let counters = &self.values.flow.loops.loops[id].variables;
+        let is_counter = |symbol| counters.iter().any(|counter| counter.symbol == symbol);
+        let mut left_subscripts = root.written.iter().flat_map(|target| &target.subscripts);
+        let is_wall = left_subscripts.any(|subscript| subscript.as_constant().is_some());
+        // The variable alone selects a point only in a short loop at a wall: `d(1) = d(1) + c(m)*f(m)`.
+        let is_added = |index: &Index| {
+            let is_alone = matches!(index.form.single_term(), Some((IndexAtom::Variable(_), _)));
+            index.variables().any(is_counter) && (!is_alone || is_wall && self.is_short(id, root))
+        };
+
+        root.reads.iter().flat_map(|read| &read.subscripts).any(|subscript| match &subscript.kind {
+            SubscriptKind::Aligned { value, .. } => value.iter().any(|index| index.variables().any(is_counter)),
+            SubscriptKind::Index(_)
+            | SubscriptKind::Window(_)
+            | SubscriptKind::Other(_)
+            | SubscriptKind::Unaligned(_) => subscript.values().iter().any(is_added),
+        })
+    }
+
+    /// Returns whether a loop around the root can be unrolled.
     fn is_short(&self, id: LoopId, root: &LoweredStatement) -> bool {
         self.list_steps(id, Some(root), &mut Bindings::new(), &mut Vec::new()).is_some()
     }
@@ -111,6 +123,7 @@ impl Splice<'_, '_> {
         if !is_certain || !values.is_in_nest_of(self.root, header) {
             return None;
         }
+
         let key = (id, distance.clone());
         if !self.loop_results.contains_key(&key) {
             let iteration = self.unroll(id, None, distance);
@@ -124,11 +137,20 @@ impl Splice<'_, '_> {
     fn unroll(&mut self, id: LoopId, root: Option<&LoweredStatement>, distance: &Distance) -> Option<Iteration> {
         let mut steps = Vec::new();
         self.list_steps(id, root, &mut Bindings::new(), &mut steps)?;
-        let (bindings, scalars, element, has_unknown_start) = Default::default();
-        let iteration = Iteration { id, bindings, scalars, element, is_around_root: root.is_some(), has_unknown_start };
-        let (outer, read_count) = (self.iteration.replace(iteration), self.reads.len());
-        let is_complete = steps.iter().try_for_each(|step| self.execute(step, distance));
-        let iteration = is_complete.and(std::mem::replace(&mut self.iteration, outer));
+
+        let outer = self.iteration.replace(Iteration {
+            id,
+            bindings: Bindings::new(),
+            scalars: BTreeMap::new(),
+            element: None,
+            is_around_root: root.is_some(),
+            has_unknown_start: false,
+        });
+        let read_count = self.reads.len();
+        let is_complete = steps.iter().try_for_each(|step| self.execute(step, distance)).is_some();
+        let final_state = std::mem::replace(&mut self.iteration, outer);
+        let iteration = if is_complete { final_state } else { None };
+
         if iteration.as_ref().is_none_or(|iteration| iteration.has_unknown_start) {
             // The reads of a loop without a known result are not those of the stencil.
             let positions = self.values.flow.positions_of(id);
@@ -153,12 +175,18 @@ impl Splice<'_, '_> {
         if root.is_some_and(|root| self.moves_left_side(id, root)) && flow.positions_of(id).contains(&self.root) {
             return self.list_body(id, root, bindings, steps);
         }
-        let ([counter], true) = (&do_loop.variables[..], do_loop.is_sequential) else { return None };
+
+        let [counter] = &do_loop.variables[..] else { return None };
+        if !do_loop.is_sequential {
+            return None;
+        }
         let (first, limit) = values.loop_control(id, counter.symbol)?;
         let evaluator = Evaluator { bindings: Some(&*bindings), ..Evaluator::new(values, do_loop.first_position) };
         let (first, limit) = (evaluator.exact(first).form.as_constant()?, evaluator.exact(limit).form.as_constant()?);
         let step = counter.step?;
-        for number in 0..limit.checked_sub(first)?.checked_add(step)?.checked_div(step)? {
+        let iteration_count = limit.checked_sub(first)?.checked_add(step)?.checked_div(step)?;
+
+        for number in 0..iteration_count {
             // The iterations of the outer loops of a nest add to the count, at most as many again.
             let count = steps.iter().filter(|step| matches!(step, Step::Count(..))).count();
             if limits::exceeds!(number + 1, MAX_UNROLLED) || limits::exceeds!(count as i64, 2 * MAX_UNROLLED) {
@@ -189,10 +217,17 @@ impl Splice<'_, '_> {
             let is_header = |inner: &LoopId| flow.loops.loops[*inner].first_position == position;
             if let Some(inner) = flow.loops.innermost(position + 1).filter(is_header) {
                 self.list_steps(inner, root, bindings, steps)?;
-            } else if let Some((.., true)) = assignment_of(kind).filter(|_| !values.tree.is_masked(statement)) {
-                let is_needed = values.assigned_scalar(position).is_some()
-                    || root.map_or(Some(false), |root| writes_total(&*self.unit.assignment(position)?, root))?;
-                steps.extend(is_needed.then_some(Step::Assign(position)));
+            } else if let Some((.., true)) = assignment_of(kind)
+                && !values.tree.is_masked(statement)
+            {
+                let is_needed = match root {
+                    _ if values.assigned_scalar(position).is_some() => true,
+                    Some(root) => writes_total(&*self.unit.assignment(position)?, root)?,
+                    None => false,
+                };
+                if is_needed {
+                    steps.push(Step::Assign(position));
+                }
             } else if !matches!(kind, StatementKind::End { .. } | StatementKind::Continue) {
                 return None;
             }
@@ -210,6 +245,8 @@ impl Splice<'_, '_> {
             Step::Assign(position) => position,
         };
         let statement = Rc::new(lower_unrolled(self.unit, position, bindings)?);
+
+        // After `ip = i + m`, later subscripts need the value of the integer in this iteration.
         let evaluator = Evaluator { bindings: Some(&*bindings), ..Evaluator::new(values, position) };
         let scalar = values.assigned_scalar(position);
         let integer = scalar
@@ -217,6 +254,7 @@ impl Splice<'_, '_> {
             .filter(|&symbol| values.is_integer(symbol));
         let index =
             integer.zip(values.assignment(position)).map(|(symbol, (_, value))| (symbol, evaluator.evaluate(value)));
+
         let value = self.statement(&statement, position, distance)?;
         let iteration = self.iteration.as_mut()?;
         iteration.bindings.extend(index);
@@ -237,19 +275,26 @@ impl Splice<'_, '_> {
             let number = Node::number(counter.form.as_constant()? as f64, node.span, true);
             return self.push(Node { is_foreign: true, ..number });
         }
+
         let (header, is_total) = (flow.loops.loops[iteration.id].first_position, iteration.is_around_root);
         if !flow.changes_in(iteration.id, scalar.symbol) || values.is_loop_counter(scalar.position, scalar.symbol) {
             return None;
         }
+
+        // The loop has not assigned the scalar yet, so it still has its value from before the loop.
         let before = ScalarUse { position: header, ..scalar };
         let last_change = values.version(header, scalar.symbol, scalar.variable)?;
         let is_assigned = self.is_start(last_change, header) && values.assigned_scalar(last_change) == scalar.variable;
         let iteration = self.iteration.take();
-        let start = match is_assigned {
-            true => self.assignment(last_change, distance.clone()),
-            false => (!is_total).then(|| self.value_after_loop(before, distance)).flatten(),
+        let start = if is_assigned {
+            self.assignment(last_change, distance.clone())
+        } else if is_total {
+            None
+        } else {
+            self.value_after_loop(before, distance)
         };
         self.iteration = iteration;
+
         let is_total_of_root = is_total && values.assigned_scalar(self.root) == scalar.variable;
         self.iteration.as_mut()?.has_unknown_start |= start.is_none() && !is_total_of_root;
         if is_total_of_root || start.is_none() { self.start_value(node, start) } else { start }
@@ -262,10 +307,15 @@ impl Splice<'_, '_> {
         statement: &LoweredStatement,
         read: &ArrayReference,
     ) -> Option<NodeId> {
-        let iteration = self.iteration.as_ref().filter(|_| is_written(statement, read))?;
+        let iteration = self.iteration.as_ref()?;
+        if !is_written(statement, read) {
+            return None;
+        }
         if iteration.element.is_some() {
             return iteration.element;
         }
+
+        // The first iteration reads the value of a statement such as `d(i) = 0` before the loop.
         let header = self.values.flow.loops.loops[iteration.id].first_position;
         let last_change = self.values.version(header, read.array.symbol, None);
         let is_start = |&position: &FlowPosition| {
@@ -296,14 +346,19 @@ impl Splice<'_, '_> {
 /// Returns whether a statement assigns the element that the root assigns, or `None` if that is unknown. An assignment
 /// to another element matters only if the loop reads its array, which is tested then.
 fn writes_total(statement: &LoweredStatement, root: &LoweredStatement) -> Option<bool> {
-    let may_overlap = |(target, total): (&Rc<ArrayReference>, &Rc<ArrayReference>)| {
-        let differ = |(left, right): (&Subscript, &Subscript)| {
-            left.as_constant().zip(right.as_constant()).is_some_and(|(left, right)| left != right)
-        };
-        target.array == total.array && !target.subscripts.iter().zip(&total.subscripts).any(differ)
+    if statement.written.iter().any(|target| is_written(root, target)) {
+        return Some(true);
+    }
+    let mut pairs = statement.written.iter().zip(&root.written);
+    if pairs.any(|(target, total)| may_overlap(target, total)) { None } else { Some(false) }
+}
+
+/// Returns whether two references may be the same element. `d(i,1)` and `d(j,2)` cannot.
+fn may_overlap(first: &ArrayReference, second: &ArrayReference) -> bool {
+    let differ = |(left, right): (&Subscript, &Subscript)| {
+        left.as_constant().zip(right.as_constant()).is_some_and(|(left, right)| left != right)
     };
-    let is_same = statement.written.iter().any(|target| is_written(root, target));
-    (is_same || !statement.written.iter().zip(&root.written).any(may_overlap)).then_some(is_same)
+    first.array == second.array && !first.subscripts.iter().zip(&second.subscripts).any(differ)
 }
 
 /// Returns whether a read is of the element that a statement assigns.

@@ -1,13 +1,14 @@
 //! Builds the formula of a root, by replacing the scalars and named constants of its statement with their definitions.
 //!
-//! Each scalar keeps its name beside its definition, so that [`crate::formula`] can read it either way. `stored` finds
-//! the values that the flow of the unit does not show, `coefficients` those of whole arrays, and `loops` unrolls the
-//! loops over the points of a stencil.
+//! Each scalar keeps its name beside its definition, so that [`crate::formula`] can read it either way. `scalars`
+//! finds the values that the flow of the unit shows, `stored` the others, and `coefficients` those of whole arrays.
+//! `loops` unrolls the loops over the points of a stencil.
 
 mod coefficients;
 mod loops;
 mod nodes;
 mod outdated;
+mod scalars;
 mod stored;
 
 pub use coefficients::array_in_file;
@@ -19,7 +20,7 @@ use std::hash::BuildHasher;
 use std::rc::Rc;
 
 use camfort_math::operator::Rational;
-use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, SsaValue, Use, VariableId};
+use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
@@ -33,14 +34,11 @@ use super::lower::{LoweredStatement, ScalarUse, SubroutineCall, lower_unrolled};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::formula::{
-    ArrayDefinition, CHOICE, ConstantKind, ElementId, Formula, LOOP_VARIABLE, MAX_NODES, Node, NodeId, Obstacle,
-    Operation, base_name,
+    ArrayDefinition, ConstantKind, ElementId, Formula, MAX_NODES, Node, NodeId, Obstacle, Operation, base_name,
 };
-use crate::indices::{Bindings, Distance, ValueContext, add_distances};
+use crate::indices::{Bindings, Distance, ValueContext};
 use loops::Iteration;
 
-/// The maximum number of definitions of one scalar that are examined.
-const MAX_DEFINITIONS: usize = 32;
 /// The maximum nesting of operations, and of the assignments that are inlined.
 const MAX_DEPTH: usize = 128;
 
@@ -100,35 +98,32 @@ pub(super) fn splice_in_detail(
     if result.is_none() || !splice.has_detail {
         return Ok(None);
     }
+
     let (mut reads, has_empty_entries) = (std::mem::take(&mut splice.reads), splice.has_empty_entries);
     let spliced = splice.finish();
     if has_empty_entries {
-        let mut is_dropped = index_vec![true; spliced.elements.len()];
-        for (_, node) in spliced.formula.used_nodes() {
-            if let Operation::Element(element) = node.operation {
-                is_dropped[element] = false;
-            }
-        }
-        let dropped = || spliced.elements.iter().zip(&is_dropped).filter(|(_, is_dropped)| **is_dropped);
-        reads.retain(|site| {
-            !dropped().any(|(element, _)| Rc::ptr_eq(&element.read, &site.read) && element.distance == site.distance)
-        });
+        remove_dropped_reads(&spliced, &mut reads);
     }
     Ok(Some((spliced, reads)))
+}
+
+/// Removes the reads whose elements the formula does not use, such as `f(i)` in `sum(c*f(i-1:i+1))` if `c(2)` is 0.
+fn remove_dropped_reads(spliced: &SplicedFormula, reads: &mut Vec<Contribution>) {
+    let mut is_dropped = index_vec![true; spliced.elements.len()];
+    for (_, node) in spliced.formula.used_nodes() {
+        if let Operation::Element(element) = node.operation {
+            is_dropped[element] = false;
+        }
+    }
+    let dropped = || spliced.elements.iter().zip(&is_dropped).filter(|(_, is_dropped)| **is_dropped);
+    reads.retain(|site| {
+        !dropped().any(|(element, _)| Rc::ptr_eq(&element.read, &site.read) && element.distance == site.distance)
+    });
 }
 
 /// Returns whether an assignment can be part of a root's formula: it is in the root's loop nest, or outside all loops.
 pub(super) fn may_be_spliced(values: &ValueContext<'_>, root: FlowPosition, source: FlowPosition) -> bool {
     values.flow.loops.innermost(source).is_none() || values.is_in_nest_of(root, source)
-}
-
-/// An assignment or a call that may have defined a scalar, with its age at the use.
-struct Source {
-    position: FlowPosition,
-    is_assignment: bool,
-    /// Whether the source is a CALL that certainly defines the scalar.
-    is_result: bool,
-    distance: Distance,
 }
 
 /// The properties of a node that decide how it is inlined.
@@ -194,9 +189,6 @@ struct Splice<'a, 't> {
 
 impl<'a, 't> Splice<'a, 't> {
     fn new(unit: &'a UnitContext<'t>, root: FlowPosition, detail: Detail) -> Self {
-        let (nodes, facts, elements, scalars, assigned_values, copied_definitions, stored_values) = Default::default();
-        let (defined_values, is_in_table, iteration, loop_results, reads, has_detail) = Default::default();
-        let (has_empty_entries, call_results, array_versions, open_statements) = Default::default();
         Splice {
             unit,
             values: &unit.values,
@@ -205,23 +197,23 @@ impl<'a, 't> Splice<'a, 't> {
             nesting: 0,
             detail,
             definitions: FxHashMap::default(),
-            nodes,
-            facts,
-            elements,
-            scalars,
-            assigned_values,
-            call_results,
-            copied_definitions,
-            stored_values,
-            defined_values,
-            is_in_table,
-            iteration,
-            loop_results,
-            reads,
-            has_detail,
-            has_empty_entries,
-            array_versions,
-            open_statements,
+            nodes: IndexVec::new(),
+            facts: IndexVec::new(),
+            elements: IndexVec::new(),
+            scalars: Vec::new(),
+            assigned_values: FxHashMap::default(),
+            call_results: FxHashMap::default(),
+            copied_definitions: FxHashMap::default(),
+            stored_values: FxHashMap::default(),
+            defined_values: FxHashMap::default(),
+            is_in_table: false,
+            iteration: None,
+            loop_results: FxHashMap::default(),
+            reads: Vec::new(),
+            has_detail: false,
+            has_empty_entries: false,
+            array_versions: FxHashMap::default(),
+            open_statements: Vec::new(),
         }
     }
 
@@ -262,6 +254,7 @@ impl<'a, 't> Splice<'a, 't> {
             let read_position = scalar.map_or(position, |(_, scalar)| scalar.position);
             node.is_outdated |= (!self.is_in_table || self.reader != self.root)
                 && node.name().is_some_and(|name| self.is_hidden(name, read_position));
+
             copies.push(match (&original.operation, scalar) {
                 (Operation::Symbol(name), Some(&(_, scalar))) => self.scalar(node, name, scalar, distance),
                 (&Operation::Element(read), _) => {
@@ -273,6 +266,7 @@ impl<'a, 't> Splice<'a, 't> {
                 _ => self.copied(node),
             }?);
         }
+
         // The reads in a loop that is not unrolled have no offsets.
         let has_offsets = self.iteration.is_some() || self.values.is_in_nest_of(self.root, position);
         if self.detail == Detail::Full && has_offsets && !self.is_in_table {
@@ -287,16 +281,21 @@ impl<'a, 't> Splice<'a, 't> {
         if let Some(&value) = self.assigned_values.get(&key) {
             return Some(value);
         }
+
         let mut statement = self.unit.assignment(position)?;
         if self.detail != Detail::Plain {
             let unrolled = lower_unrolled(self.unit, position, &Bindings::new())?;
             self.has_detail |= unrolled.nodes.len() != statement.nodes.len();
             statement = Rc::new(unrolled);
         }
+
         // The statement may also be used outside the stored definition or the iteration that leads to it.
-        let outer = (self.iteration.take(), std::mem::replace(&mut self.is_in_table, self.detail == Detail::SetUp));
+        let outer_iteration = self.iteration.take();
+        let was_in_table = std::mem::replace(&mut self.is_in_table, self.detail == Detail::SetUp);
         let value = self.statement(&statement, position, &key.1);
-        (self.iteration, self.is_in_table) = outer;
+        self.iteration = outer_iteration;
+        self.is_in_table = was_in_table;
+
         self.assigned_values.insert(key, value?);
         value
     }
@@ -316,6 +315,7 @@ impl<'a, 't> Splice<'a, 't> {
         self.call_results.get(&key).copied()
     }
 
+    /// Adds an array reference: an entry of a table, a symbol, or an element with offsets from the root.
     fn element(
         &mut self,
         node: Node,
@@ -324,36 +324,26 @@ impl<'a, 't> Splice<'a, 't> {
         distance: &Distance,
     ) -> Option<NodeId> {
         let indices: Option<SmallVec<[i64; 2]>> = read.subscripts.iter().map(Subscript::as_constant).collect();
-        if let Some(indices) = indices.filter(|_| read.array.components.is_empty() && read.is_known_array)
+        if let Some(indices) = indices
+            && read.array.components.is_empty()
+            && read.is_known_array
             && let Some(value) = self.stored_value(read.array.symbol, &indices, position, node.span)
         {
             let indices = Vec::from_iter(indices.iter().map(i64::to_string)).join(",");
             let node = Node { constant: self.constant_kind(read.array.symbol, value), ..node };
             return self.named_value(node, &format!("{}({indices})", read.spelling.to_ascii_lowercase()), value);
         }
+
         let version = self.values.version(position, read.array.symbol, None);
         // A comparison must see through `first = c(1)` before a loop, but such a read has no offsets from the root.
         if self.is_in_table || !self.values.is_comparing && !self.is_near_root(position) {
-            let indices = read.subscripts.iter().flat_map(Subscript::values).map(|index| &index.form);
-            let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
-            let text = self.values.expression_context(position).text(read.span);
-            let is_outdated = self.is_outdated(read.array.symbol, &read.spelling, position, distance);
-            let has_moved = !self.values.is_comparing
-                && has_other_subscripts(self.values, read.span, [position, self.root], distance);
-            let text = if has_moved { format!("{}(?)", base_name(&text)) } else { text };
-            let node = Node { operation: Operation::Symbol(text.into()), identity, is_outdated, ..node };
-            return match (self.detail == Detail::SetUp)
-                .then(|| self.array_definition(read, position).cloned())
-                .flatten()
-            {
-                Some(definition) => {
-                    self.nested_definition(definition.formula, node, &read.spelling.to_ascii_lowercase())
-                }
-                None => self.push(node),
-            };
-        } else if self.detail == Detail::Full {
+            return self.element_as_symbol(node, read, version, position, distance);
+        }
+        if self.detail == Detail::Full {
             self.has_detail |= self.array_definition(read, position).is_some();
         }
+
+        // In `old = a(i); a(i) = 0; b(i) = a(i) - old`, the two reads are not values of one field.
         let mut operation = Operation::Element(self.elements.push(contribution(read, position, distance)));
         let flow = self.values.flow;
         let changes_in_loop =
@@ -361,13 +351,43 @@ impl<'a, 't> Splice<'a, 't> {
         // In a comparison, any call that was added would seem to change the formula.
         let is_compared =
             !self.values.is_comparing && (self.iteration.is_some() || self.values.is_in_nest_of(self.root, position));
-        if changes_in_loop
-            || is_compared && *self.array_versions.entry(read.array.clone()).or_insert(version) != version
-        {
+        let mut spans_change = changes_in_loop;
+        if is_compared && !changes_in_loop {
+            let first_version = *self.array_versions.entry(read.array.clone()).or_insert(version);
+            spans_change = first_version != version;
+        }
+        if spans_change {
             let element = self.push(Node::new(operation, node.span, node.is_integer))?;
             operation = Operation::Opaque("a formula that spans a change of the array".into(), vec![element]);
         }
         self.push(Node { operation, ..node })
+    }
+
+    /// Adds an array reference that has no offsets from the root. `version` is the last change of its array.
+    fn element_as_symbol(
+        &mut self,
+        node: Node,
+        read: &ArrayReference,
+        version: Option<FlowPosition>,
+        position: FlowPosition,
+        distance: &Distance,
+    ) -> Option<NodeId> {
+        let indices = read.subscripts.iter().flat_map(Subscript::values).map(|index| &index.form);
+        let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
+        let text = self.values.expression_context(position).text(read.span);
+        let is_outdated = self.is_outdated(read.array.symbol, &read.spelling, position, distance);
+        let has_moved =
+            !self.values.is_comparing && has_other_subscripts(self.values, read.span, [position, self.root], distance);
+        let text = if has_moved { format!("{}(?)", base_name(&text)) } else { text };
+        let node = Node { operation: Operation::Symbol(text.into()), identity, is_outdated, ..node };
+
+        if self.detail != Detail::SetUp {
+            return self.push(node);
+        }
+        match self.array_definition(read, position).cloned() {
+            Some(definition) => self.nested_definition(definition.formula, node, &read.spelling.to_ascii_lowercase()),
+            None => self.push(node),
+        }
     }
 
     /// Returns whether the reads of a statement can be elements of the formula. Those in an inner loop are not among
@@ -413,158 +433,6 @@ impl<'a, 't> Splice<'a, 't> {
             return Some(value);
         }
         self.push(Node { operation: Operation::Sum(smallvec![value]), identity: 0, ..node })
-    }
-
-    /// Returns the value of a scalar, if a named constant, an unrolled loop or a single definition gives it one.
-    fn scalar_value(
-        &mut self,
-        name: &str,
-        scalar: ScalarUse,
-        sources: &[Source],
-        node: &Node,
-        distance: &Distance,
-    ) -> Option<Option<NodeId>> {
-        let (values, ScalarUse { symbol, variable, position }) = (self.values, scalar);
-        let use_index = variable.and_then(|variable| values.use_index(position, variable));
-        if let Some(source) = use_index.and_then(|index| self.only_source(index, symbol, sources)) {
-            let distance = add_distances(distance, &source.distance);
-            return match source.is_assignment {
-                true => self.assignment(source.position, distance).map(Some),
-                false => Some(variable.and_then(|variable| self.call_result(source.position, variable, &distance))),
-            };
-        }
-        let after_loop = (self.detail != Detail::Plain).then(|| self.value_after_loop(scalar, distance)).flatten();
-        let is_whole = !name.contains('%')
-            && matches!(values.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::Parameter(_));
-        Some(after_loop.or_else(|| is_whole.then(|| self.stored_value(symbol, &[], position, node.span)).flatten()))
-    }
-
-    /// Adds a use of a scalar variable or named constant.
-    fn scalar(&mut self, node: Node, name: &str, scalar: ScalarUse, distance: &Distance) -> Option<NodeId> {
-        let (values, ScalarUse { symbol, variable, position }) = (self.values, scalar);
-        if let Some(value) = self.scalar_in_loop(&node, scalar, distance) {
-            return self.use_of(node, value);
-        }
-        // Two uses have the same identity if they see the same value.
-        let identity = || {
-            let version = values.version(position, symbol, variable);
-            let varies = values.is_loop_counter(position, symbol)
-                || distance.iter().any(|&(id, _)| values.begins_in(id, version));
-            FxBuildHasher.hash_one((symbol, version, varies.then_some(distance)))
-        };
-        if values.is_loop_counter(position, symbol) {
-            // Formulas are compared regardless of the names and the order of their loops, but an operator may name one.
-            let counter = Node { operation: Operation::Symbol(LOOP_VARIABLE.into()), identity: identity(), ..node };
-            if values.is_comparing {
-                return self.push(counter);
-            }
-            let value = self.push(Node { coefficient: Rational::ONE, is_term: false, ..counter })?;
-            let is_outdated = node.is_outdated || !distance.is_empty();
-            return self.named_value(Node { is_alias: true, is_outdated, ..node }, name, value);
-        }
-        let node = Node { is_outdated: node.is_outdated || self.is_outdated(symbol, name, position, distance), ..node };
-        let use_index = variable.and_then(|variable| values.use_index(position, variable));
-        let sources = use_index.and_then(|index| self.sources(index)).unwrap_or_default();
-        if let Some(value) = self.scalar_value(name, scalar, &sources, &node, distance)? {
-            return self.named_value(Node { constant: self.constant_kind(symbol, value), ..node }, name, value);
-        } else if values.is_summarising && values.flow.effects.changes_anywhere(symbol) && !self.is_entry_value(scalar)
-        {
-            return None;
-        }
-        let mut inputs = Vec::new();
-        for source in &sources {
-            inputs.extend(self.inputs(source, add_distances(distance, &source.distance))?);
-        }
-        if inputs.is_empty() {
-            self.scalars.push((self.nodes.next_idx(), scalar));
-            return self.push(Node { operation: Operation::Symbol(name.into()), identity: identity(), ..node });
-        }
-        let is_assignment = |source: &Source| source.is_assignment && values.is_in_nest_of(self.root, source.position);
-        let is_choice = inputs.len() == sources.len() && sources.iter().all(is_assignment);
-        let operation = Operation::Opaque(if is_choice { CHOICE } else { name }.into(), inputs);
-        let value = self.push(Node { identity: identity(), ..Node::new(operation, node.span, node.is_integer) })?;
-        self.named_value(node, name, value)
-    }
-
-    /// Returns whether no definition in the unit reaches a use.
-    fn is_entry_value(&self, ScalarUse { variable, position, .. }: ScalarUse) -> bool {
-        let use_index = variable.and_then(|variable| self.values.use_index(position, variable));
-        use_index.is_some_and(|index| self.values.flow.values.value_by_use[index].is_none())
-    }
-
-    /// Returns the definitions whose values can reach a use, unless there are too many.
-    fn sources(&self, use_index: usize) -> Option<Vec<Source>> {
-        let (values, flow) = (self.values, self.values.flow);
-        let is_direct = matches!(flow.values.all[flow.values.value_by_use[use_index]?], SsaValue::Defined(_));
-        let source = |reaching: camfort_semantics::flow::ReachingDefinition| {
-            let definition = flow.effects.definitions[reaching.definition];
-            let position = definition.position;
-            let is_assignment = definition.kind == DefinitionKind::Assignment
-                && values.assigned_scalar(position) == Some(definition.variable);
-            let distance = if is_direct || !self.values.is_in_nest_of(self.root, position) {
-                Distance::new()
-            } else {
-                values
-                    .memo
-                    .ages
-                    .get_or_compute((use_index, reaching.definition), || values.age_of_reads(use_index, reaching))?
-            };
-            let is_result = definition.kind == DefinitionKind::CallArgument && definition.kills;
-            Some(Source { position, is_assignment, is_result, distance })
-        };
-        Some(flow.reaching_at_most(use_index, MAX_DEFINITIONS)?.into_iter().filter_map(source).collect())
-    }
-
-    /// Returns the assignment or call that defines a use. A value from an earlier iteration counts although the first
-    /// iteration gets another one, as a clamped index counts although it differs at the boundary.
-    fn only_source<'s>(&self, use_index: usize, symbol: SymbolId, sources: &'s [Source]) -> Option<&'s Source> {
-        let (values, position) = (self.values, self.values.flow.effects.uses[use_index].position);
-        let hidden_version = values.hidden_version(position, symbol);
-        let source = sources.iter().max_by_key(|source| source.position)?;
-        let is_only = match source.distance[..] {
-            [] => {
-                sources.len() == 1
-                    && hidden_version < Some(source.position)
-                    && !(values.has_value_on_entry(symbol) && values.flow.may_read_entry_value(use_index))
-            }
-            [(id, Some(_))] => {
-                let in_loop = sources.iter().filter(|source| values.begins_in(id, Some(source.position)));
-                in_loop.count() == 1 && !values.begins_in(id, hidden_version)
-            }
-            _ => false,
-        };
-        let is_visible = may_be_spliced(values, self.root, source.position);
-        let is_inlined = source.is_assignment || source.is_result;
-        (is_only && is_visible && is_inlined && !self.open_statements.contains(&source.position)).then_some(source)
-    }
-
-    /// Returns the values that flow through one of several definitions of a scalar.
-    fn inputs(&mut self, source: &Source, distance: Distance) -> Option<Vec<NodeId>> {
-        let (values, position) = (self.values, source.position);
-        if !self.is_near_root(position) || self.open_statements.contains(&position) {
-            return Some(Vec::new());
-        } else if source.is_assignment {
-            self.has_detail |= !values.is_in_nest_of(self.root, position);
-            return Some(vec![self.assignment(position, distance)?]);
-        }
-        // Any call may define its arguments, so following one call into another would visit them all.
-        let is_call = |position| SubroutineCall::is_at(self.unit, position);
-        if !is_call(position) || self.open_statements.iter().any(|&open| open != self.root && is_call(open)) {
-            return Some(Vec::new());
-        }
-        let (effects, mut inputs) = (&values.flow.effects, Vec::new());
-        let span = values.tree.statements[values.flow.statements[position]].span;
-        self.open_statements.push(position);
-        // Only a read that also reaches the result in another way matters here, and it must come through a scalar.
-        for Use { variable, .. } in values.flow.uses_at(position).map(|index| effects.uses[index]) {
-            let symbol = effects.variables.symbol(variable);
-            let name = values.tree.names.text(values.resolved.symbol(symbol).name);
-            let scalar = ScalarUse { symbol, variable: Some(variable), position };
-            let input = self.scalar(Node::new(Operation::Number, span, false), name, scalar, &distance)?;
-            inputs.extend(self.facts[input].is_varying.then_some(input));
-        }
-        self.open_statements.pop();
-        Some(inputs)
     }
 }
 

@@ -30,6 +30,7 @@ impl Splice<'_, '_> {
             }
             (POWER, &[base, _], Some(exponent)) if exponent.is_integer() && exponent.numer().abs() <= MAX_EXPONENT => {
                 node.operation = Operation::Product(smallvec![(base, *exponent.numer() as i32)]);
+                // `2**(-1)` is an integer division, and so is 0.
                 if node.is_integer && exponent < Rational::ZERO {
                     let quotient = self.push(Node::new(node.operation, node.span, false))?;
                     return self
@@ -41,15 +42,9 @@ impl Splice<'_, '_> {
         self.push(node)
     }
 
+    /// Adds a node as it is, unless a table gives it the weight 0. Returns `None` if the formula gets too large.
     pub(super) fn push(&mut self, mut node: Node) -> Option<NodeId> {
-        let is_empty_entry = match &node.operation {
-            Operation::Named(name, value) => name.ends_with(')') && self.facts[*value].value == Some(Rational::ZERO),
-            Operation::Sum(terms) => terms.iter().all(|&term| self.facts[term].is_empty_entry),
-            Operation::Product(factors) => {
-                factors.iter().any(|&(id, power)| power > 0 && self.facts[id].is_empty_entry)
-            }
-            Operation::Number | Operation::Symbol(_) | Operation::Element(_) | Operation::Opaque(..) => false,
-        };
+        let is_empty_entry = self.is_empty_entry(&node);
         // A table of weights may be larger than its stencil.
         let is_varying = |operand: &NodeId| self.facts[*operand].is_varying;
         if is_empty_entry && self.detail == Detail::Full && node.operation.operands().iter().any(is_varying) {
@@ -57,17 +52,40 @@ impl Splice<'_, '_> {
             self.has_empty_entries = true;
         }
         // In `1 - m`, an array is a mask only if a search for its definition shows that it is not computed.
-        if let Operation::Sum(terms) = &node.operation
-            && let [first, second] = terms[..]
-        {
-            let mut copies =
-                std::iter::successors(Some(second), |&copy| match self.nodes[copy].operation.operands()[..] {
-                    [operand] => Some(operand),
-                    _ => None,
-                });
-            self.has_detail |= self.facts[first].value == Some(Rational::ONE)
-                && copies.any(|copy| self.nodes[copy].element().is_some());
+        self.has_detail |= self.may_be_mask(&node);
+
+        let facts = self.facts_of(&node, is_empty_entry);
+        self.facts.push(facts);
+        let id = self.nodes.push(node);
+        (!limits::exceeds!(self.nodes.len(), MAX_NODES) && !limits::exceeds!(facts.depth, MAX_DEPTH)).then_some(id)
+    }
+
+    /// Returns whether a node is 0 because an entry of a table is, as `c(2)*f(i)` is after `data c /-1, 0, 1/`.
+    fn is_empty_entry(&self, node: &Node) -> bool {
+        match &node.operation {
+            Operation::Named(name, value) => name.ends_with(')') && self.facts[*value].value == Some(Rational::ZERO),
+            Operation::Sum(terms) => terms.iter().all(|&term| self.facts[term].is_empty_entry),
+            Operation::Product(factors) => {
+                factors.iter().any(|&(id, power)| power > 0 && self.facts[id].is_empty_entry)
+            }
+            Operation::Number | Operation::Symbol(_) | Operation::Element(_) | Operation::Opaque(..) => false,
         }
+    }
+
+    /// Returns whether a node adds an array element to 1, or subtracts it.
+    fn may_be_mask(&self, node: &Node) -> bool {
+        let Operation::Sum(terms) = &node.operation else { return false };
+        let [first, mut second] = terms[..] else { return false };
+        if self.facts[first].value != Some(Rational::ONE) {
+            return false;
+        }
+        while let [operand] = self.nodes[second].operation.operands()[..] {
+            second = operand;
+        }
+        self.nodes[second].element().is_some()
+    }
+
+    fn facts_of(&self, node: &Node, is_empty_entry: bool) -> NodeFacts {
         let operands = node.operation.operands();
         let operand_facts = || operands.iter().map(|&operand| self.facts[operand]);
         let (value, operation_hash) = match &node.operation {
@@ -84,7 +102,8 @@ impl Splice<'_, '_> {
         };
         let operation_hash =
             FxBuildHasher.hash_one((operation_hash, node.coefficient.numer(), node.coefficient.denom(), node.identity));
-        let facts = NodeFacts {
+
+        NodeFacts {
             is_varying: matches!(node.operation, Operation::Element(_))
                 || operand_facts().any(|facts| facts.is_varying),
             value: value.and_then(|value| value.times(node.coefficient)),
@@ -93,9 +112,6 @@ impl Splice<'_, '_> {
             is_truncated: operand_facts().any(|facts| facts.is_truncated),
             hash: operand_facts().fold(operation_hash, |hash, facts| FxBuildHasher.hash_one((hash, facts.hash))),
             depth: operand_facts().map(|facts| facts.depth + 1).max().unwrap_or(0),
-        };
-        self.facts.push(facts);
-        let id = self.nodes.push(node);
-        (!limits::exceeds!(self.nodes.len(), MAX_NODES) && !limits::exceeds!(facts.depth, MAX_DEPTH)).then_some(id)
+        }
     }
 }

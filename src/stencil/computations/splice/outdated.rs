@@ -77,27 +77,46 @@ fn changes_between(
     [from, to]: [FlowPosition; 2],
     distance: &Distance,
 ) -> impl Iterator<Item = FlowPosition> {
-    let ValueContext { tree, resolved, flow, .. } = values;
+    let flow = values.flow;
     let first = flow.effects.changes.partition_point(|change| change.0 < symbol);
     let is_earlier = from != to || !distance.is_empty();
     let changes = flow.effects.changes[first..]
         .iter()
         .take_while(move |change| is_earlier && change.0 == symbol)
         .map(|change| change.1);
-    let is_between = move |&at: &FlowPosition| {
-        let is_in = |id, position| values.begins_in(id, Some(position));
-        from < at && at < to && distance.is_empty()
-            || distance.iter().any(|&(id, _)| is_in(id, at) || flow.position(flow.loops.loops[id].header) == Some(at))
-            || at > to && flow.loops.loops.indices().any(|id| is_in(id, at) && is_in(id, to) && !is_in(id, from))
+    changes.filter(move |&at| may_run_between(values, at, [from, to], distance) && names_variable(values, at, symbol))
+}
+
+/// Returns whether the statement `at` may run between a read and its use, which is `distance` iterations later.
+fn may_run_between(
+    values: &ValueContext<'_>,
+    at: FlowPosition,
+    [from, to]: [FlowPosition; 2],
+    distance: &Distance,
+) -> bool {
+    if from < at && at < to && distance.is_empty() {
+        return true;
+    }
+
+    // Any statement of a loop, and its header, may run before the next iteration.
+    let loops = &values.flow.loops.loops;
+    let is_in = |id, position| values.begins_in(id, Some(position));
+    if distance.iter().any(|&(id, _)| is_in(id, at) || values.flow.position(loops[id].header) == Some(at)) {
+        return true;
+    }
+
+    // A later statement counts if a loop repeats it and the use, but not the read.
+    at > to && loops.indices().any(|id| is_in(id, at) && is_in(id, to) && !is_in(id, from))
+}
+
+/// Returns whether the text of a statement has the name of a variable, or of its alias.
+fn names_variable(values: &ValueContext<'_>, at: FlowPosition, symbol: SymbolId) -> bool {
+    let ValueContext { tree, resolved, flow, .. } = values;
+    let text = tree.source.texts.bytes(tree.statements[flow.statements[at]].span);
+    let is_alias = |word: &[u8]| {
+        let name = tree.names.get(&String::from_utf8_lossy(word).to_ascii_lowercase());
+        let named = name.and_then(|name| resolved.symbol_at(flow.statements[at], name));
+        named.is_some_and(|named| canonical_symbol(resolved, named) == symbol)
     };
-    let is_named = move |&at: &FlowPosition| {
-        let text = tree.source.texts.bytes(tree.statements[flow.statements[at]].span);
-        let is_alias = |word: &[u8]| {
-            let name = tree.names.get(&String::from_utf8_lossy(word).to_ascii_lowercase());
-            let named = name.and_then(|name| resolved.symbol_at(flow.statements[at], name));
-            named.is_some_and(|named| canonical_symbol(resolved, named) == symbol)
-        };
-        contains_word(text, tree.names.text(resolved.symbol(symbol).name).as_bytes()) || words(text).any(is_alias)
-    };
-    changes.filter(is_between).filter(is_named)
+    contains_word(text, tree.names.text(resolved.symbol(symbol).name).as_bytes()) || words(text).any(is_alias)
 }

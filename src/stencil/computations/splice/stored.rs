@@ -35,6 +35,7 @@ impl<'t> Splice<'_, 't> {
         if let Some(&value) = self.stored_values.get(&key) {
             return value;
         }
+
         // A definition that depends on itself has no value.
         self.stored_values.insert(key.clone(), None);
         let iteration = self.iteration.take();
@@ -43,6 +44,7 @@ impl<'t> Splice<'_, 't> {
             false => self.variable_value(symbol, indices, position, span),
         };
         self.iteration = iteration;
+
         // A table that is computed from the fields of the statement is no constant.
         let value = value.filter(|&value| !self.facts[value].is_varying);
         self.stored_values.insert(key, value);
@@ -52,17 +54,26 @@ impl<'t> Splice<'_, 't> {
     fn constant_value(&mut self, symbol: SymbolId, indices: &[i64], span: Span) -> Option<NodeId> {
         let constant = self.values.resolved.symbol(symbol);
         let element = position_in(constant, indices)?;
+
         // The definition shows the spacing that is folded into a weight. A comparison needs only the result.
-        let definitions =
-            (!self.values.is_comparing).then(|| self.unit.functions.definitions.of_element(symbol, indices));
-        if let Some([definition]) = definitions.flatten().as_deref()
-            && let Some(value) = self.defined_value(definition)
+        if !self.values.is_comparing
+            && let Some([definition]) = self.unit.functions.definitions.of_element(symbol, indices).as_deref()
         {
-            return Some(value);
-        } else if let Some(value) = self.imported_constant(symbol, indices, span) {
-            return Some(value);
+            let defined = self.defined_value(definition);
+            if defined.is_some() {
+                return defined;
+            }
         }
-        let number = usize::try_from(Position::linear_index(&element)).ok().filter(|_| indices.len() <= 1)?;
+        let imported = self.imported_constant(symbol, indices, span);
+        if imported.is_some() {
+            return imported;
+        }
+
+        // Otherwise the number that name resolution has computed is used.
+        let number = usize::try_from(Position::linear_index(&element)).ok()?;
+        if indices.len() > 1 {
+            return None;
+        }
         let integer = if let SymbolKind::Parameter(Some(value)) = constant.kind {
             Some(value)
         } else {
@@ -90,31 +101,29 @@ impl<'t> Splice<'_, 't> {
         if !may_be_stored || !is_wanted || self.values.follows_all_loops() || !has_only_its_name(variable) {
             return None;
         }
+
         let definitions = if is_shared {
             let variable = Variable::of(tree, resolved, symbol)?;
             let relation = functions.library.relation(&variable, indices, &tree.unit_path(flow.unit))?;
             match functions.definitions.by_relation(&relation, (&variable, indices), Some(flow.unit)) {
                 Some(definitions) => definitions,
                 None => {
-                    return self.import(
-                        &self.with_namesakes(functions.library.related_value(&relation, &variable, indices)?),
-                        span,
-                    );
+                    // The definition is in another file.
+                    let formula = functions.library.related_value(&relation, &variable, indices)?;
+                    return self.import(&self.with_namesakes(formula), span);
                 }
             }
         } else {
             functions.definitions.of_element(symbol, indices)?
         };
+
         let last = definitions.last()?;
-        let value = match tree.unit_of[last.statement].filter(|&unit| unit != flow.unit) {
-            Some(_) if is_shared && !last.is_initial => {
-                self.import(&self.with_namesakes(last_value(functions, last)?), span)?
-            }
-            Some(_) if self.detail == Detail::Plain && !last.is_initial => return None,
-            Some(unit) if !last.is_initial => {
-                self.import(&self.with_namesakes(value_at_end(functions, unit, symbol, indices)?), span)?
-            }
-            _ => self.lasting_value(self.only_definition(symbol, &definitions, position)?)?,
+        let set_up_unit = tree.unit_of[last.statement].filter(|&unit| unit != flow.unit && !last.is_initial);
+        let value = match set_up_unit {
+            Some(_) if is_shared => self.import(&self.with_namesakes(last_value(functions, last)?), span)?,
+            Some(_) if self.detail == Detail::Plain => return None,
+            Some(unit) => self.import(&self.with_namesakes(value_at_end(functions, unit, symbol, indices)?), span)?,
+            None => self.lasting_value(self.only_definition(symbol, &definitions, position)?)?,
         };
         self.has_detail = true;
         Some(value)
@@ -123,9 +132,9 @@ impl<'t> Splice<'_, 't> {
     /// Adds the value of a definition that is a declaration or is in this unit, if it is the same whenever it runs.
     fn lasting_value(&mut self, definition: &ElementDefinition<'_>) -> Option<NodeId> {
         let flow = self.values.flow;
-        let at = flow.position(definition.statement).filter(|_| !definition.is_initial);
+        let at = flow.position(definition.statement);
         // In a loop, only a number is the same in every iteration.
-        let is_repeated = at.is_some_and(|at| flow.loops.innermost(at).is_some());
+        let is_repeated = !definition.is_initial && at.is_some_and(|at| flow.loops.innermost(at).is_some());
         self.defined_value(definition).filter(|&value| !is_repeated || self.facts[value].value.is_some())
     }
 
@@ -140,11 +149,13 @@ impl<'t> Splice<'_, 't> {
         if let [only @ ElementDefinition { is_initial: true, .. }] = definitions {
             return Some(only);
         }
+
         let assignments = definitions.iter().filter(|definition| !definition.is_initial);
         let assignments: Vec<_> = assignments
             .map(|definition| Some((flow.position(definition.statement)?, definition)))
             .collect::<Option<_>>()?;
         let &(at, last) = assignments.iter().rfind(|(at, _)| *at < position)?;
+
         // A later definition could reach the position in a cycle, and would then begin a version there.
         let is_last = assignments.iter().all(|(at, _)| *at < position) || {
             let version = values.version(position, symbol, None)?;
@@ -161,6 +172,7 @@ impl<'t> Splice<'_, 't> {
             }
             Detail::Plain | Detail::Full => kinds(at, position).any(|kind| matches!(kind, StatementKind::Entry { .. })),
         };
+
         // Without any other definition, the variable has either this value or none.
         let is_certain = definitions.len() == 1 || flow.always_precedes(at, position) && is_last && !is_hidden;
         is_certain.then_some(last)
@@ -175,11 +187,14 @@ impl<'t> Splice<'_, 't> {
             self.values.flow.position(definition.statement)?
         };
         let key = (definition.statement, value.span, Position::linear_index(element));
-        if let Some(&value) = self.defined_values.get(&key).filter(|_| !self.values.tree.is_from_macro(key.0)) {
+        if let Some(&value) = self.defined_values.get(&key)
+            && !self.values.tree.is_from_macro(definition.statement)
+        {
             return Some(value);
         } else if limits::exceeds!(self.open_statements.len(), MAX_DEPTH) {
             return None;
         }
+
         let is_integer = self.values.resolved.symbol(definition.symbol).type_.is_some_and(|type_| type_.is_integer());
         let statement = lower_element(self.unit, (definition.statement, position), value, element, is_integer);
         let outer = std::mem::replace(&mut self.is_in_table, true);
@@ -192,7 +207,10 @@ impl<'t> Splice<'_, 't> {
     /// Adds the value that its module gives a use-associated constant, if the formula is detailed.
     fn imported_constant(&mut self, symbol: SymbolId, indices: &[i64], span: Span) -> Option<NodeId> {
         let ValueContext { tree, resolved, .. } = *self.values;
-        let origin = (self.detail != Detail::Plain).then(|| resolved.origin(tree, symbol))??;
+        if self.detail == Detail::Plain {
+            return None;
+        }
+        let origin = resolved.origin(tree, symbol)?;
         self.import(&self.with_namesakes(self.unit.functions.library.constant_value(&origin, indices)?), span)
     }
 
@@ -212,9 +230,9 @@ impl<'t> Splice<'_, 't> {
     pub(super) fn into_value(self, value: NodeId, is_foreign: bool) -> Option<Formula> {
         let (&ValueContext { tree, resolved, flow, .. }, mut nodes) = (self.values, self.nodes);
         if is_foreign {
-            self.scalars
-                .iter()
-                .for_each(|(id, scalar)| nodes[*id].is_argument = resolved.symbol(scalar.symbol).is_dummy);
+            for (id, scalar) in &self.scalars {
+                nodes[*id].is_argument = resolved.symbol(scalar.symbol).is_dummy;
+            }
             // A variable may have had another value then.
             let unit_path = tree.unit_path(flow.unit);
             for node in nodes.iter_mut().filter(|node| node.identity != 0) {
@@ -288,7 +306,7 @@ pub fn constant_in_module(
     let (module, name) = (tree.units.indices().find(is_module)?, tree.names.get(origin.name)?);
     let symbol = resolved.symbol_at(tree.units[module].last, name)?;
     foreign_formula(tree, resolved, &|functions| {
-        (!functions.definitions.may_hide(name)).then(|| value_at_end(functions, module, symbol, indices))?
+        if functions.definitions.may_hide(name) { None } else { value_at_end(functions, module, symbol, indices) }
     })
 }
 
