@@ -69,8 +69,13 @@ impl Analysis for Infer {
     fn new(mut options: InferOptions) -> Self {
         options.omits_pointwise &=
             options.stencils.annotation != Annotation::All && options.requested_arrays.is_empty();
-        let (inclusions, early_results, annotated_units) = Default::default();
-        Infer { stencils: Stencils::new(options.stencils.clone()), options, inclusions, early_results, annotated_units }
+        Infer {
+            stencils: Stencils::new(options.stencils.clone()),
+            options,
+            inclusions: PerFile::default(),
+            early_results: Mutex::default(),
+            annotated_units: PerFile::default(),
+        }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -78,11 +83,13 @@ impl Analysis for Infer {
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
-        let early_result = self.inclusions.get(view.path()).and_then(|_| self.early_results().remove(&view_key(view)));
+        let has_inclusions = self.inclusions.get(view.path()).is_some();
+        let early_result = if has_inclusions { self.early_results().remove(&view_key(view)) } else { None };
         let (mut inference, mut checked_file) =
             early_result.map_or_else(|| self.infer_and_check(view, context), Traced::into_inner);
         let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
         self.options.filter.apply(view.texts(), &mut inference);
+
         let style = CommentStyle::new(view.tree(), &self.stencils.options);
         let insertions = if checked_file.violated_rules.is_empty() {
             style.insertions(view.tree(), &inference.computations, &checked_file.covered)
@@ -92,6 +99,7 @@ impl Analysis for Infer {
         if !insertions.is_empty() {
             warn_of_guessed_form(view.tree(), &mut checked_file.findings);
         }
+
         InferOutcome {
             inference,
             findings: checked_file.findings,
@@ -123,11 +131,13 @@ impl Infer {
             let file = self.stencils.analyse_units(view, context, depth, &is_wanted);
             (self.stencils.check(&file, context, None, SlipSearch::Unspecified, None), file)
         };
+
         // The explanation of a failure draws on all computations.
         let quick_result = self.options.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
+
         let inference = self.selected(view, file.inference, &checked_file);
         if view.configuration().is_primary() {
             self.annotated_units.get_or_compute(view.path(), |_| Some(annotated_units(&inference)));
@@ -150,8 +160,11 @@ impl Infer {
     fn selected(&self, view: &FileView<'_>, inference: Inference, checked_file: &CheckedFile) -> Inference {
         let (tree, texts, requested_arrays) = (view.tree(), view.texts(), &self.options.requested_arrays);
         let requests = |path: &Path| requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
-        let requests: Vec<_> =
-            texts.all().iter().filter(|_| !requested_arrays.is_empty()).map(|text| requests(&text.path)).collect();
+        let requests = if requested_arrays.is_empty() {
+            Vec::new()
+        } else {
+            texts.all().iter().map(|text| requests(&text.path)).collect()
+        };
         let lost_arrays = |statement: StatementId| {
             let span = tree.statements[statement].span;
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
@@ -173,6 +186,7 @@ impl Infer {
         if view.tree().source.conditionals.is_empty() {
             return Some(inclusions);
         }
+
         let mut statements = BTreeSet::from_iter(branches::annotated_spans(view, view, primary.0));
         let mut add = |configured_view: &FileView<'_>| {
             let (inference, checked_file) = self.infer_in_configuration_of(configured_view, context);
@@ -184,7 +198,9 @@ impl Infer {
         }
         if !self.stencils.options.paper {
             let Combinations { views, untested } = Combinations::new(view, &statements);
-            views.iter().try_for_each(|combination| add(combination).map(drop))?;
+            for combination in &views {
+                add(combination)?;
+            }
             inclusions.extend(untested.into_iter().filter_map(|span| Inclusion::objection(view.all_texts(), span)));
         }
         Some(inclusions)
@@ -241,6 +257,7 @@ impl Infer {
         if agreement.included_computations(tree, inference).is_empty() {
             return Vec::new();
         }
+
         let file_inclusions = if view.configuration().is_primary() {
             self.inclusions
                 .get_or_compute(view.path(), |_| self.all_inclusions(view, context, (inference, checked_file)))
@@ -248,6 +265,7 @@ impl Infer {
             inclusions_for(view.path())
         };
         agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
+
         let mut included_files =
             file_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
         if self.options.filter != InferenceFilter::default() {
@@ -273,7 +291,9 @@ fn remove_check_only_findings(checked_file: &mut CheckedFile) {
 /// that guess.
 fn warn_of_guessed_form(tree: &Tree, findings: &mut [Finding]) {
     let is_guessed = tree.source.notes.iter().any(|(_, note)| matches!(note, SourceNote::FormGuessed { .. }));
-    let form_findings =
-        findings.iter_mut().filter(|finding| finding.rule == &camfort_diagnostics::rules::SOURCE_FORM_GUESSED);
-    form_findings.filter(|_| is_guessed).for_each(|finding| finding.severity = Severity::Warning);
+    for finding in findings {
+        if is_guessed && finding.rule == &camfort_diagnostics::rules::SOURCE_FORM_GUESSED {
+            finding.severity = Severity::Warning;
+        }
+    }
 }

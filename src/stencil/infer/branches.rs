@@ -26,9 +26,12 @@ pub(super) fn merge_configurations(
     if view.tree().source.conditionals.is_empty() {
         return merged;
     }
+
     let views = view.configurations();
     let mut outcomes: Vec<&mut InferOutcome> = [&mut merged].into_iter().chain(&mut other_outcomes).collect();
     withdraw_disputed(&views, &mut outcomes, analyse);
+
+    // The first configuration that has comments for a line supplies them.
     let mut insertions = BTreeMap::new();
     for (view, outcome) in views.iter().zip(outcomes) {
         let lines = outcome.style.insertions(view.tree(), &outcome.inference.computations, &outcome.covered);
@@ -37,6 +40,7 @@ pub(super) fn merge_configurations(
         }
     }
     merged.insertions = insertions.into_values().flatten().collect();
+
     let translate = view.all_texts().span_converter(view.texts());
     let mut seen_spans: FxHashSet<(Span, bool)> = merged
         .inference
@@ -48,18 +52,19 @@ pub(super) fn merge_configurations(
     for (further_view, mut outcome) in views[1..].iter().zip(other_outcomes) {
         let translate = view.all_texts().span_converter(further_view.texts());
         let renumber = |statement: StatementId| StatementId::from_raw(first_id + statement.raw());
-        let new = outcome
-            .inference
-            .computations
-            .into_iter()
-            .filter(|computation| seen_spans.insert((translate(computation.span), computation.is_assignment)));
-        merged.inference.computations.extend(new.map(|computation| relocated(computation, &translate, &renumber)));
+        for computation in outcome.inference.computations {
+            let is_new = seen_spans.insert((translate(computation.span), computation.is_assignment));
+            if is_new {
+                merged.inference.computations.push(relocated(computation, &translate, &renumber));
+            }
+        }
         merged.covered.extend(
             outcome
                 .covered
                 .into_iter()
                 .map(|(id, arrays)| (ComputationId { statement: renumber(id.statement), ..id }, arrays)),
         );
+
         outcome.included.retain(|new| merged.included.iter().all(|included_file| included_file.path != new.path));
         merged.included.extend(outcome.included);
         let is_reported = |code: &&str| merged.findings.iter().any(|finding| finding.rule.code == *code);
@@ -67,6 +72,7 @@ pub(super) fn merge_configurations(
         merged.blocking_rules.extend(outcome.blocking_rules);
         first_id += further_view.tree().statements.len() as u32;
     }
+
     if !merged.blocking_rules.is_empty() {
         merged.insertions.clear();
     }
@@ -136,9 +142,11 @@ fn withdraw_disputed(
         votes.push((view, proposals(view, &outcome.inference)));
         statements.extend(annotated_spans(primary, view, &outcome.inference));
     }
+
     statements.retain(|&span| !paper_mode && primary.texts().is_in_root(span));
     let Combinations { views: combinations, untested } = Combinations::new(primary, &statements);
     votes.extend(combinations.iter().map(|view| (view, proposals(view, &analyse(view).inference))));
+
     for (view, outcome) in views.iter().zip(outcomes) {
         for computation in outcome.inference.computations.iter_mut().filter(|found| !found.specifications.is_empty()) {
             let Some(line) = insertion_line(view, computation) else { continue };
@@ -146,21 +154,21 @@ fn withdraw_disputed(
             let proposals: Vec<Option<&Proposal>> = voters.map(|(_, proposals)| proposals.get(&line)).collect();
             let is_all_disputed = untested.contains(&computation.span)
                 || paper_mode && proposals.windows(2).any(|pair| pair[0] != pair[1]);
-            let differ_in = |name: &str, part: fn(&ArrayProposal, &ArrayProposal) -> bool| {
-                let name = name.to_ascii_lowercase();
-                let arrays: Vec<_> = proposals.iter().map(|proposal| (*proposal)?.get(&name)).collect();
-                arrays
-                    .windows(2)
-                    .any(|pair| pair[0].zip(pair[1]).map_or(pair[0] != pair[1], |(left, right)| part(left, right)))
-            };
-            computation
-                .use_regions(|name| differ_in(name, |left, right| left.plain_operators != right.plain_operators));
-            computation.omit_factors(|name| differ_in(name, |left, right| left.operators != right.operators));
-            let regions_differ = |left: &ArrayProposal, right: &ArrayProposal| left.regions != right.regions;
-            computation
-                .withdraw(Reason::ConfigurationsDiffer, |name| is_all_disputed || differ_in(name, regions_differ));
+
+            // An array keeps the strongest form on which all agree: its operator, that without factors, or its region.
+            computation.use_regions(|name| differ_in(&proposals, name, |array| &array.plain_operators));
+            computation.omit_factors(|name| differ_in(&proposals, name, |array| &array.operators));
+            let is_disputed = |name: &str| is_all_disputed || differ_in(&proposals, name, |array| &array.regions);
+            computation.withdraw(Reason::ConfigurationsDiffer, is_disputed);
         }
     }
+}
+
+/// Returns whether the proposals for an array differ in one part, or only some configurations have a proposal.
+fn differ_in<T: PartialEq>(proposals: &[Option<&Proposal>], array: &str, part: fn(&ArrayProposal) -> &T) -> bool {
+    let name = array.to_ascii_lowercase();
+    let parts = Vec::from_iter(proposals.iter().map(|proposal| (*proposal)?.get(&name).map(part)));
+    parts.windows(2).any(|pair| pair[0] != pair[1])
 }
 
 fn relocated(

@@ -99,28 +99,31 @@ impl ReadPattern {
     /// Returns the specification, without arrays, for each inferred region. An entry is `None` if the specification
     /// language cannot express the region.
     fn drafts(&self) -> Vec<Option<InferredSpecification>> {
+        self.regions().into_iter().map(|(approximation, region)| self.draft(approximation, region)).collect()
+    }
+
+    /// Returns the specification of one region, in the shorter of its two forms.
+    fn draft(&self, approximation: Approximation, region: UnionNormalForm<Interval>) -> Option<InferredSpecification> {
         let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
-        let draft = |(approximation, region)| {
-            let expressions =
-                [Some(union_to_region(&region, &name)?), union_to_short_region(&region, &name, &self.implied)];
-            let expression = expressions.into_iter().flatten().min_by_key(|expression| expression.to_string().len())?;
-            let text =
-                Specification { kind, read_once, approximation, region: expression, variables: Vec::new() }.to_string();
-            let (variables, constant_names) = (Vec::new(), constant_names.clone());
-            Some(InferredSpecification {
-                text,
-                variables,
-                kind,
-                read_once,
-                approximation,
-                region,
-                other_regions: BTreeMap::new(),
-                constant_names,
-                operator: None,
-            })
-        };
-        self.regions().into_iter().map(draft).collect()
+
+        let expressions =
+            [Some(union_to_region(&region, &name)?), union_to_short_region(&region, &name, &self.implied)];
+        let expression = expressions.into_iter().flatten().min_by_key(|expression| expression.to_string().len())?;
+        let text =
+            Specification { kind, read_once, approximation, region: expression, variables: Vec::new() }.to_string();
+        let (variables, constant_names) = (Vec::new(), constant_names.clone());
+        Some(InferredSpecification {
+            text,
+            variables,
+            kind,
+            read_once,
+            approximation,
+            region,
+            other_regions: BTreeMap::new(),
+            constant_names,
+            operator: None,
+        })
     }
 }
 
@@ -184,22 +187,33 @@ pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<Inferre
     lines.sort_by(|left, right| left.head().cmp(right.head()).then(right.region.rank().cmp(&left.region.rank())));
     lines.dedup_by(|next, first| {
         let is_same = next.head() == first.head();
-        if let (true, Some(operator), Some(next_operator)) = (is_same, &mut first.operator, &mut next.operator) {
-            operator.alternatives.append(&mut next_operator.alternatives);
-        }
-        for name in next.variables.extract_if(.., |_| is_same) {
-            let region = next.other_regions.get(&name).unwrap_or(&next.region);
-            first.other_regions.extend((*region != first.region).then(|| (name.clone(), region.clone())));
-            first.variables.push(name);
+        if is_same {
+            move_arrays(next, first);
         }
         is_same
     });
+
     for line in &mut lines {
         line.variables.sort_by_cached_key(|name| (name.to_ascii_lowercase(), name.clone()));
         line.text = format!("{} :: {}", line.head(), line.variables.join(", "));
     }
     lines.sort_by_cached_key(InferredSpecification::sort_key);
     lines
+}
+
+/// Moves the arrays of a specification to another one that has the same text.
+fn move_arrays(source: &mut InferredSpecification, target: &mut InferredSpecification) {
+    if let (Some(operator), Some(source_operator)) = (&mut target.operator, &mut source.operator) {
+        operator.alternatives.append(&mut source_operator.alternatives);
+    }
+    for name in source.variables.drain(..) {
+        // `pointed` means another region for `dx(i)` than for `h(i,j)`.
+        let region = source.other_regions.get(&name).unwrap_or(&source.region);
+        if *region != target.region {
+            target.other_regions.insert(name.clone(), region.clone());
+        }
+        target.variables.push(name);
+    }
 }
 
 fn infer_computation(
@@ -228,6 +242,7 @@ fn infer_computation(
         part_spans: part_spans(tree, computation),
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
+
     // Operators decide where a comment stands, so `Inference::selected` replaces them only afterwards.
     let language = Language { paper: options.paper, fixed: options.fixed, regions: false };
     let mut lines = Vec::new();
@@ -244,6 +259,7 @@ fn infer_computation(
         if access.kind == ComputationKind::Stencil {
             inferred.kind = access.kind;
         }
+
         let drafts = cache.drafts(ReadPattern::for_array(computation, index, access, language));
         let obstacle = points.obstacle(computation, &access.spelling);
         let variable = || access.spelling.clone();

@@ -51,6 +51,7 @@ pub(super) fn inclusions(
     for statement in &tree.statements {
         starts.entry(text_base(statement.span)).or_default().push(statement.span.start);
     }
+
     let inclusion = |(base, starts): (u32, Vec<u32>)| {
         let text = texts.text_at(base);
         let line_of = |start: u32| (text.line_column(start - base).line, NewComment::default());
@@ -123,6 +124,7 @@ impl InclusionAgreement<'_> {
         let Ok(real_path) = path.canonicalize() else { return false };
         let includers = self.project.includers(path).iter().map(PathBuf::as_path);
         let path_as_input = self.project.contains_file(path).then_some(path);
+
         let mut first_proposal = None;
         // Each includer costs a whole inference, so the first disagreement ends the search.
         for file in includers.chain(path_as_input) {
@@ -131,7 +133,8 @@ impl InclusionAgreement<'_> {
             // The indentation and the comment sign depend on the source form of the includer.
             for NewComment { specifications, .. } in path_inclusions.filter_map(|inclusion| inclusion.lines.get(&line))
             {
-                if first_proposal.get_or_insert_with(|| specifications.clone()) != specifications {
+                let first = first_proposal.get_or_insert_with(|| specifications.clone());
+                if first != specifications {
                     return false;
                 }
             }
@@ -149,6 +152,7 @@ impl InclusionAgreement<'_> {
             if !is_first || self.project.contains_file(path) || included_files.iter().any(|file| file.path == *path) {
                 continue;
             }
+
             // A header of declarations may have hundreds of includers, none of which has a comment for it.
             let has_comment = |inclusion: &Inclusion| {
                 inclusion.path == *path && inclusion.lines.values().any(|line| !line.specifications.is_empty())
@@ -160,6 +164,7 @@ impl InclusionAgreement<'_> {
             if !inclusions.iter().any(has_comment) && !may_have_computation() {
                 continue;
             }
+
             // Each includer, each configuration and each inclusion may compile other lines of the file.
             let by_includer: Vec<_> =
                 self.project.includers(path).iter().filter_map(|file| (self.inclusions)(file)).collect();
@@ -167,7 +172,9 @@ impl InclusionAgreement<'_> {
             let path_inclusions = all_inclusions.filter(|inclusion| inclusion.real_path == *real_path);
             let mut comments: NewComments = path_inclusions.flat_map(|inclusion| inclusion.lines.clone()).collect();
             comments.retain(|line, comment| !comment.specifications.is_empty() && self.is_agreed(path, *line));
-            if let Some(text) = tree.source.texts.find_by_path(path).filter(|_| !comments.is_empty()) {
+            if let Some(text) = tree.source.texts.find_by_path(path)
+                && !comments.is_empty()
+            {
                 let insertions = laid_out(&comments, self.options.layout(text));
                 included_files.push(IncludedInsertions { path: path.clone(), bytes: text.bytes.to_vec(), insertions });
             }

@@ -101,6 +101,7 @@ fn state_directions(sum: &mut OperatorSum, access: &ArrayAccess, measured: &Arra
         if is_fixed && !is_unstated && !has_two_references(access) {
             return None;
         }
+
         let direction = DecodedIndex::decode(indices[0]?).direction()?;
         for term in &mut sum.terms {
             if !is_named {
@@ -171,41 +172,77 @@ pub(super) fn implied_components(
     access: &ArrayAccess,
     names_fixed: bool,
 ) -> Vec<Option<Component<Interval>>> {
-    let rank = access.default_dimensions.len();
-    let is_retained = |dimension| names_fixed || access.interpretation.dimension(dimension).uses_fixed;
-    let fixed_index = |dimension: usize| {
-        let indices = access.reads.iter().map(|read| read.offsets[dimension].map(DecodedIndex::decode));
+    let short_form = ShortForm { access, names_fixed, names_retained: names_fixed };
+    let longer_form = ShortForm { names_retained: true, ..short_form };
+    short_form.components(computation, index).or_else(|| longer_form.components(computation, index)).unwrap_or_default()
+}
+
+/// A choice of the dimensions that a region names. `pointed` without arguments describes the others.
+struct ShortForm<'a> {
+    access: &'a ArrayAccess,
+    /// Whether the full region retains every fixed index.
+    names_fixed: bool,
+    /// Whether a retained index is named even if `pointed` would catch a slip in it.
+    names_retained: bool,
+}
+
+impl ShortForm<'_> {
+    /// Returns whether the full region states the fixed indices of a dimension.
+    fn is_retained(&self, dimension: usize) -> bool {
+        self.names_fixed || self.access.interpretation.dimension(dimension).uses_fixed
+    }
+
+    /// Returns the index of the last read in a dimension, if all reads have fixed indices there.
+    fn fixed_index(&self, dimension: usize) -> Option<DecodedIndex> {
+        let indices = self.access.reads.iter().map(|read| read.offsets[dimension].map(DecodedIndex::decode));
         indices.map(|index| index.filter(|index| index.direction().is_none())).reduce(Option::and).flatten()
-    };
-    let components = |names_retained: bool| {
-        // `pointed` allows any numbers as fixed indices.
-        let is_named = |dimension| match fixed_index(dimension).filter(|_| is_retained(dimension)) {
-            Some(DecodedIndex::Named(_)) if !names_retained => !is_implied(access, dimension),
+    }
+
+    fn is_named(&self, dimension: usize) -> bool {
+        let needs_index = match self.fixed_index(dimension) {
+            Some(DecodedIndex::Named(_)) => self.names_retained,
+            // `pointed` allows any numbers as fixed indices, so `a(i,2)` would pass for `a(i,1)`.
             Some(_) => true,
-            None => !is_implied(access, dimension),
+            None => false,
         };
+        needs_index && self.is_retained(dimension) || !is_implied(self.access, dimension)
+    }
+
+    /// Returns the result of [`implied_components`], unless `check` would understand this form differently.
+    fn components(&self, computation: &Computation, index: usize) -> Option<Vec<Option<Component<Interval>>>> {
+        let rank = self.access.default_dimensions.len();
         let mut interpretation = Interpretation::all_offsets(rank);
-        for dimension in (0..rank).filter(|&dimension| is_named(dimension)) {
-            interpretation.dimensions[dimension].uses_offsets = fixed_index(dimension).is_none();
-            interpretation.dimensions[dimension].uses_fixed = is_retained(dimension);
+        for dimension in (0..rank).filter(|&dimension| self.is_named(dimension)) {
+            interpretation.dimensions[dimension].uses_offsets = self.fixed_index(dimension).is_none();
+            interpretation.dimensions[dimension].uses_fixed = self.is_retained(dimension);
         }
-        let measured =
-            measured_as(computation, index, access, &interpretation).filter(|measured| measured.kind == access.kind)?;
-        let component = |(dimension, pointed): (usize, Component<Interval>)| {
-            let Some(index) = fixed_index(dimension).filter(|_| !is_named(dimension)) else {
-                let is_same = codes(access, dimension) == codes(&measured, dimension);
-                return is_same.then_some(Some(pointed).filter(|_| !is_named(dimension)));
-            };
-            let meaning = if is_retained(dimension) {
-                Component::Within(Interval::from_index(index))
+        let measured = measured_as(computation, index, self.access, &interpretation)?;
+        if measured.kind != self.access.kind {
+            return None;
+        }
+
+        let mut components = Vec::new();
+        for (dimension, pointed) in measured.pointed_components().into_iter().enumerate() {
+            let measured_codes = codes(&measured, dimension);
+            let is_named = self.is_named(dimension);
+            if !is_named && let Some(fixed) = self.fixed_index(dimension) {
+                if !allows_all(pointed, &measured_codes) {
+                    return None;
+                }
+                let meaning = if self.is_retained(dimension) {
+                    Component::Within(Interval::from_index(fixed))
+                } else {
+                    Component::Unconstrained
+                };
+                components.push(Some(meaning));
+            } else if codes(self.access, dimension) == measured_codes {
+                components.push(if is_named { None } else { Some(pointed) });
             } else {
-                Component::Unconstrained
-            };
-            allows_all(pointed, &codes(&measured, dimension)).then_some(Some(meaning))
-        };
-        measured.pointed_components().into_iter().enumerate().map(component).collect::<Option<_>>()
-    };
-    components(names_fixed).or_else(|| components(true)).unwrap_or_default()
+                return None;
+            }
+        }
+        Some(components)
+    }
 }
 
 /// Returns the reads of an array as `check` measures them under an interpretation.
@@ -238,6 +275,7 @@ fn is_implied(access: &ArrayAccess, dimension: usize) -> bool {
                 access.reads.iter().all(is_fixed)
             };
     }
+
     // Without a dimension of the left side to follow, `a(i,1)` would pass for `a(i,j)`.
     let is_free = |read: &RelativeRead| index(read) == Some(DecodedIndex::Offset(Direction::Free, 0));
     let is_bound = access.default_dimensions[dimension].is_some() && !access.reads.iter().all(is_free);

@@ -103,15 +103,16 @@ impl<'t> InsertionPoints<'t> {
 
 /// Returns whether a file defines a macro such as `diff(x)`. The preprocessor expands macros in Fortran comments too.
 fn has_clashing_macro(tree: &Tree) -> bool {
-    let defines_word = |line: &[u8]| {
-        let definition = line.trim_ascii_start().strip_prefix(b"define")?.trim_ascii_start();
-        let (name, rest) = definition.split_at(definition.iter().position(|&byte| !is_name_byte(byte))?);
-        (rest[0] == b'(' && WORDS.iter().any(|word| word.word.as_bytes() == name)).then_some(())
-    };
     let mut texts = tree.source.texts.all().iter();
-    texts.any(|text| {
-        memchr::memchr_iter(b'#', &text.bytes).any(|start| defines_word(&text.bytes[start + 1..]).is_some())
-    })
+    texts.any(|text| memchr::memchr_iter(b'#', &text.bytes).any(|start| defines_word(&text.bytes[start + 1..])))
+}
+
+/// Returns whether the text after a `#` defines a word of the specification language as a macro with arguments.
+fn defines_word(directive: &[u8]) -> bool {
+    let Some(definition) = directive.trim_ascii_start().strip_prefix(b"define") else { return false };
+    let definition = definition.trim_ascii_start();
+    let Some(end) = definition.iter().position(|&byte| !is_name_byte(byte)) else { return false };
+    definition[end] == b'(' && WORDS.iter().any(|word| word.word.as_bytes() == &definition[..end])
 }
 
 /// Returns the sorted offsets of the macros that could not be expanded.

@@ -40,9 +40,13 @@ pub struct ListedComputation<'i> {
 }
 
 impl ListedComputation<'_> {
+    fn shown_specifications(&self) -> &[InferredSpecification] {
+        if self.selection.specifications { &self.computation.specifications } else { &[] }
+    }
+
     /// Returns the specifications that would be inserted, if the selection shows specifications.
     fn texts(&self) -> Vec<String> {
-        let specifications = self.computation.specifications.iter().filter(|_| self.selection.specifications);
+        let specifications = self.shown_specifications().iter();
         specifications.filter_map(|specification| without_covered(specification, self.covered)).collect()
     }
 
@@ -78,24 +82,30 @@ impl Entry for ListedComputation<'_> {
     fn lines(&self, texts: &SourceTexts, palette: &Palette) -> Vec<String> {
         let Palette { faint, good, .. } = palette;
         let mut lines = Vec::new();
-        let specifications = self.texts();
-        for specification in self.computation.specifications.iter().filter(|_| self.selection.specifications) {
+        for specification in self.shown_specifications() {
             let Some(text) = without_covered(specification, self.covered) else { continue };
             lines.push(format!("{faint}={faint:#} {good}{text}{good:#}"));
-            let grid = specification.weights().filter(|_| self.selection.weights).map(|weights| weight_grid(&weights));
-            lines.extend(grid.into_iter().flatten().map(|row| format!("{faint}    {row}{faint:#}")));
+            if self.selection.weights
+                && let Some(weights) = specification.weights()
+            {
+                lines.extend(weight_grid(&weights).into_iter().map(|row| format!("{faint}    {row}{faint:#}")));
+            }
         }
-        let subscripts = self.computation.boundary_subscripts.iter().filter(|_| !specifications.is_empty());
-        let subscripts = subscripts.filter(|subscript| !self.is_covered(&subscript.variable));
-        lines.extend(subscripts.map(|subscript| format!("{faint}= {}{faint:#}", boundary_text(texts, subscript))));
+
+        let shows_specification = !lines.is_empty();
+        if shows_specification {
+            let subscripts = self.computation.boundary_subscripts.iter();
+            let subscripts = subscripts.filter(|subscript| !self.is_covered(&subscript.variable));
+            lines.extend(subscripts.map(|subscript| format!("{faint}= {}{faint:#}", boundary_text(texts, subscript))));
+        }
+
         if self.selection.reasons {
             lines.extend(self.omission_texts().into_iter().map(|text| format!("{faint}={faint:#} {text}")));
             let numbers: Vec<String> =
                 self.computation.part_spans.iter().map(|&part| texts.locate(part).1.line.to_string()).collect();
-            lines.extend(
-                (!numbers.is_empty())
-                    .then(|| format!("{faint}= includes the reads in line {}{faint:#}", numbers.join(", "))),
-            );
+            if !numbers.is_empty() {
+                lines.push(format!("{faint}= includes the reads in line {}{faint:#}", numbers.join(", ")));
+            }
             let causes = group_by_cause(&self.computation.unspecified);
             let reasons = causes.iter().map(|arrays| reason_text(texts, arrays, palette));
             lines.extend(reasons.map(|text| format!("{faint}={faint:#} {text}")));

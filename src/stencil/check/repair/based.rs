@@ -14,26 +14,11 @@ pub(super) fn based_subscript_changes(
     written_subscripts: &[WrittenSubscript],
     texts: &[String],
 ) -> Vec<NewSubscript> {
-    let on_left = statement.computation.left.written.iter().flat_map(|target| &target.subscripts);
-    let subscripts = statement.all_reads().flat_map(|read| &read.subscripts).chain(on_left);
-    let indices =
-        subscripts.filter(|subscript| is_one_index(subscript)).filter_map(|subscript| subscript.based.as_ref());
-    let bases: BTreeSet<_> = indices
-        .filter(|index| index.name.is_some() && index.written.is_none())
-        .filter_map(|index| index.with_offset(0))
-        .collect();
-    let change = |mistake, edits: &[(usize, &BasedIndex, i64)]| {
-        let (mut texts, mut indices) = (texts.to_vec(), Vec::new());
-        for &(dimension, base, offset) in edits {
-            let (index, shift) = (base.with_offset(offset)?, offset.checked_sub(base.offset)?);
-            texts[dimension] =
-                if mistake == Mistake::Variable { index.text()? } else { shifted_bound(&texts[dimension], shift) };
-            indices.push((dimension, index));
-        }
-        Some(NewSubscript { mistake, edit: CoordinateEdit::Rebase(indices), texts })
-    };
+    let bases = named_bases(statement);
+    let change = |mistake, edits: &[(usize, &BasedIndex, i64)]| rebased(texts, mistake, edits);
     let subscripts = written_subscripts.iter().enumerate().filter(|(_, subscript)| is_one_index(subscript));
     let based_subscripts = subscripts.filter_map(|(dimension, subscript)| Some((dimension, subscript.based.as_ref()?)));
+
     let mut candidates = Vec::new();
     for (dimension, index) in based_subscripts.clone() {
         let offset = index.offset;
@@ -41,9 +26,11 @@ pub(super) fn based_subscript_changes(
             candidates.extend(change(Mistake::Sign, &[(dimension, index, offset.saturating_neg())]));
             candidates.extend(bases.iter().filter_map(|base| change(Mistake::Variable, &[(dimension, base, offset)])));
         }
+
         let shifted_change =
             |shift| change(mistake_for_shift(shift), &[(dimension, index, offset.checked_add(shift)?)]);
         candidates.extend(shift_amounts().filter_map(shifted_change));
+
         for (earlier_dimension, earlier_index) in
             based_subscripts.clone().take_while(|&(candidate, _)| candidate < dimension)
         {
@@ -54,6 +41,30 @@ pub(super) fn based_subscript_changes(
         }
     }
     candidates
+}
+
+/// Returns the names on which the subscripts of a statement are based: `m` and `n` for `d(m) = f(n-1)`.
+fn named_bases(statement: &CheckedStatement<'_>) -> BTreeSet<BasedIndex> {
+    let on_left = statement.computation.left.written.iter().flat_map(|target| &target.subscripts);
+    let subscripts = statement.all_reads().flat_map(|read| &read.subscripts).chain(on_left);
+    let indices =
+        subscripts.filter(|subscript| is_one_index(subscript)).filter_map(|subscript| subscript.based.as_ref());
+    indices
+        .filter(|index| index.name.is_some() && index.written.is_none())
+        .filter_map(|index| index.with_offset(0))
+        .collect()
+}
+
+/// Returns the change that gives some subscripts new values. Each edit has a dimension, a base and an offset.
+fn rebased(texts: &[String], mistake: Mistake, edits: &[(usize, &BasedIndex, i64)]) -> Option<NewSubscript> {
+    let (mut texts, mut indices) = (texts.to_vec(), Vec::new());
+    for &(dimension, base, offset) in edits {
+        let (index, shift) = (base.with_offset(offset)?, offset.checked_sub(base.offset)?);
+        texts[dimension] =
+            if mistake == Mistake::Variable { index.text()? } else { shifted_bound(&texts[dimension], shift) };
+        indices.push((dimension, index));
+    }
+    Some(NewSubscript { mistake, edit: CoordinateEdit::Rebase(indices), texts })
 }
 
 fn is_one_index(subscript: &WrittenSubscript) -> bool {

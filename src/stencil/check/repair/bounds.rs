@@ -7,6 +7,7 @@ pub(super) fn split_number(text: &str) -> (&str, i64) {
         let (head, digits) = rest.split_at(rest.trim_end_matches(|character: char| character.is_ascii_digit()).len());
         let (head, sign) = match head.as_bytes() {
             [] => (head, 1),
+            // The 3 in `n*-3` is a factor and not a term.
             [.., b'*' | b'/', b'+' | b'-'] => return (rest, sum),
             [.., sign @ (b'+' | b'-')] => (&head[..head.len() - 1], if *sign == b'+' { 1 } else { -1 }),
             _ => return (rest, sum),
@@ -27,6 +28,16 @@ pub(super) fn shifted_bound(text: &str, shift: i64) -> String {
         Some(0) => head.to_owned(),
         Some(number) => format!("{head}{number:+}"),
     }
+}
+
+/// Returns the difference of two bounds that differ only in their trailing constants: 2 for `n+1` and `n-1`.
+fn bound_distance(left: &str, right: &str) -> Option<i64> {
+    let (left_head, left_number) = split_number(left);
+    let (right_head, right_number) = split_number(right);
+    if !left_head.eq_ignore_ascii_case(right_head) || left.is_empty() != right.is_empty() {
+        return None;
+    }
+    left_number.checked_sub(right_number)
 }
 
 /// The parts of a subscript triplet `lower:upper:stride` (R922), without blanks. An omitted part is empty.
@@ -56,19 +67,20 @@ impl<'t> SectionText<'t> {
 
     /// Returns how much longer this section is than `other`, or `None` if their bounds cannot be compared as text.
     fn length_difference(&self, other: &SectionText<'_>) -> Option<i64> {
-        let distance = |left: &str, right: &str| {
-            let ((head, number), (right_head, right_number)) = (split_number(left), split_number(right));
-            let are_comparable = head.eq_ignore_ascii_case(right_head) && left.is_empty() == right.is_empty();
-            number.checked_sub(right_number).filter(|_| are_comparable)
-        };
-        let excess = distance(self.upper, other.upper)?.checked_sub(distance(self.lower, other.lower)?);
-        excess.filter(|_| self.stride.eq_ignore_ascii_case(other.stride))
+        if !self.stride.eq_ignore_ascii_case(other.stride) {
+            return None;
+        }
+        bound_distance(self.upper, other.upper)?.checked_sub(bound_distance(self.lower, other.lower)?)
     }
 
     /// Returns the possible texts of this section after its lower bound is increased by `shift`. The upper bound is
     /// increased too, unless changing only the lower bound gives the section the same length as the sections in
     /// `other_sections`.
     pub(super) fn shifted_texts(&self, shift: i64, other_sections: &[String]) -> Vec<String> {
+        if self.lower.is_empty() {
+            return Vec::new();
+        }
+
         let excesses: Vec<i64> =
             other_sections.iter().filter_map(|text| self.length_difference(&SectionText::parse(text)?)).collect();
         let SectionText { lower, upper, stride } = *self;
@@ -81,8 +93,7 @@ impl<'t> SectionText<'t> {
         if excesses.iter().all(|&excess| excess == shift) && !(excesses.is_empty() && self.is_open()) {
             upper_bounds.push(upper.to_owned());
         }
-        let upper_texts = upper_bounds.iter().filter(|_| !lower.is_empty());
-        upper_texts.map(|upper| format!("{}:{upper}{stride}", shifted_bound(lower, shift))).collect()
+        upper_bounds.iter().map(|upper| format!("{}:{upper}{stride}", shifted_bound(lower, shift))).collect()
     }
 }
 

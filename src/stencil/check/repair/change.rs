@@ -137,6 +137,7 @@ pub(super) fn reference_changes(
         if moves_lower_bound(input, statement.key(array), &texts, &new.texts) {
             continue;
         }
+
         let mut reads = original_reads.to_vec();
         for read in reads.iter_mut().filter(|read| read.span == span && read.coordinates.len() == texts.len()) {
             new.edit.apply(&mut read.coordinates, &mut read.subscripts);
@@ -186,6 +187,7 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatem
     let (Some(pattern), Some(coordinates)) = (&left.written, coordinates_of(left)) else { return Vec::new() };
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
+
     // A neighbourhood index may be written out; any other stays one, since the kind of computation depends on it.
     let mut written_subscripts = pattern.subscripts.clone();
     for (subscript, axis) in written_subscripts.iter_mut().zip(&left.subscripts) {
@@ -193,6 +195,7 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatem
             subscript.form = if axis.is_some() { WrittenForm::Direct } else { WrittenForm::Computed };
         }
     }
+
     let variables = statement.variables_at(statement.computation.statement);
     let sections = |axis| aligned_sections(input, statement, axis, pattern.span);
     let candidates = subscript_changes(input, &written_subscripts, &coordinates, &texts, &variables, &sections);
@@ -200,20 +203,10 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatem
         if moves_lower_bound(input, left.array.as_ref(), &texts, &new.texts) {
             continue;
         }
-        let mut new_left = left.clone();
-        let mut new_coordinates = coordinates.clone();
-        new.edit.apply(&mut new_coordinates, &mut new_left.written.insert(pattern.clone()).subscripts);
-        new_left.axes.clear();
-        let mut is_possible = true;
-        for (subscript, coordinate) in new_left.subscripts.iter_mut().zip(&new_coordinates) {
-            *subscript = coordinate.axis();
-            if let Coordinate::Relative(axis, offset) = *coordinate {
-                is_possible &= *new_left.axes.entry(axis).or_insert(offset) == offset;
-            }
-        }
+        let Some(new_left) = edited_left_side(left, &coordinates, &new.edit) else { continue };
         let replacement =
             notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts);
-        let Some(replacement) = replacement.filter(|_| is_possible) else { continue };
+        let Some(replacement) = replacement else { continue };
         let changed_computation = ChangedComputation { left: Some(new_left), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
         let (site, span) = (ChangeSite::LeftSide, pattern.span);
@@ -229,14 +222,36 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatem
     changes
 }
 
+/// Returns a left side after an edit of its coordinates, unless a variable then has two offsets, as in `b(i,i+1)`.
+fn edited_left_side(left: &LeftSide, coordinates: &[Coordinate], edit: &CoordinateEdit) -> Option<LeftSide> {
+    let mut new_left = left.clone();
+    let mut new_coordinates = coordinates.to_vec();
+    edit.apply(&mut new_coordinates, &mut new_left.written.as_mut()?.subscripts);
+
+    new_left.axes.clear();
+    for (subscript, coordinate) in new_left.subscripts.iter_mut().zip(&new_coordinates) {
+        *subscript = coordinate.axis();
+        if let Coordinate::Relative(axis, offset) = *coordinate {
+            let first_offset = *new_left.axes.entry(axis).or_insert(offset);
+            if first_offset != offset {
+                return None;
+            }
+        }
+    }
+    Some(new_left)
+}
+
 /// Returns the classified subscripts of an assignment's left side, or `None` if a subscript cannot be classified.
 fn coordinates_of(left: &LeftSide) -> Option<Vec<Coordinate>> {
+    if left.problem.is_some() {
+        return None;
+    }
     let any_index = AbsoluteIndex { encoded: None, ..AbsoluteIndex::constant(0) };
     let coordinate = |axis: &Option<Axis>| match axis {
         Some(axis) => Some(Coordinate::Relative(*axis, *left.axes.get(axis)?)),
         None => Some(Coordinate::Absolute(any_index.clone())),
     };
-    left.problem.is_none().then(|| left.subscripts.iter().map(coordinate).collect::<Option<_>>())?
+    left.subscripts.iter().map(coordinate).collect()
 }
 
 fn subscript_texts(input: CheckInput<'_>, subscripts: &[WrittenSubscript]) -> Option<Vec<String>> {
@@ -261,6 +276,7 @@ fn aligned_sections(
     if has_constructor {
         return Vec::new();
     }
+
     let left = &statement.computation.left;
     let on_left = left.written.iter().flat_map(|target| target.subscripts.iter().zip(left.subscripts.iter().copied()));
     let reads =
@@ -292,6 +308,7 @@ fn subscript_changes(
         let WrittenSubscript { span, constant, form, .. } = written_subscripts[dimension];
         let is_direct = form == WrittenForm::Direct;
         match coordinate {
+            // `a(2:n-1)` may be meant to be `a(1:n-2)`.
             Coordinate::Relative(axis @ Axis::Section(_), offset) => {
                 let Some(triplet) = SectionText::parse(&texts[dimension]) else { continue };
                 let other_sections = sections(*axis);
@@ -301,6 +318,7 @@ fn subscript_changes(
                     }
                 }
             }
+            // `a(i+1)` may be meant to be `a(i-1)`, `a(i+2)` or `a(j+1)`.
             Coordinate::Relative(axis, offset) if is_direct => {
                 let sign_shift = constant.checked_neg().and_then(|negation| negation.checked_sub(constant));
                 let sign = sign_shift.filter(|&shift| shift != 0).map(|shift| (Mistake::Sign, shift));
@@ -316,6 +334,7 @@ fn subscript_changes(
                     add(Mistake::Variable, Coordinate::Relative(*new_axis, *offset), text);
                 }
             }
+            // `a(ip)` may be meant to be `a(ip+1)`.
             Coordinate::Relative(axis, offset) if form == WrittenForm::Computed => {
                 for (shift, offset) in shift_amounts().filter_map(|shift| Some((shift, offset.checked_add(shift)?))) {
                     add(
@@ -325,10 +344,13 @@ fn subscript_changes(
                     );
                 }
             }
+            // `a(1)` may be meant to be `a(2)` or `a(i)`.
             Coordinate::Absolute(AbsoluteIndex { form: value, .. }) | Coordinate::Other(value, _)
                 if is_direct || matches!(coordinate, Coordinate::Absolute(AbsoluteIndex { encoded: Some(_), .. })) =>
             {
-                if let Some(value) = value.as_constant().filter(|_| written_subscripts[dimension].based.is_none()) {
+                if let Some(value) = value.as_constant()
+                    && written_subscripts[dimension].based.is_none()
+                {
                     for value in shift_amounts().filter_map(|shift| value.checked_add(shift)) {
                         let coordinate = Coordinate::Absolute(AbsoluteIndex::constant(value));
                         add(Mistake::FixedIndex, coordinate, value.to_string());
@@ -375,6 +397,7 @@ fn subscript_swaps(
         let text = notation::axis_offset_text(input, axis, Some(subscript.span), constant);
         Some(((dimension, Coordinate::Relative(axis, offset)), text))
     };
+
     let mut candidates = Vec::new();
     for later in 0..coordinates.len() {
         for earlier in 0..later {
@@ -449,6 +472,7 @@ pub(super) fn rename_change(
     {
         return None;
     }
+
     let mut reads = statement.reads(new_array).to_vec();
     reads.extend(moved_reads);
     let replacement = renamed_reference(input, span, statement.spelling(old_array), statement.spelling(new_array))?;

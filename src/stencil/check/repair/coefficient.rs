@@ -52,18 +52,10 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
     let budget = &mut Budget::new(MAX_REPAIR_STEPS);
     let requirements = requirements(statement, grid_formula, budget)?;
     let (formula, source) = (&grid_formula.formula, &input.scopes.tree.source);
-    let first_error = |formula: &Formula| {
-        for Requirement { weights, comparison, readings, .. } in &requirements {
-            if let Some(Disagreement { mismatch, .. }) =
-                weights.in_formula(formula).disagreement(comparison, readings, budget).ok()?
-            {
-                return mismatch.actual.minus(&mismatch.specified).filter(|difference| !difference.is_empty());
-            }
-        }
-        Some(Weights::default())
-    };
+
+    let error = |formula: &Formula| first_error(&requirements, formula, budget);
     let mut edits: Vec<TokenEdit> =
-        formula.repairs(first_error).into_iter().filter_map(|change| formula.edit(change, source)).collect();
+        formula.repairs(error).into_iter().filter_map(|change| formula.edit(change, source)).collect();
     if edits.is_empty() {
         let terms = requirements.iter().flat_map(|requirement| &requirement.operator.terms);
         let powers = BTreeSet::from_iter(terms.flat_map(|term| term.names.powers()));
@@ -74,12 +66,26 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
         };
         edits = formula.name_repairs(&powers, &grid_formula.samples, source, is_repaired);
     }
+
     // A written sign or number is a likelier slip than a whole term that lacks its sign.
     let is_token = |edit: &TokenEdit| !edit.negates_term;
     if edits.iter().any(is_token) {
         edits.retain(is_token);
     }
-    edits.pop().filter(|_| edits.is_empty() && !budget.is_exhausted())
+    if edits.len() == 1 && !budget.is_exhausted() { edits.pop() } else { None }
+}
+
+/// Returns the amount by which the weights of a formula miss the first operator that does not hold. It is empty if all
+/// hold, and `None` if the weights are unknown or only their factors are wrong.
+fn first_error(requirements: &[Requirement<'_>], formula: &Formula, budget: &mut Budget) -> Option<Weights> {
+    for Requirement { weights, comparison, readings, .. } in requirements {
+        if let Some(Disagreement { mismatch, .. }) =
+            weights.in_formula(formula).disagreement(comparison, readings, budget).ok()?
+        {
+            return mismatch.actual.minus(&mismatch.specified).filter(|difference| !difference.is_empty());
+        }
+    }
+    Some(Weights::default())
 }
 
 /// Attaches an edit to a finding that it would remove. It is only advice: a sign may also govern terms that no operator

@@ -29,15 +29,15 @@ pub(super) fn definition_changes(
 /// Returns the lower-case names of the scalars that form a whole subscript of a read and are computed from a loop
 /// variable.
 pub(super) fn subscript_scalars(input: CheckInput<'_>, read: &ClassifiedRead) -> impl Iterator<Item = String> {
-    let dimensions = (0..read.subscripts.len()).filter(|_| !read.is_direct);
+    let dimensions = if read.is_direct { 0..0 } else { 0..read.subscripts.len() };
     dimensions.filter_map(move |dimension| subscript_scalar(input, read, dimension))
 }
 
 /// Returns the lower-case name of a read's subscript in one dimension, if the subscript is just a scalar variable that
 /// varies with a loop, such as `ip` in `a(ip)`.
 fn subscript_scalar(input: CheckInput<'_>, read: &ClassifiedRead, dimension: usize) -> Option<String> {
-    let is_relative = matches!(read.coordinates[dimension], Coordinate::Relative(..));
-    let text = notation::compact_text(input.scopes.tree, read.subscripts[dimension].span).filter(|_| is_relative)?;
+    let Coordinate::Relative(..) = read.coordinates[dimension] else { return None };
+    let text = notation::compact_text(input.scopes.tree, read.subscripts[dimension].span)?;
     let is_name = text.bytes().all(camfort_source::is_name_byte) && !text.as_bytes().first()?.is_ascii_digit();
     is_name.then(|| text.to_ascii_lowercase())
 }
@@ -50,32 +50,46 @@ fn scalar_shifts(
 ) -> Vec<Change> {
     let Some(span) = only_definition(input, statement, name) else { return Vec::new() };
     let Some(text) = notation::compact_text(input.scopes.tree, span) else { return Vec::new() };
-    let shifted_change = |shift: i64| {
-        let mut changed_computation = ChangedComputation::default();
-        for &array in arrays {
-            let mut reads = statement.reads(array).to_vec();
-            let mut has_moved = false;
-            for read in &mut reads {
-                for dimension in 0..read.subscripts.len() {
-                    if subscript_scalar(input, read, dimension).as_deref() == Some(name)
-                        && let Coordinate::Relative(_, offset) = &mut read.coordinates[dimension]
-                    {
-                        *offset = offset.checked_add(shift)?;
-                        has_moved = true;
-                    }
-                }
-            }
-            if has_moved {
-                changed_computation.reads.insert(array, reads);
-            }
-        }
+
+    let mut changes = Vec::new();
+    for shift in shift_amounts() {
+        let Some(changed) = with_shifted_scalar(input, statement, arrays, name, shift) else { continue };
         let replacement = shifted_bound(&text, shift);
         let flips_sign = split_number(&text).1.checked_mul(-2) == Some(shift);
         let mistake = if flips_sign { Mistake::Sign } else { mistake_for_shift(shift) };
         let site = ChangeSite::Definition;
-        Some(Change { mistake, site, span, replacement, subscripts: Default::default(), changed: changed_computation })
-    };
-    shift_amounts().filter_map(shifted_change).collect()
+        changes.push(Change { mistake, site, span, replacement, subscripts: Default::default(), changed });
+    }
+    changes
+}
+
+/// Returns the reads of some arrays after `shift` is added to a scalar in their subscripts, or `None` on overflow.
+fn with_shifted_scalar(
+    input: CheckInput<'_>,
+    statement: &CheckedStatement<'_>,
+    arrays: &[ArrayId],
+    name: &str,
+    shift: i64,
+) -> Option<ChangedComputation> {
+    let mut changed_computation = ChangedComputation::default();
+    for &array in arrays {
+        let mut reads = statement.reads(array).to_vec();
+        let mut has_moved = false;
+        for read in &mut reads {
+            for dimension in 0..read.subscripts.len() {
+                if subscript_scalar(input, read, dimension).as_deref() == Some(name)
+                    && let Coordinate::Relative(_, offset) = &mut read.coordinates[dimension]
+                {
+                    *offset = offset.checked_add(shift)?;
+                    has_moved = true;
+                }
+            }
+        }
+        if has_moved {
+            changed_computation.reads.insert(array, reads);
+        }
+    }
+    Some(changed_computation)
 }
 
 /// Returns the right side of the only assignment to a scalar in the unit of a computation, or `None` if there are

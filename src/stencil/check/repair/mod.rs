@@ -80,6 +80,7 @@ impl<'j, 's> Repairs<'j, 's> {
         if limits::exceeds!(statement.all_reads().count(), MAX_READS) || !is_every_read_tried(input, statement) {
             return Repairs { checked: statement, candidates };
         }
+
         let budget = &mut Budget::new(MAX_REPAIR_STEPS);
         for change in candidate_changes(input, statement, confirmed_reads, budget) {
             let is_new = |(_, candidate): &Candidate| {
@@ -115,12 +116,14 @@ impl<'j, 's> Repairs<'j, 's> {
         let max_count = self.candidates.iter().map(|(_, change)| count(change)).max();
         let top_candidates = self.candidates.iter().filter(|(_, change)| Some(count(change)) == max_count);
         let mut candidates = most_likely(top_candidates.clone());
+
         // One finding is not enough evidence to blame only the left side.
         if self.finding_indices().count() == 1
             && candidates.iter().all(|(_, change)| change.site == ChangeSite::LeftSide)
         {
             candidates.extend(most_likely(top_candidates.filter(|(_, change)| change.site != ChangeSite::LeftSide)));
         }
+
         candidates.sort_by_key(|(_, change)| (change.length_change(), change.site, change.span));
         if candidates.len() > MAX_HINTS {
             return Vec::new();
@@ -152,21 +155,24 @@ impl<'j, 's> Repairs<'j, 's> {
     /// Returns whether a change has the same effect as a shift of all reads of an array. It then moves a read from one
     /// end of the stencil to the other, and exchanges the coefficients if the whole stencil was shifted by mistake.
     fn may_be_shifted(&self, change: &Change) -> bool {
-        let shape = |reads: &[ClassifiedRead]| -> Option<BTreeSet<Vec<i64>>> {
-            let elements: BTreeSet<&Vec<Coordinate>> = reads.iter().map(|read| &read.coordinates).collect();
-            let first = *elements.first().filter(|_| elements.len() > 1)?;
-            elements
-                .iter()
-                .map(|element| {
-                    element.iter().zip(first).map(|(coordinate, first)| coordinate.distance_from(first)).collect()
-                })
-                .collect()
-        };
         let has_same_shape = |(&array, reads): (&ArrayId, &Vec<ClassifiedRead>)| {
             shape(reads).is_some_and(|new_shape| shape(self.checked.reads(array)) == Some(new_shape))
         };
         change.changed.reads.iter().any(has_same_shape)
     }
+}
+
+/// Returns the distances of the elements that are read from the lowest one, if there are several.
+fn shape(reads: &[ClassifiedRead]) -> Option<BTreeSet<Vec<i64>>> {
+    let elements: BTreeSet<&Vec<Coordinate>> = reads.iter().map(|read| &read.coordinates).collect();
+    if elements.len() < 2 {
+        return None;
+    }
+    let first = *elements.first()?;
+    elements
+        .iter()
+        .map(|element| element.iter().zip(first).map(|(coordinate, first)| coordinate.distance_from(first)).collect())
+        .collect()
 }
 
 /// Returns whether a change edits a subscript whose value comes from another statement or from a function.
@@ -254,6 +260,8 @@ fn candidate_changes(
     let failing_arrays = statement.failing_arrays();
     let spans = |array: ArrayId| statement.reads(array).iter().map(|read| read.span).collect::<BTreeSet<Span>>();
     let mut candidates = Vec::new();
+
+    // A change of one reference's subscripts can repair only one array.
     if let [array] = failing_arrays.as_slice() {
         for span in world::suspect_spans(input, statement, *array, budget) {
             let changes = change::reference_changes(input, statement, *array, span);
@@ -263,6 +271,8 @@ fn candidate_changes(
             candidates.extend(changes);
         }
     }
+
+    // A wrong name, such as `u(i)` for `v(i)`, can make two arrays fail.
     let read = (0..statement.computation.arrays.len()).map(ArrayId::Read);
     let arrays: Vec<ArrayId> =
         read.chain(failing_arrays.iter().copied().filter(|array| matches!(array, ArrayId::Missing(_)))).collect();
@@ -274,15 +284,19 @@ fn candidate_changes(
             }
         }
     }
+
     // Specifications often do not determine the variable of a subscript.
     let is_open = |change: &Change| matches!(change.mistake, Mistake::Variable | Mistake::Swap);
     candidates.retain(|change| is_open(change) || !confirmed_reads.references.contains(&change.span));
     let is_confirmed =
         |name: &str| confirmed_reads.subscript_scalars.contains(&(statement.computation.unit, name.to_owned()));
     candidates.extend(definition::definition_changes(input, statement, &arrays, is_confirmed));
+
     // One finding is no evidence against the left side if the cause may be a read for which no change is tried.
     let is_tried = |read: &ClassifiedRead| !confirmed_reads.references.contains(&read.span);
-    if !matches!(failing_arrays.as_slice(), [array] if !statement.reads(*array).iter().all(is_tried)) {
+    let has_untried_read =
+        matches!(failing_arrays.as_slice(), [array] if !statement.reads(*array).iter().all(is_tried));
+    if !has_untried_read {
         candidates.extend(change::left_side_changes(input, statement));
     }
     candidates

@@ -17,6 +17,7 @@ pub(super) fn disorder(statement: &CheckedStatement<'_>, change: &Change) -> usi
     if matches!(change.mistake, Mistake::Swap | Mistake::Variable) {
         return count_unusual_axes(statement, array, change.span, new_reads);
     }
+
     let old_reads = statement.reads(array);
     let is_twin = |read: &ClassifiedRead| {
         let has_same_coordinates =
@@ -44,6 +45,7 @@ fn count_unusual_axes(
         let pairs = changed_axes.iter().zip(other_axes);
         pairs.filter(|(left, right)| left.is_some() && right.is_some() && left != right).count()
     };
+
     let other_arrays = (0..statement.computation.arrays.len()).map(ArrayId::Read).filter(|other| *other != array);
     let other_reads = other_arrays.flat_map(|other_array| statement.reads(other_array));
     let compared_reads = other_reads.chain(new_reads.iter().filter(|read| read.span != span));
@@ -66,7 +68,11 @@ fn count_directions(reads: &[ClassifiedRead]) -> (usize, usize) {
             let mut differences =
                 first.coordinates.iter().zip(&second.coordinates).filter(|(left, right)| left != right);
             if let (Some((left, right)), None) = (differences.next(), differences.next()) {
-                *(if left < right { &mut upwards } else { &mut downwards }) += 1;
+                if left < right {
+                    upwards += 1;
+                } else {
+                    downwards += 1;
+                }
             }
         }
     }

@@ -176,6 +176,7 @@ pub(super) fn suspect_spans(
     let Some(relation) = relative_reads(input, &statement.computation.left, &claims, reads, budget) else {
         return suspects;
     };
+
     // The origin and the default loop variable of a dimension depend on all reads, so one mistake can make the
     // others look wrong.
     let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
@@ -184,6 +185,8 @@ pub(super) fn suspect_spans(
     if (!have_same_axes || has_origins) && !limits::exceeds!(reads.len(), MAX_SUSPECTS) {
         return suspects;
     }
+
+    // One change must remove every fault, so each fault narrows the suspects.
     let mut narrow_to = |spans: &BTreeSet<Span>| suspects.retain(|span| spans.contains(span));
     for attachment in claims {
         let specification = &attachment.specification;
@@ -200,6 +203,7 @@ pub(super) fn suspect_spans(
                 _ => return BTreeSet::new(),
             }
         }
+
         if specification.read_once {
             for spans in sets::repeated_references(reads) {
                 if spans.len() > 2 {
