@@ -72,8 +72,9 @@ pub(super) fn classify(
     contributions: &[&Contribution],
     element: &dyn Fn(&Contribution) -> Option<ElementId>,
 ) -> Vec<ClassifiedRead> {
-    let (mut reads, mut priming_reads) = (Vec::with_capacity(contributions.len()), Vec::new());
-    let root_loop = unit.values.flow.loops.innermost(root).filter(|_| unit.uses_origins);
+    let mut reads = Vec::with_capacity(contributions.len());
+    let mut priming_reads = Vec::new();
+    let root_loop = if unit.uses_origins { unit.values.flow.loops.innermost(root) } else { None };
     for &contribution in contributions {
         let Contribution { position, ref distance, .. } = *contribution;
         let primed_loop = root_loop
@@ -86,6 +87,7 @@ pub(super) fn classify(
             None => reads.extend(contributed_reads),
         }
     }
+
     // A scalar that carries a neighbour is primed before the loop with the element that the pattern calls for.
     priming_reads.retain(|(id, distance, read)| {
         !reads.iter().any(|other| primes(unit, *id, distance, read, other) == Some(true))
@@ -134,12 +136,16 @@ impl Classifier<'_, '_> {
                 combinations.iter_mut().for_each(|combination| combination.push(value.clone()));
             }
             let has_boundary_value = candidates.values.iter().any(|(value, _)| value.is_none());
-            boundary_subscript = boundary_subscript.or(has_boundary_value.then_some(subscript.span));
+            if has_boundary_value && boundary_subscript.is_none() {
+                boundary_subscript = Some(subscript.span);
+            }
             earlier_subscripts.push(candidates);
         }
-        let is_direct = |subscript: &Subscript| matches!(&subscript.kind, SubscriptKind::Index(values) if values.len() == 1 && !values[0].derivation.is_computed);
+
+        // A combination with a boundary value gives no read, and equal combinations give one.
         let mut reads: SmallVec<[ClassifiedRead; 1]> = SmallVec::new();
-        let (is_single, mut seen) = (combinations.len() == 1, BTreeSet::new());
+        let is_single = combinations.len() == 1;
+        let mut seen = BTreeSet::new();
         for combination in combinations {
             let values: Option<SmallVec<[Value; 3]>> = combination.into_iter().map(|(value, _)| value).collect();
             let Some(values) = values else { continue };
@@ -147,7 +153,8 @@ impl Classifier<'_, '_> {
                 (coordinate, WrittenSubscript { based, ..WrittenSubscript::new(subscript) })
             };
             let (coordinates, subscripts): (Vec<_>, _) = values.into_iter().zip(&read.subscripts).map(written).unzip();
-            if is_single || seen.insert(coordinates.clone()) {
+            let is_new = is_single || seen.insert(coordinates.clone());
+            if is_new {
                 reads.push(ClassifiedRead {
                     coordinates,
                     subscripts,
@@ -213,19 +220,24 @@ impl Classifier<'_, '_> {
     fn alternatives(&self, indices: &[Index], subscript: &Subscript) -> SubscriptValues {
         let interior = || indices.iter().filter(|index| index.derivation.boundary_width.is_none());
         let reach = interior().map(|index| self.offset_from_left(index).unsigned_abs().max(1)).max();
-        let alternative = |index: &Index| {
+
+        let mut values = SmallVec::new();
+        for index in indices {
             let is_near = |other: &Index| {
                 index
                     .form
                     .distance_from(&other.form)
                     .is_some_and(|distance| distance.unsigned_abs() < MIN_WRAP_DISTANCE)
             };
+            // In `mod(i, n) + 1`, the value 1 only replaces the neighbour `i+1` at the end of the loop.
             let is_boundary =
                 index.derivation.boundary_width.is_some_and(|width| Some(width) <= reach) && !interior().any(is_near);
-            ((!is_boundary).then(|| self.value(index, subscript, false)), index.derivation.origin)
-        };
+            let value = if is_boundary { None } else { Some(self.value(index, subscript, false)) };
+            values.push((value, index.derivation.origin));
+        }
+
         let is_independent = indices.iter().all(|index| index.derivation.is_clamped);
-        SubscriptValues { values: indices.iter().map(alternative).collect(), is_independent }
+        SubscriptValues { values, is_independent }
     }
 
     /// Returns the distance of an index from the left side, or else from its source.
@@ -244,16 +256,20 @@ impl Classifier<'_, '_> {
         let values = &self.unit.values;
         let counter = self.counter(index);
         let is_of_unknown_age = |version| values.is_in_jump_loop(version, self.position, self.root);
+
+        // A read of `a(i)` one iteration before the root is a read of `a(i-1)`.
         let shifted = (!self.distance.is_empty()).then(|| values.shifted_by(index.clone(), self.distance));
         let current = shifted.as_ref().map_or(Some(index), Option::as_ref);
-        let Some(index) =
-            current.filter(|_| self.position == self.root || !index.inside.version.is_some_and(is_of_unknown_age))
-        else {
+        let is_unplaced =
+            current.is_some() && self.position != self.root && index.inside.version.is_some_and(is_of_unknown_age);
+        let current = if is_unplaced { None } else { current };
+        let Some(index) = current else {
             let has_known_age =
                 !self.distance.is_empty() && self.distance.iter().all(|(_, iterations)| iterations.is_some());
             let reason = if has_known_age { Reason::LoopVaryingIndex } else { Reason::UnknownAge };
             return unclassified(subscript, counter.err().unwrap_or(reason));
         };
+
         let coordinate = match counter {
             Ok(Some(symbol)) => {
                 return (Coordinate::Relative(Axis::Variable(symbol), index.form.constant_term()), None);
@@ -290,6 +306,7 @@ impl Classifier<'_, '_> {
                 _ => Ok(None),
             };
         };
+
         if index.inside.indirect {
             Err(Reason::IndirectIndex)
         } else if counters.next().is_some() || index.form.coefficient(&IndexAtom::Variable(symbol)) != 1 {
@@ -313,6 +330,11 @@ impl Classifier<'_, '_> {
     pub(super) fn outermost_loop(&self) -> Option<LoopId> {
         self.unit.values.flow.loops.self_and_ancestors(self.unit.values.common_loop(self.root, self.position)).last()
     }
+}
+
+/// Returns whether a subscript has one value that is written out, as in `a(i+1)` but not in `a(ip)`.
+fn is_direct(subscript: &Subscript) -> bool {
+    matches!(&subscript.kind, SubscriptKind::Index(values) if values.len() == 1 && !values[0].derivation.is_computed)
 }
 
 /// Returns the value of a subscript that equals no other and has no origin.
@@ -339,6 +361,7 @@ fn combine(
             None => return None,
         });
     }
+
     let mut extended = SmallVec::new();
     for combination in combinations {
         for candidate @ (_, origin) in &candidates.values {
@@ -366,7 +389,11 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         common_parts: BTreeSet::new(),
         is_in_loop: unit.values.flow.loops.innermost(position).is_some(),
     };
-    let Some((target, _)) = unit.values.assignment(position).filter(|_| root.is_assignment) else { return left };
+    if !root.is_assignment {
+        return left;
+    }
+    let Some((target, _)) = unit.values.assignment(position) else { return left };
+
     let ExpressionContext { tree, resolved, statement } = unit.values.expression_context(position);
     let classifier = Classifier { unit, root: position, left: None, position, distance: &[] };
     // An implicitly typed name is assumed to be a scalar, which it nearly always is.
@@ -375,6 +402,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         && references.is_empty()
         && resolved.unknown_reason(tree, statement, target).is_some()
         && !is_implicit();
+
     if let [reference] = references.as_slice() {
         let written = |subscript: &Subscript| {
             let exact = subscript.exact.as_deref().or(subscript.values().first());
@@ -385,6 +413,7 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         left.array = Some(reference.array.clone());
         left.written = Some(WrittenReference { span, subscripts: reference.subscripts.iter().map(written).collect() });
     }
+
     for subscript in references.iter().flat_map(|reference| &reference.subscripts) {
         let mut coordinates = classifier.left_coordinates(subscript);
         if coordinates.iter().any(|coordinate| coordinate.reason().is_some()) {

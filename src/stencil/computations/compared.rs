@@ -38,11 +38,13 @@ impl UnitContext<'_> {
     /// unless it is evidently pointwise or the formula is too large. The values must be
     /// [for a comparison](crate::indices::ValueContext::is_comparing).
     pub fn visit_compared_roots(&self, mut visit: impl FnMut(&Root, RootKind, Option<SplicedFormula>)) {
-        let (values, mut search) = (&self.values, FlowSearch::new(self));
+        let values = &self.values;
+        let mut search = FlowSearch::new(self);
         let mut visit = |root: &Root, kind| {
-            let formula = (!is_pointwise(self, root)).then(|| splice(self, root.position, &root.statement));
-            visit(root, kind, formula.flatten());
+            let formula = if is_pointwise(self, root) { None } else { splice(self, root.position, &root.statement) };
+            visit(root, kind, formula);
         };
+
         let assignments = values.flow.statements.indices().filter(|&position| values.assignment(position).is_some());
         let (scalars, arrays): (Vec<_>, Vec<_>) = assignments.partition(|&position| self.defines_scalar(position));
         let mut has_user = FixedBitSet::with_capacity(values.flow.statements.len());
@@ -63,6 +65,7 @@ impl UnitContext<'_> {
             }
             visit(&root, kind);
         }
+
         for (position, &statement) in values.flow.statements.iter_enumerated() {
             if !has_specifiable_operands(&values.tree.statements[statement].kind) {
                 continue;

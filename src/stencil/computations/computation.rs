@@ -101,23 +101,24 @@ impl ArrayAccess {
     /// the left side has no dimension left for it to follow, so that `a(i,1)` cannot pass for `a(i,j)`. Fixed
     /// indices may differ only if they are numbers, like those of components.
     pub fn pointed_components(&self) -> Vec<Component<Interval>> {
-        let component = |(dimension, default): (usize, &Option<usize>)| {
-            let direction =
-                |read: &RelativeRead| read.offsets[dimension].map(|code| DecodedIndex::decode(code).direction());
-            match default.is_none() && !self.skips_left_dimension {
-                true if self.reads.iter().all(|read| direction(read) == Some(None)) => {
-                    let mut indices =
-                        self.reads.iter().filter_map(|read| read.offsets[dimension].map(DecodedIndex::decode));
-                    let name = indices.find(|index| matches!(index, DecodedIndex::Named(_)));
-                    name.map_or(Component::Unconstrained, |name| Component::Within(Interval::from_index(name)))
-                }
-                true if self.reads.iter().any(|read| direction(read) == Some(Some(Direction::Free))) => {
-                    Component::Within(Interval::from_offsets(Direction::Free, 0, 0))
-                }
-                _ => Component::Within(Interval::ORIGIN),
-            }
-        };
-        self.default_dimensions.iter().enumerate().map(component).collect()
+        (0..self.default_dimensions.len()).map(|dimension| self.pointed_component(dimension)).collect()
+    }
+
+    fn pointed_component(&self, dimension: usize) -> Component<Interval> {
+        if self.default_dimensions[dimension].is_some() || self.skips_left_dimension {
+            return Component::Within(Interval::ORIGIN);
+        }
+
+        let indices = || self.reads.iter().map(|read| read.offsets[dimension].map(DecodedIndex::decode));
+        let are_fixed = indices().all(|index| index.is_some_and(|index| index.direction().is_none()));
+        if are_fixed {
+            let name = indices().flatten().find(|index| matches!(index, DecodedIndex::Named(_)));
+            name.map_or(Component::Unconstrained, |name| Component::Within(Interval::from_index(name)))
+        } else if indices().flatten().any(|index| index.direction() == Some(Direction::Free)) {
+            Component::Within(Interval::from_offsets(Direction::Free, 0, 0))
+        } else {
+            Component::Within(Interval::ORIGIN)
+        }
     }
 }
 

@@ -63,7 +63,7 @@ impl Coordinate {
     /// Returns the constant by which this index exceeds another, if there is one.
     pub fn distance_from(&self, other: &Coordinate) -> Option<i64> {
         if let (Coordinate::Relative(axis, offset), Coordinate::Relative(other_axis, other_offset)) = (self, other) {
-            return offset.checked_sub(*other_offset).filter(|_| axis == other_axis);
+            return if axis == other_axis { offset.checked_sub(*other_offset) } else { None };
         }
         self.value()?.distance_from(&other.value()?)
     }

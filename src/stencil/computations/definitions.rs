@@ -58,8 +58,13 @@ pub(super) struct FileDefinitions<'t> {
 
 impl<'t> FileDefinitions<'t> {
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        let (declarations, others) = Default::default();
-        FileDefinitions { tree, resolved, declarations, others, hidden_text: HiddenText::new(tree) }
+        FileDefinitions {
+            tree,
+            resolved,
+            declarations: OnceCell::new(),
+            others: OnceCell::new(),
+            hidden_text: HiddenText::new(tree),
+        }
     }
 
     fn index(&self, of_declarations: bool) -> StatementIndex {
@@ -138,18 +143,23 @@ impl<'t> FileDefinitions<'t> {
         Some(self.by_statements(statements, &|defined| defined == symbol, indices))
     }
 
+    /// Returns whether a statement allocates or deallocates, and gives no values as `allocate(a, source=b)` does.
+    fn is_plain_allocation(&self, statement: StatementId) -> bool {
+        let kind = self.tree.statements[statement].kind.executed_statement();
+        if let StatementKind::Allocate { options, .. } = kind {
+            return options.iter().all(|(keyword, _)| self.tree.names.text(keyword.name) != "source");
+        }
+        matches!(kind, StatementKind::Deallocate { .. })
+    }
+
     /// Returns the only statement of the file that may define a local array, if that is an assignment.
     pub(super) fn only_assignment(&self, symbol: SymbolId) -> Option<StatementId> {
-        let is_allocation = |id: StatementId| {
-            let (kind, is_source) =
-                (self.tree.statements[id].kind.executed_statement(), |name| self.tree.names.text(name) == "source");
-            matches!(kind, StatementKind::Deallocate { .. })
-                || matches!(kind, StatementKind::Allocate { options, .. } if !options.iter().any(|option| is_source(option.0.name)))
-        };
         let statements = self.others.get_or_init(|| self.index(false)).get(&symbol)?;
-        let [statement] = Vec::from_iter(statements.iter().copied().filter(|&id| !is_allocation(id)))[..] else {
+        let [statement] = Vec::from_iter(statements.iter().copied().filter(|&id| !self.is_plain_allocation(id)))[..]
+        else {
             return None;
         };
+
         let mut is_assigned = !self.declarations.get_or_init(|| self.index(true)).contains_key(&symbol);
         self.visit_definers(statement, &mut |defined, definer| {
             is_assigned &= defined != symbol || matches!(definer, Definer::Assignment(..))
@@ -202,7 +212,8 @@ impl<'t> FileDefinitions<'t> {
         indices: &[i64],
     ) -> Option<ElementDefinition<'t>> {
         let FileDefinitions { tree, resolved, .. } = *self;
-        let (context, variable) = (ExpressionContext { tree, resolved, statement }, resolved.symbol(symbol));
+        let context = ExpressionContext { tree, resolved, statement };
+        let variable = resolved.symbol(symbol);
         let value = match definer {
             Definer::Initial(value) => position_in(variable, indices).map(|element| Some((value, element))),
             Definer::Data(set) => {
@@ -213,15 +224,15 @@ impl<'t> FileDefinitions<'t> {
             }
             Definer::Unknown => None,
         };
+        let defines_other_elements = matches!(value, Some(None));
+        if defines_other_elements {
+            return None;
+        }
+
         let is_initial = matches!(definer, Definer::Initial(_) | Definer::Data(_));
         // The real build may give other values.
         let is_final = !tree.source.is_replaceable(tree.statements[statement].span);
-        (!matches!(value, Some(None))).then(|| ElementDefinition {
-            statement,
-            symbol,
-            is_initial,
-            value: value.flatten().filter(|_| is_final),
-        })
+        Some(ElementDefinition { statement, symbol, is_initial, value: if is_final { value.flatten() } else { None } })
     }
 }
 
@@ -258,7 +269,7 @@ fn changed_arguments<'t>(context: ExpressionContext<'t>, call: &'t Reference) ->
         && !is_variable(context, call)
         && context.intrinsic(call).is_none()
         && !matches!(callee, Some(SymbolKind::StatementFunction { .. }));
-    let interface = callee.and_then(SymbolKind::interface).filter(|_| call.parts.len() == 1);
+    let interface = if call.parts.len() == 1 { callee.and_then(SymbolKind::interface) } else { None };
     let may_change = move |&(index, actual): &(usize, &Argument)| {
         let dummy = interface.and_then(|interface| interface.dummy_for(actual, index, &tree.names));
         may_be_call && dummy.is_none_or(|dummy| dummy.attributes.intent != Some(Intent::In))
@@ -272,6 +283,9 @@ fn changed_arguments<'t>(context: ExpressionContext<'t>, call: &'t Reference) ->
 /// Returns the place of an element in an array with constant bounds.
 pub(super) fn position_in(variable: &Symbol, indices: &[i64]) -> Option<Vec<Position>> {
     let bounds = variable.shape.as_ref().map_or(&[][..], |shape| &shape.bounds);
+    if bounds.len() != indices.len() {
+        return None;
+    }
     let position = |(bounds, index): (&Bounds, &i64)| {
         // The upper bound of a named constant may be implied by its value.
         let is_implied =
@@ -279,7 +293,7 @@ pub(super) fn position_in(variable: &Symbol, indices: &[i64]) -> Option<Vec<Posi
         let extent = if is_implied { i64::MAX } else { bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)? };
         Some(Position { index: index.checked_sub(bounds.lower?)?, extent }).filter(|at| (0..extent).contains(&at.index))
     };
-    bounds.iter().zip(indices).map(position).collect::<Option<_>>().filter(|_| bounds.len() == indices.len())
+    bounds.iter().zip(indices).map(position).collect()
 }
 
 /// Returns the place of an element among those that the left side of an assignment selects. The result is `Some(None)`
@@ -290,17 +304,25 @@ fn position_in_target(
     target: &Reference,
     indices: &[i64],
 ) -> Option<Option<Vec<Position>>> {
-    let ([part], whole) = (target.parts.as_slice(), position_in(variable, indices)?) else { return None };
-    let Some(subscripts) = part.lists.first().filter(|_| !indices.is_empty()) else {
-        return part.lists.is_empty().then_some(Some(whole));
-    };
-    let (mut positions, mut is_selected) = (Vec::new(), true);
+    let whole = position_in(variable, indices)?;
+    let [part] = target.parts.as_slice() else { return None };
+    let Some(subscripts) = part.lists.first() else { return Some(Some(whole)) };
+    // A list after a scalar, as in `name(1:2)`, selects a substring.
+    if indices.is_empty() {
+        return None;
+    }
+
+    let mut positions = Vec::new();
+    let mut is_selected = true;
     for ((subscript, &index), whole) in subscripts.items.iter().zip(indices).zip(whole) {
         if let ArgumentValue::Section(section) = &subscript.value {
             let bound = |bound: &Option<Box<Expression>>, default| {
                 bound.as_deref().map_or(Some(default), |bound| context.integer_constant(bound))
             };
-            let first = bound(&section.lower, index - whole.index).filter(|_| section.stride.is_none())?;
+            let first = bound(&section.lower, index - whole.index)?;
+            if section.stride.is_some() {
+                return None;
+            }
             let last = bound(&section.upper, index - whole.index + whole.extent - 1)?;
             is_selected &= (first..=last).contains(&index);
             positions
@@ -333,6 +355,7 @@ fn data_value<'t>(
     list_objects(context, &set.objects, &[], &mut objects)?;
     let element = Position::linear_index(&position_in(context.resolved.symbol(symbol), indices)?);
     let Some(mut rest) = objects.iter().position(|object| *object == (symbol, element)) else { return Some(None) };
+
     for value in &set.values {
         let (count, value) = if let ExpressionKind::Repeat(count, value) = &value.kind {
             (usize::try_from(context.integer_constant(count)?).ok()?, &**value)
@@ -361,12 +384,16 @@ fn list_objects(
         if let ExpressionKind::ImpliedDo(implied_do) = &object.kind {
             let values = integer(&implied_do.lower)?..=integer(&implied_do.upper)?;
             // An empty loop would let nested loops run for ever without reaching the limit.
-            for value in Some(values).filter(|values| implied_do.step.is_none() && !values.is_empty())? {
+            if values.is_empty() || implied_do.step.is_some() {
+                return None;
+            }
+            for value in values {
                 let counters = [counters, &[(implied_do.variable.name, value)]].concat();
                 list_objects(context, &implied_do.items, &counters, elements)?;
             }
             continue;
         }
+
         let [part] = as_reference(object)?.parts.as_slice() else { return None };
         let symbol = resolved.symbol_at(statement, part.name.name)?;
         let variable = resolved.symbol(symbol);

@@ -40,7 +40,9 @@ pub(super) fn group_by_array<'r>(unit: &UnitContext<'_>, root: &'r Root) -> Vec<
         groups.resize_with(groups.len().max(index + 1), Vec::new);
         groups[index].push(contribution);
     }
-    groups.iter_mut().filter(|_| unit.uses_origins).for_each(|group| remove_searches(unit, root, group));
+    if unit.uses_origins {
+        groups.iter_mut().for_each(|group| remove_searches(unit, root, group));
+    }
     groups
 }
 
@@ -55,6 +57,7 @@ fn remove_searches(unit: &UnitContext<'_>, root: &Root, reads: &mut ArrayReads<'
         contribution.position != root.position
             && (contribution.is_passed_to_unknown || contribution.read.subscripts.iter().any(covers_dimension))
     };
+
     let bounded_reads = reads.iter().filter(|contribution| !is_unbounded(contribution));
     let indices: Vec<&Index> = bounded_reads.flat_map(|contribution| values_of(&contribution.read)).collect();
     reads.retain(|contribution| {
@@ -93,14 +96,6 @@ pub(super) fn may_combine_elements(by_array: &[ArrayReads<'_>]) -> bool {
 /// holds if each array is read at one element in this iteration, no subscript has an offset, and all fixed subscripts
 /// equal those on the left side.
 pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
-    let has_no_offset = |subscript: &Subscript| match (&subscript.kind, subscript.values()) {
-        (SubscriptKind::Aligned { offset, .. }, _) => *offset == Ok(0),
-        (_, [index]) => {
-            subscript.name_with_offset.is_none_or(|(_, offset)| offset == 0)
-                && (index.form.as_constant().is_some() || index.form.constant_term() == 0 && index.offset() == 0)
-        }
-        _ => false,
-    };
     let is_fixed = |position, index: &Index| {
         let mut counters = unit.values.flow.induction_variables(unit.values.common_loop(root.position, position));
         !counters.any(|(_, counter)| index.form == IndexSum::atom(IndexAtom::Variable(counter.symbol)))
@@ -116,6 +111,18 @@ pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
     root.statement.written.iter().flat_map(|target| &target.subscripts).all(has_no_offset)
         && root.contributions.iter().all(is_in_place)
         && !has_two_elements(root.contributions.iter().map(|contribution| &*contribution.read))
+}
+
+/// Returns whether a subscript adds no constant, as `i` and `2` do not, either in its text or in its value.
+fn has_no_offset(subscript: &Subscript) -> bool {
+    match (&subscript.kind, subscript.values()) {
+        (SubscriptKind::Aligned { offset, .. }, _) => *offset == Ok(0),
+        (_, [index]) => {
+            subscript.name_with_offset.is_none_or(|(_, offset)| offset == 0)
+                && (index.form.as_constant().is_some() || index.form.constant_term() == 0 && index.offset() == 0)
+        }
+        _ => false,
+    }
 }
 
 /// Returns the formula of a root, if it is an assignment and the formula is needed.
@@ -164,6 +171,7 @@ pub(super) fn describe(
     let unaliased_reads = unaliased_reads.filter_map(|(_, reads)| reads.as_deref().ok());
     let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, unaliased_reads)));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
+
     let statement = unit.values.flow.statements[root.position];
     // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.
     let counts = |read: &RelativeRead| {
@@ -189,24 +197,29 @@ pub(super) fn describe(
             is_boundary_rule && is_named || access.reads.iter().any(|read| read.is_neighbour && counts(read))
         };
         reads_neighbour |= !first.is_alias && description.as_ref().is_ok_and(has_neighbour);
-        boundary_arrays.extend(is_boundary_rule.then_some(arrays.len()));
+        if is_boundary_rule {
+            boundary_arrays.push(arrays.len());
+        }
         arrays.push(description);
     }
+
+    // Without a neighbour, the 1 in `b(1,j) = a(1,j)` is not an origin, so such arrays are described again.
     for ((description, contributions), reads) in arrays.iter_mut().zip(by_array).zip(reads) {
         let is_plain = |reads: &[ClassifiedRead]| {
             reads.iter().flat_map(|read| &read.subscripts).all(|subscript| subscript.based.is_none())
         };
-        if let Some(interpretation) = reads
-            .as_deref()
-            .ok()
-            .filter(|reads| !reads_neighbour && !is_plain(reads))
-            .map(|reads| Interpretation::pointwise(&left, reads))
+        if !reads_neighbour
+            && let Ok(classified) = &reads
+            && !is_plain(classified)
         {
+            let interpretation = Interpretation::pointwise(&left, classified);
             *description = describe_array(unit, &left, &contributions[0].read, &reads, &interpretation);
         }
         let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
         *classified = reads.unwrap_or_default();
     }
+
+    // An array needs no comment if it only supplies an origin, as `list` does in `i = list(p)`.
     let has_origins = unit.uses_origins
         && (reads_neighbour || left.bases().any(|(_, index)| index.kind == BaseKind::Moving && index.name.is_some()));
     let implied_arrays = (0..arrays.len()).filter(|&index| {
@@ -216,6 +229,7 @@ pub(super) fn describe(
             || is_elsewhere
                 && (!root.is_assignment || has_origins && is_in_place && supplies_origins(unit, root, &by_array[index]))
     });
+
     let parts = if limits::exceeds!(root.parts.len(), MAX_PARTS) { &[][..] } else { &root.parts };
     Computation {
         is_part: false,
@@ -269,6 +283,7 @@ fn classify_array(
     if let Some(problem) = problems.into_iter().flatten().next() {
         return Err(problem);
     }
+
     let reads = classify(unit, root.position, left, contributions, element);
     let other_rank =
         reads.iter().find(|read| unit.uses_origins && read.coordinates.len() != reads[0].coordinates.len());

@@ -65,7 +65,7 @@ pub enum FreeVariable {
 /// Returns the text that identifies a variable in every file: the path of its declaring unit, and its name there.
 pub(super) fn variable_path(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> String {
     let variable = resolved.symbol(symbol);
-    let origin = variable.use_associated.then(|| resolved.origin(tree, symbol)).flatten();
+    let origin = if variable.use_associated { resolved.origin(tree, symbol) } else { None };
     match (origin, resolved.scope_kind(variable.scope)) {
         (Some(origin), _) => format!("{}::{}", origin.module, origin.name),
         (None, ScopeKind::Unit(owner)) => format!("{}::{}", tree.unit_path(owner), tree.names.text(variable.name)),
@@ -225,15 +225,14 @@ impl<'t> ReadSummaries<'t> {
     pub fn new(procedures: &'t FileProcedures<'t>, library: &'t dyn SummaryLibrary) -> Self {
         let lower_bounds = LowerBounds::new(procedures.tree, procedures.resolved);
         let definitions = FileDefinitions::new(procedures.tree, procedures.resolved);
-        let (open_set_up, function_summaries, subroutine_summaries) = Default::default();
         ReadSummaries {
             procedures,
             library,
             lower_bounds,
             definitions,
-            open_set_up,
-            function_summaries,
-            subroutine_summaries,
+            open_set_up: RefCell::default(),
+            function_summaries: Summaries::default(),
+            subroutine_summaries: Summaries::default(),
         }
     }
 

@@ -22,7 +22,10 @@ pub(super) fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId 
 pub(super) fn join_lines(tree: &Tree, computations: &mut [Computation]) {
     let first_on_line = |computation: &Computation| first_on_line(tree, computation.statement);
     for line in computations.chunk_by_mut(|previous, next| first_on_line(previous) == first_on_line(next)) {
-        for number in (0..line.len()).filter(|_| line.len() > 1).collect::<Vec<_>>() {
+        if line.len() == 1 {
+            continue;
+        }
+        for number in 0..line.len() {
             (0..line[number].arrays.len()).for_each(|index| join_array(tree, line, number, index));
         }
     }
@@ -31,7 +34,8 @@ pub(super) fn join_lines(tree: &Tree, computations: &mut [Computation]) {
 /// Makes the computation with the given number cover an array for the rest of its line, unless another one does.
 fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize) {
     let (array, spelling, _) = parts_of(&line[number].arrays[index]);
-    let (kind, is_assignment) = (line[number].kind_of(index), line[number].is_assignment);
+    let kind = line[number].kind_of(index);
+    let is_assignment = line[number].is_assignment;
     let reader = |(other_number, other): (usize, &Computation)| {
         let other_index = other.arrays.iter().position(|description| parts_of(description).0 == array)?;
         (other_number != number && other.kind_of(other_index) == kind).then_some((other_number, other_index))
@@ -47,6 +51,8 @@ fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize
     if members.first().is_none_or(|&(first, _)| first < number) {
         return;
     }
+
+    // In `b(i) = a(i-1); c(i) = a(i+1)`, the first assignment describes both reads of `a`.
     let mut interpretation = Interpretation::default();
     let (mut is_in_root, mut is_in_part) = (false, false);
     for &(other, other_index) in [(number, index)].iter().chain(&members) {
@@ -59,6 +65,7 @@ fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize
         }
         line[other].implied_arrays.push(other_index);
     }
+
     let shared =
         members.iter().map(|&(other, index)| (line[other].left.clone(), line[other].arrays[index].clone())).collect();
     let first = &mut line[number];
@@ -67,6 +74,8 @@ fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize
     if !is_in_root && !is_in_part {
         return;
     }
+
+    // The first computation now needs a comment. If it did not before, that comment covers only the shared arrays.
     if !first.is_root && !first.is_part {
         first.implied_arrays.extend((0..first.arrays.len()).filter(|other| !first.shared_arrays.contains_key(other)));
     }

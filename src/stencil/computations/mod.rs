@@ -159,7 +159,8 @@ pub fn detailed_computations(
     statements: &BTreeSet<StatementId>,
     library: &dyn SummaryLibrary,
 ) -> Vec<Computation> {
-    let (mut computations, grids) = (Vec::new(), GridDimensions::new(tree, resolved));
+    let mut computations = Vec::new();
+    let grids = GridDimensions::new(tree, resolved);
     let is_needed = |_, unit_statements: &[StatementId]| unit_statements.iter().any(|id| statements.contains(id));
     for_each_unit(tree, resolved, Model::Origins, library, is_needed, |unit| {
         let mut search = FlowSearch::new(unit);
@@ -209,6 +210,7 @@ fn unit_computations(
         let formula = describe::plain_formula(unit, root, needs_formula);
         Computation { loops, ..describe::describe(unit, grids, root, &by_array, formula) }
     };
+
     let is_alone_on_line = |statement| statements_on_line(tree, statement) == (statement..statement + 1);
     let mut search = FlowSearch::new(unit);
     let mut computations = Vec::new();
@@ -234,6 +236,7 @@ fn unit_computations(
             computations.extend(unit.operand_roots(&mut search, describe));
         }
     }
+
     let range = flow.statements.first().zip(flow.statements.last());
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
@@ -243,18 +246,12 @@ fn unit_computations(
             parts.extend(computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts));
         }
         statements.extend(&parts);
-        let is_alone =
-            |computation: &&Computation| computation.is_assignment && is_alone_on_line(computation.statement);
-        statements.extend(
-            computations.iter().filter(|computation| !is_alone(computation)).map(|computation| computation.statement),
-        );
-        let lines: BTreeSet<_> = statements
-            .iter()
-            .map(|&statement| statements_on_line(tree, statement))
-            .map(|line| (line.start.raw(), line.end.raw()))
-            .collect();
-        statements = lines.into_iter().flat_map(|(start, end)| start..end).map(StatementId::from_raw).collect();
+        // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.
+        let sharing_roots = computations.iter().filter(|root| !root.is_assignment || !is_alone_on_line(root.statement));
+        statements.extend(sharing_roots.map(|root| root.statement));
+        statements = whole_lines(tree, &statements);
     }
+
     let roots: BTreeSet<ComputationId> = computations.iter().map(Computation::id).collect();
     for statement in statements {
         let missing = [false, true]
@@ -270,11 +267,19 @@ fn unit_computations(
             }
         }
     }
+
     computations.sort_by_key(Computation::id);
     if !paper_mode {
         lines::join_lines(tree, &mut computations);
     }
     computations
+}
+
+/// Returns all statements on the lines of some statements.
+fn whole_lines(tree: &Tree, statements: &BTreeSet<StatementId>) -> BTreeSet<StatementId> {
+    let lines = statements.iter().map(|&statement| statements_on_line(tree, statement));
+    let distinct_lines = BTreeSet::from_iter(lines.map(|line| (line.start.raw(), line.end.raw())));
+    distinct_lines.into_iter().flat_map(|(start, end)| start..end).map(StatementId::from_raw).collect()
 }
 
 /// Returns the computations of a file for the survey, in source order. Besides the roots, these are the assignments in

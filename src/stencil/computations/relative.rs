@@ -36,10 +36,12 @@ pub fn relate(
     if let Some(read) = reads.find(|read| read.coordinates.len() != first.coordinates.len()) {
         return Err(UndescribedArray::new(array, spelling, (Reason::InconsistentInductionVariables, read.span)));
     }
+
     let mut problem = None;
     for &(left, reads) in parts.iter().rev() {
         problem = add_reads(&mut access, left, reads).err().or(left.problem).or(problem);
     }
+
     let is_described = |(dimension, code): (usize, &Option<i64>)| {
         code.is_some_and(|code| {
             DecodedIndex::decode(code).direction().is_some() || interpretation.dimension(dimension).uses_fixed
@@ -64,10 +66,8 @@ pub fn relate_as_in_paper(array: &ArrayKey, spelling: &str, left: &LeftSide, rea
     let mut axes: Vec<Option<Axis>> = vec![None; first.coordinates.len()];
     let mut inconsistent_read = None;
     for read in reads {
-        let is_consistent = |(axis, coordinate): (&mut Option<Axis>, &Coordinate)| {
-            coordinate.axis().is_none_or(|read_axis| *axis.get_or_insert(read_axis) == read_axis)
-        };
-        if read.coordinates.len() != axes.len() || !axes.iter_mut().zip(&read.coordinates).all(is_consistent) {
+        let is_consistent = record_axes(&mut axes, read);
+        if !is_consistent {
             inconsistent_read.get_or_insert(read.span);
         }
         let offset = |coordinate: &Coordinate| {
@@ -77,10 +77,13 @@ pub fn relate_as_in_paper(array: &ArrayKey, spelling: &str, left: &LeftSide, rea
         let offsets: Offsets = read.coordinates.iter().map(offset).collect();
         access.reads.push(relative_read(read, offsets.iter().flatten().any(|offset| *offset != 0), offsets));
     }
-    let (axes, on_left): (BTreeSet<Axis>, BTreeSet<Axis>) =
-        (axes.into_iter().flatten().collect(), left.axes.keys().copied().collect());
-    let inconsistent_read =
-        inconsistent_read.or((!axes.is_subset(&on_left) && !axes.is_superset(&on_left)).then_some(first.span));
+
+    let axes = BTreeSet::from_iter(axes.into_iter().flatten());
+    let on_left = BTreeSet::from_iter(left.axes.keys().copied());
+    if !axes.is_subset(&on_left) && !axes.is_superset(&on_left) {
+        inconsistent_read.get_or_insert(first.span);
+    }
+
     let is_too_far = |offset: &i64| DecodedIndex::Offset(Direction::Usual, *offset).encode().is_none();
     let far_read = access.reads.iter().find(|read| read.offsets.iter().flatten().any(is_too_far));
     let is_absolute = access.reads.iter().all(|read| read.offsets.iter().all(Option::is_none));
@@ -92,6 +95,21 @@ pub fn relate_as_in_paper(array: &ArrayKey, spelling: &str, left: &LeftSide, rea
         far_read.map(|read| (Reason::NonNeighbourIndex, read.span)),
     ];
     finish(access, problems.into_iter().flatten().next())
+}
+
+/// Records the axis of each dimension that has none yet. Returns `false` at the first one that a read contradicts.
+fn record_axes(axes: &mut [Option<Axis>], read: &ClassifiedRead) -> bool {
+    if read.coordinates.len() != axes.len() {
+        return false;
+    }
+    for (axis, coordinate) in axes.iter_mut().zip(&read.coordinates) {
+        let Some(read_axis) = coordinate.axis() else { continue };
+        let first_axis = *axis.get_or_insert(read_axis);
+        if first_axis != read_axis {
+            return false;
+        }
+    }
+    true
 }
 
 fn new_access(
@@ -149,22 +167,8 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     };
     access.kind = if measures.iter().flatten().any(is_stencil) { ComputationKind::Stencil } else { left.kind };
     access.default_dimensions = default_dimensions(left, &measures, reads.iter().all(|read| read.is_factor));
-    // Neighbours around a free origin take the place of a dimension of the left side, as in `p(lo:hi) - p(lo-1:hi-1)`.
-    let follows_left = |measures: &&Vec<Measure>| {
-        measures.iter().any(|measure| matches!(measure, Measure::Left(..) | Measure::Row(..)))
-            || measures
-                .windows(2)
-                .any(|pair| matches!(pair, [Measure::Free(first), Measure::Free(second)] if first != second))
-    };
-    // A dummy argument on the left side is often a time level. But beside a free loop, it may be a slip for that loop.
-    let has_free_loop = measures
-        .iter()
-        .zip(&reads[0].coordinates)
-        .any(|(measures, coordinate)| matches!(measures[0], Measure::Free(_)) && coordinate.axis().is_some());
-    let is_row = |kind| kind == BaseKind::Fixed || kind == BaseKind::Point && has_free_loop;
-    let row_count = left.bases().filter(|(_, index)| is_row(index.kind)).count();
-    access.skips_left_dimension =
-        measures.iter().filter(follows_left).count() < left.moving_dimensions().count() + row_count;
+    access.skips_left_dimension = skips_left_dimension(left, reads, &measures);
+
     // Different sums may denote the same element away from the boundary.
     let element = |number: usize| -> Vec<Result<(usize, i64), &Coordinate>> {
         let place = |(measures, coordinate): (&Vec<Measure>, _)| match measures[number] {
@@ -175,8 +179,10 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     };
     access.read_once =
         access.read_once && !has_repeated_read((0..reads.len()).map(|number| (element(number), &reads[number])));
+
     for (number, read) in reads.iter().enumerate() {
-        let (mut offsets, mut is_neighbour) = (Offsets::new(), false);
+        let mut offsets = Offsets::new();
+        let mut is_neighbour = false;
         for (dimension, measures) in measures.iter().enumerate() {
             let default = access.default_dimensions[dimension];
             let (direction, offset) = match measures[number] {
@@ -202,6 +208,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
                     continue;
                 }
             };
+
             // A single section such as `work(k+1:k+n)` is a part of a work array, and `w(k+192)` is part of a table.
             is_neighbour |= offset != 0
                 && read.based_index(dimension).is_none_or(|index| {
@@ -217,6 +224,27 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     Ok(())
 }
 
+/// Returns whether the left side has more moving subscripts and rows than an array follows, as in `b(i,j) = a(i,1)`.
+fn skips_left_dimension(left: &LeftSide, reads: &[ClassifiedRead], measures: &[Vec<Measure>]) -> bool {
+    // Neighbours around a free origin take the place of a dimension of the left side, as in `p(lo:hi) - p(lo-1:hi-1)`.
+    let follows_left = |measures: &&Vec<Measure>| {
+        measures.iter().any(|measure| matches!(measure, Measure::Left(..) | Measure::Row(..)))
+            || measures
+                .windows(2)
+                .any(|pair| matches!(pair, [Measure::Free(first), Measure::Free(second)] if first != second))
+    };
+
+    // A dummy argument on the left side is often a time level. But beside a free loop, it may be a slip for that loop.
+    let has_free_loop = measures
+        .iter()
+        .zip(&reads[0].coordinates)
+        .any(|(measures, coordinate)| matches!(measures[0], Measure::Free(_)) && coordinate.axis().is_some());
+    let is_row = |kind| kind == BaseKind::Fixed || kind == BaseKind::Point && has_free_loop;
+    let row_count = left.bases().filter(|(_, index)| is_row(index.kind)).count();
+
+    measures.iter().filter(follows_left).count() < left.moving_dimensions().count() + row_count
+}
+
 /// Returns, for each array dimension, the dimension of the left side (from 1) that it follows without `along`. The
 /// dimensions that follow a moving subscript are matched in order, except in a factor of a matrix product.
 fn default_dimensions(left: &LeftSide, measures: &[Vec<Measure>], is_factor: bool) -> Vec<Option<usize>> {
@@ -230,6 +258,7 @@ fn default_dimensions(left: &LeftSide, measures: &[Vec<Measure>], is_factor: boo
     };
     let rows_have_default =
         || measures.iter().filter(|measures| has_row(measures)).count() > 1 || left.moving_dimensions().all(is_used);
+
     let mut moving_dimensions = left.moving_dimensions();
     let default = |(dimension, measures): (usize, &Vec<Measure>)| match measures.iter().find_map(origin) {
         Some(origin) if is_factor => Some(origin + 1),

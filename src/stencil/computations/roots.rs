@@ -37,6 +37,7 @@ impl UnitContext<'_> {
         };
         let (mut scalars, elements): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(may_be_root).partition(|&position| self.defines_scalar(position));
+
         let mut in_root = FixedBitSet::with_capacity(self.values.flow.statements.len());
         let mut in_non_root = in_root.clone();
         let mut roots: BTreeMap<FlowPosition, T> = BTreeMap::new();
@@ -58,12 +59,14 @@ impl UnitContext<'_> {
                 non_roots.insert(position, describe(&Root { is_root: false, ..root }));
             }
         };
+
         // An assignment to an array element flows to nothing, so these come first.
         elements.into_iter().for_each(|position| try_as_root(search, &mut in_root, position));
         scalars.retain(|position| !in_root.contains(position.index()));
         for position in search.consumers_first(&scalars) {
             try_as_root(search, &mut in_root, position);
         }
+
         // With cyclic flow, a statement may be visited before the root that it is part of.
         non_roots.retain(|&position, _| !in_root.contains(position.index()));
         in_root.extend(roots.keys().map(|position| position.index()));
@@ -81,8 +84,11 @@ impl UnitContext<'_> {
     ) -> Vec<Computation> {
         let ValueContext { tree, flow, .. } = self.values;
         let is_candidate = |&position: &FlowPosition| {
-            let sides = self.values.assignment(position).filter(|_| !covered_positions.contains(position.index()));
-            sides.is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
+            !covered_positions.contains(position.index())
+                && self
+                    .values
+                    .assignment(position)
+                    .is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
         };
         let (scalars, mut candidates): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(is_candidate).partition(|&position| self.defines_scalar(position));
@@ -90,6 +96,7 @@ impl UnitContext<'_> {
         if !scalars.iter().chain(&candidates).any(|&position| may_read_neighbour(tree, flow.statements[position])) {
             return computations;
         }
+
         candidates.extend(search.consumers_first(&scalars));
         for position in candidates {
             if covered_positions.contains(position.index()) {
@@ -100,6 +107,7 @@ impl UnitContext<'_> {
                 covered_positions.extend(root.parts.iter().map(|part| part.index()));
                 continue;
             }
+
             let computation = describe(&root);
             // A part can reveal a neighbour only in an array that could not be described as a whole.
             let mut undescribed_arrays = computation.arrays.iter().filter_map(|array| array.as_ref().err());
@@ -132,26 +140,23 @@ impl UnitContext<'_> {
             if !is_specifiable && !operands(tree, kind, true).into_iter().any(has_subscripts) {
                 continue;
             }
+
             let lowered = lower_operands(self, position, !is_specifiable);
             let has_two_elements = has_two_elements(lowered.reads.iter().map(|read| &**read));
-            let may_be_neighbour = |subscript: &Subscript| {
-                subscript
-                    .values()
-                    .iter()
-                    .any(|value| value.form.constant_term() != 0 && value.form.as_constant().is_none())
-                    || matches!(subscript.kind, SubscriptKind::Aligned { offset: Ok(offset), .. } if offset != 0)
-            };
             if !has_two_elements
                 && (!is_specifiable || !lowered.reads.iter().flat_map(|read| &read.subscripts).any(may_be_neighbour))
             {
                 continue;
             }
+
             let mut computation =
                 Computation { is_origin_root: true, ..describe(&search.operand_reads(position, lowered)) };
             if !is_specifiable {
                 computation.withdraw(|_| Some((Reason::NotAComputation, tree.statements[statement].span)));
             }
-            computations.extend((has_two_elements || computation.reads_neighbour).then_some(computation));
+            if has_two_elements || computation.reads_neighbour {
+                computations.push(computation);
+            }
         }
         computations
     }
@@ -226,6 +231,12 @@ pub(super) fn may_read_neighbour(tree: &Tree, statement: StatementId) -> bool {
         });
     }
     count >= 2
+}
+
+/// Returns whether a subscript is a variable plus a constant, or a shifted section.
+fn may_be_neighbour(subscript: &Subscript) -> bool {
+    subscript.values().iter().any(|value| value.form.constant_term() != 0 && value.form.as_constant().is_none())
+        || matches!(subscript.kind, SubscriptKind::Aligned { offset: Ok(offset), .. } if offset != 0)
 }
 
 fn is_subscripted(expression: &Expression) -> bool {

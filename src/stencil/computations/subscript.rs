@@ -35,8 +35,15 @@ impl Subscript {
 
     /// Creates a subscript that is not a named constant.
     pub fn new(kind: SubscriptKind, span: Span) -> Self {
-        let (constant_name, name_with_offset, exact, has_other_length, section) = Default::default();
-        Subscript { kind, span, constant_name, name_with_offset, exact, has_other_length, section }
+        Subscript {
+            kind,
+            span,
+            constant_name: None,
+            name_with_offset: None,
+            exact: None,
+            has_other_length: false,
+            section: None,
+        }
     }
 
     /// Returns whether two subscripts are known to select the same element.
@@ -120,9 +127,10 @@ pub(super) fn spelling(context: ExpressionContext<'_>, parts: &[Part]) -> String
         if !designator.is_empty() {
             designator.push('%');
         }
-        let source_name = context.tree.written_name(context.statement, part.name);
-        let text =
-            source_name.or_else(|| designator.is_empty().then(|| declared_spelling(context, part.name.name)).flatten());
+        let mut text = context.tree.written_name(context.statement, part.name);
+        if text.is_none() && designator.is_empty() {
+            text = declared_spelling(context, part.name.name);
+        }
         designator.push_str(text.as_deref().unwrap_or(context.tree.names.text(part.name.name)));
     }
     designator

@@ -101,6 +101,7 @@ impl<'t> ReadSummaries<'t> {
         if !self.dummies(unit)?.iter().any(is_open) {
             return None;
         }
+
         let summary = self.subroutine_summary(unit)?;
         let effects = summary.dummies.iter().zip(&summary.outputs).enumerate().map(|(position, (dummy, output))| {
             let effect = match output {
@@ -172,7 +173,10 @@ impl<'t> ReadSummaries<'t> {
             let flow = context.values.flow;
             let mut search = FlowSearch::new(context);
             let mut scalar_reads = |symbol: Option<SymbolId>| {
-                let variable = flow.effects.variables.get(symbol?, Vec::new()).filter(|_| !calls_internal)?;
+                if calls_internal {
+                    return None;
+                }
+                let variable = flow.effects.variables.get(symbol?, Vec::new())?;
                 let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
                 self.result_reads(unit, context, dummies, roots, returned_formula(context, symbol?))
             };
@@ -196,6 +200,7 @@ impl<'t> ReadSummaries<'t> {
         if !self.procedures.is_without_side_effects(subprogram, unit, &effects) {
             return None;
         }
+
         let result = subprogram.suffix.result.unwrap_or(subprogram.name);
         let result_symbol = self.procedures.resolved.symbol_at(last, result.name)?;
         let result = self.procedures.resolved.symbol(result_symbol);
@@ -203,6 +208,7 @@ impl<'t> ReadSummaries<'t> {
         if result.shape.is_some() || result.is_pointer || is_structure {
             return None;
         }
+
         let summary = self.with_unit_context(unit, effects, |context| {
             let mut search = FlowSearch::new(context);
             let roots = return_positions(context).map(|position| search.contributions(position));
@@ -236,6 +242,7 @@ impl<'t> ReadSummaries<'t> {
             contributions.extend(root.contributions.into_iter().filter(|contribution| !contribution.read.is_alias));
             on_entry.extend(root.entry_variables);
         }
+
         // A read that flows to several returns counts once.
         let mut seen_reads = FxHashSet::default();
         contributions.retain(|contribution| seen_reads.insert(contribution.read.id));
@@ -244,6 +251,7 @@ impl<'t> ReadSummaries<'t> {
         {
             return None;
         }
+
         let position_of = |symbol: SymbolId| dummies.iter().position(|(_, dummy)| *dummy == Some(symbol));
         let translate = |contribution| function_read(&context.values, contribution, &position_of);
         let mut reads: Vec<FunctionRead> = contributions.iter().map(translate).collect();
@@ -354,14 +362,16 @@ fn return_positions(context: &UnitContext<'_>) -> impl Iterator<Item = FlowPosit
 
 /// Returns the formula of a variable's value on return, if the procedure returns at one point outside its loops.
 fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<SplicedFormula> {
-    let (ValueContext { tree, flow, .. }, mut positions) = (&context.values, return_positions(context));
+    let ValueContext { tree, flow, .. } = &context.values;
+    let mut positions = return_positions(context);
     let position = positions.next()?;
     if positions.next().is_some() || flow.loops.innermost(position).is_some() {
         return None;
     }
     let scalar = ScalarUse { symbol, variable: flow.effects.variables.get(symbol, Vec::new()), position };
     let node = Node::new(Operation::Symbol("".into()), tree.statements[flow.statements[position]].span, false);
-    let (nodes, scalars) = (index_vec![node], vec![(NodeId::new(0), scalar)]);
+    let nodes = index_vec![node];
+    let scalars = vec![(NodeId::new(0), scalar)];
     splice(context, position, &LoweredStatement { nodes, scalars, ..LoweredStatement::default() })
 }
 
@@ -381,6 +391,7 @@ fn function_formula(
             *element = ElementId::new(index?);
         }
     }
+
     let mut variables = BTreeMap::new();
     for (id, ScalarUse { symbol, .. }) in scalars {
         let node = &mut formula.nodes[id];
@@ -423,6 +434,7 @@ fn function_read(
     FunctionRead { base, components, subscripts: subscripts.collect() }
 }
 
+/// Joins the values of one subscript. The inner `Err` is a value that does not depend on the dummy arguments.
 fn combine_values(
     values: impl Iterator<Item = Result<Result<FunctionIndex, IndexSum>, Reason>>,
     are_all_read: bool,
@@ -456,6 +468,7 @@ fn function_index(
     if !depends_on_dummy && value.form.as_constant().is_none() {
         return Ok(None);
     }
+
     let dummy = |atom: &IndexAtom| match atom {
         IndexAtom::Variable(symbol) if values.is_fixed_dummy(*symbol) => position_of(*symbol),
         IndexAtom::Variable(_) | IndexAtom::Opaque(_) => None,

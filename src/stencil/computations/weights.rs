@@ -88,11 +88,17 @@ impl GridFormula {
     ///
     /// If a read is not an element, or a reference may denote several elements.
     pub fn reads(&self, access: &ArrayAccess) -> Result<Vec<GridRead>, Obstacle> {
-        let (mut reads, mut elements) = (Vec::with_capacity(access.reads.len()), FxHashSet::default());
+        let mut reads = Vec::with_capacity(access.reads.len());
+        let mut elements = FxHashSet::default();
         for read in &access.reads {
-            let codes: Option<Vec<i64>> = read.offsets.iter().copied().collect();
-            let element = read.element.filter(|&element| elements.insert(element));
-            let (element, codes) = element.zip(codes).ok_or(Obstacle::IndirectRead(read.span))?;
+            let element = read.element.ok_or(Obstacle::IndirectRead(read.span))?;
+            let codes: Vec<i64> =
+                read.offsets.iter().copied().collect::<Option<_>>().ok_or(Obstacle::IndirectRead(read.span))?;
+            let is_first_read = elements.insert(element);
+            if !is_first_read {
+                return Err(Obstacle::IndirectRead(read.span));
+            }
+
             let offset = |&code: &i64| DecodedIndex::decode(code).offset();
             let mut fixed_indices: Point =
                 codes.iter().map(|code| if offset(code).is_some() { 0 } else { *code }).collect();
@@ -130,15 +136,20 @@ impl SplicedFormula {
                 reads.entry(element).and_modify(|only_read| *only_read = None).or_insert(Some(read));
             }
         }
-        let (mut fields, mut definitions) = (BTreeMap::new(), ArrayDefinitions::new());
-        let (mut samples, mut index_hashes) = (IndexVec::new(), IndexVec::new());
+
+        let mut fields = BTreeMap::new();
+        let mut definitions = ArrayDefinitions::new();
+        let mut samples = IndexVec::new();
+        let mut index_hashes = IndexVec::new();
         for (element, site) in self.elements.iter_enumerated() {
             // The elements of a table must differ even if their array has no description.
             let classifier =
                 Classifier { unit, root, left: Some(left), position: site.position, distance: &site.distance };
             let unlisted: Vec<ClassifiedRead> =
-                (!reads.contains_key(&element)).then(|| classifier.reads(&site.read)).into_iter().flatten().collect();
-            let only_read = reads.get(&element).copied().flatten().or(unlisted.first().filter(|_| unlisted.len() == 1));
+                if reads.contains_key(&element) { Vec::new() } else { classifier.reads(&site.read).collect() };
+            let only_read =
+                if let [read] = &unlisted[..] { Some(read) } else { reads.get(&element).copied().flatten() };
+
             let coordinates = only_read.iter().flat_map(|read| &read.coordinates);
             index_hashes.push(coordinates.map(|coordinate| FxBuildHasher.hash_one(coordinate.value())).collect());
             let lines = only_read
@@ -146,6 +157,8 @@ impl SplicedFormula {
                 .flat_map(|read| (0..read.coordinates.len()).map(|dimension| grid_line(left, read, dimension)));
             let (lines, offsets): (Vec<_>, Point) = lines.unzip();
             let origins = lines.iter().map(|line| FxBuildHasher.hash_one(line)).collect();
+
+            // `q(i,1)` and `q(i+1,1)` are in one field, but the component `q(i,2)` is in another.
             let next = (fields.len(), &site.read.spelling);
             let (field, spelling) = *fields.entry((&site.read.array, lines)).or_insert(next);
             let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
@@ -163,6 +176,7 @@ impl SplicedFormula {
                 definitions.entry(field).or_insert_with(|| definition.clone());
             }
         }
+
         let spellings = self.formula.nodes.iter().filter_map(|node| {
             let (Operation::Symbol(name) | Operation::Named(name, _)) = &node.operation else { return None };
             let text = unit.values.tree.source.texts.bytes(node.span);
@@ -176,16 +190,7 @@ impl SplicedFormula {
 /// Returns the [subscripts](Sample::subscripts) of a read, given the positions of its statement and of the root.
 fn subscript_texts(unit: &UnitContext<'_>, positions: [FlowPosition; 2], read: &ClassifiedRead) -> [Box<str>; 2] {
     let context = unit.values.expression_context(positions[0]);
-    let written = |dimension: usize| {
-        let subscript = read.subscripts.get(dimension).filter(|_| read.ordinal == 0 && !read.is_carried);
-        let text = subscript
-            .filter(|subscript| {
-                subscript.span != read.span
-                    && !has_other_subscripts(&unit.values, subscript.span, positions, &Distance::new())
-            })
-            .map(|subscript| context.text(subscript.span));
-        text.filter(|text| !text.contains([':', ','])).unwrap_or_else(|| "?".to_owned())
-    };
+    let written = |dimension| written_subscript(unit, positions, read, dimension).unwrap_or_else(|| "?".to_owned());
     let value = |(dimension, coordinate): (usize, &Coordinate)| match *coordinate {
         Coordinate::Relative(Axis::Variable(symbol), offset) => {
             index_text(context.tree.names.text(context.resolved.symbol(symbol).name), offset)
@@ -200,6 +205,22 @@ fn subscript_texts(unit: &UnitContext<'_>, positions: [FlowPosition; 2], read: &
         (0..read.coordinates.len()).map(written).collect(),
     ];
     lists.map(|texts| texts.join(",").into())
+}
+
+/// Returns the source text of one subscript, if it is a single index that has the same meaning at the root.
+fn written_subscript(
+    unit: &UnitContext<'_>,
+    positions: [FlowPosition; 2],
+    read: &ClassifiedRead,
+    dimension: usize,
+) -> Option<String> {
+    let span = read.subscripts.get(dimension)?.span;
+    let is_written = read.ordinal == 0 && span != read.span;
+    if !is_written || read.is_carried || has_other_subscripts(&unit.values, span, positions, &Distance::new()) {
+        return None;
+    }
+    let text = unit.values.expression_context(positions[0]).text(span);
+    if text.contains([':', ',']) { None } else { Some(text) }
 }
 
 /// Splits a subscript into the part that neighbours share and an offset. A number is an offset only beside a row on the

@@ -84,6 +84,7 @@ impl Lowering<'_, '_> {
         if let Some(node) = self.lower_by_elements(whole, function, argument_list, alignments) {
             return node;
         }
+
         let mut operands = self.operands_of(|lowering| lowering.collect_intrinsic(function, argument_list, alignments));
         let is_complex = |argument| self.has_category(argument, TypeCategory::Complex);
         match (function.name, &operands[..]) {
@@ -134,6 +135,7 @@ impl Lowering<'_, '_> {
             | ResultShape::Sequence
             | ResultShape::Unknown => Alignments::unknown(),
         };
+
         let moves_elements = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
         let other_alignments = if moves_elements { &Alignments::unknown() } else { &array_alignments };
         let dummy_index = |(position, actual): (usize, &'_ Argument)| {
@@ -180,6 +182,7 @@ impl Lowering<'_, '_> {
                 return factors.into_iter().flatten().for_each(|factor| self.collect_expression(factor, &unknown));
             }
         };
+
         let first = rows.into_iter().chain([Alignment::Reduced]).collect();
         let second = [Alignment::Reduced].into_iter().chain(columns).collect();
         for (factor, dimensions) in factors.into_iter().flatten().zip([first, second]) {

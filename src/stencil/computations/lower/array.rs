@@ -21,7 +21,8 @@ impl Lowering<'_, '_> {
     pub(super) fn collect_target(&mut self, target: &Reference) -> Vec<ArrayReference> {
         let span = self.context().tree.statements[self.context().statement].span;
         let first_read = self.reads.len();
-        if !self.reads_only(|lowering| lowering.record_array(target, span, None)) {
+        let is_array = self.reads_only(|lowering| lowering.record_array(target, span, None));
+        if !is_array {
             return Vec::new();
         } else if self.values().paper_mode {
             return self.reads.extract_if(first_read.., |reference| reference.span == span).collect();
@@ -33,7 +34,8 @@ impl Lowering<'_, '_> {
     pub(super) fn lower_array(&mut self, reference: &Reference, span: Span, alignments: &Alignments) -> Option<NodeId> {
         let ExpressionContext { tree, resolved, statement } = self.context();
         let symbol = resolved.symbol_at(statement, reference.parts[0].name.name)?;
-        let (is_whole, mut selector_value) = (reference.as_name().is_some(), None);
+        let is_whole = reference.as_name().is_some();
+        let mut selector_value = None;
         // The associate name of an array expression is an array, and its elements carry the reads of that expression.
         if let Some((association, selector)) = selector_of(tree, resolved, canonical_symbol(resolved, symbol))
             && !self.values().paper_mode
@@ -51,7 +53,9 @@ impl Lowering<'_, '_> {
                 self.reads_only(lower);
             }
         }
-        if !self.reads_only(|lowering| lowering.record_array(reference, span, Some(alignments))) {
+
+        let is_array = self.reads_only(|lowering| lowering.record_array(reference, span, Some(alignments)));
+        if !is_array {
             return selector_value;
         }
         let mut read = self.reads.pop()?;
@@ -70,7 +74,8 @@ impl Lowering<'_, '_> {
     /// If a reference denotes an array, records the reads in its subscripts and then the read of that array. Returns
     /// `false` for a scalar or a function. `alignments` is `None` for a left side, which defines the axes.
     fn record_array(&mut self, reference: &Reference, span: Span, alignments: Option<&Alignments>) -> bool {
-        let (context, paper_mode) = (self.context(), self.values().paper_mode);
+        let context = self.context();
+        let paper_mode = self.values().paper_mode;
         let Some(first) = reference.parts.first() else { return false };
         let Some(symbol) = context.resolved.symbol_at(context.statement, first.name.name) else { return false };
         let is_associated = !paper_mode && self.variable_selector(symbol).is_some();
@@ -81,6 +86,7 @@ impl Lowering<'_, '_> {
             return false;
         }
         let classes = context.resolved.classify(context.tree, context.statement, reference);
+
         let mut unknown_lists = reference.parts.iter().zip(&classes).filter_map(unknown_list).peekable();
         let has_unknown = unknown_lists.peek().is_some();
         // A verifier must report that the name may be an array, but a comparison takes the likelier meaning.
@@ -94,6 +100,8 @@ impl Lowering<'_, '_> {
             self.record_as_in_paper(symbol, reference, &classes, span);
             return true;
         }
+
+        // After `associate (ahead => old(3:n))`, a read of `ahead(i)` is recorded under both names.
         let written = self.written_designator(symbol, reference, &classes);
         let resolved = if is_associated { self.resolved_designator(&written, reference, span) } else { None };
         let (designator, alias) = match resolved {
@@ -103,12 +111,14 @@ impl Lowering<'_, '_> {
         if designator.dimensions.is_empty() && !has_unknown {
             return false;
         }
+
         if alignments.is_none() {
             self.axes = designator.dimensions.iter().filter_map(axis).collect();
             self.limits = vec![None; self.axes.len()];
         }
         let left_alignments = Alignments::aligned(if alignments.is_none() { self.axes.len() } else { 0 });
         self.collect_subscript_reads(reference, &classes);
+
         let Designator { key, spelling, dimensions, is_composed } = designator;
         let alias = alias.zip(alignments).map(|(Designator { key, spelling, dimensions, .. }, alignments)| {
             (key, spelling, self.subscripts(dimensions, alignments))
@@ -124,10 +134,11 @@ impl Lowering<'_, '_> {
 
     /// Records each subscripted part of a reference as an array of its own, as CamFort does.
     fn record_as_in_paper(&mut self, symbol: SymbolId, reference: &Reference, classes: &[PartClass], span: Span) {
-        let (context, parts) = (self.context(), reference.parts.iter().zip(classes).enumerate());
+        let context = self.context();
+        let parts = reference.parts.iter().zip(classes).enumerate();
         for (index, (part, class)) in parts.filter(|(_, part)| may_be_array(*part)) {
-            let (key, name) =
-                (ArrayKey::new(symbol, &reference.parts[..=index]), spelling(context, std::slice::from_ref(part)));
+            let key = ArrayKey::new(symbol, &reference.parts[..=index]);
+            let name = spelling(context, std::slice::from_ref(part));
             let subscripts = paper_subscripts(&self.evaluator, part, class);
             self.reads
                 .push(ArrayReference { is_known_array: is_array(class), ..self.new_read(key, name, span, subscripts) });
@@ -139,7 +150,8 @@ impl Lowering<'_, '_> {
     /// Collects the reads in the subscripts of a reference, except in vector subscripts.
     pub(super) fn collect_subscript_reads(&mut self, reference: &Reference, classes: &[PartClass]) {
         for (part, class) in reference.parts.iter().zip(classes) {
-            let (is_array, is_unknown) = (matches!(class, PartClass::Array { .. }), *class == PartClass::Unknown);
+            let is_array = matches!(class, PartClass::Array { .. });
+            let is_unknown = *class == PartClass::Unknown;
             for subscript in part.all_lists().flat_map(|list| &list.items) {
                 let first_read = self.reads.len();
                 match subscript.expression() {
@@ -190,7 +202,7 @@ pub fn may_be_array(part: (&Part, &PartClass)) -> bool {
 
 /// Returns the list after a name that may be an array or a function.
 fn unknown_list<'p>((part, class): (&'p Part, &PartClass)) -> Option<&'p ArgumentList> {
-    part.lists.first().filter(|_| *class == PartClass::Unknown)
+    if *class == PartClass::Unknown { part.lists.first() } else { None }
 }
 
 /// Returns whether the list after an unknown name has nothing that a subscript cannot be.

@@ -91,6 +91,7 @@ impl Lowering<'_, '_> {
         let unknown_index =
             || axis_index(placement.axis, symbol).plus_scaled(&Index::unknown(OpaqueKey::UnknownShift), 1);
         let Some(counter_value) = counter_value.or_else(unknown_index) else { return };
+
         let mut bindings: Bindings = self.evaluator.bindings.cloned().unwrap_or_default();
         bindings.insert(symbol, vec![counter_value]);
         let first_read = self.reads.len();
@@ -101,6 +102,7 @@ impl Lowering<'_, '_> {
                     .collect_expression(item, &if is_scalar { Alignments::scalar() } else { Alignments::unknown() });
             }
         });
+
         let mut reads = self.reads.split_off(first_read);
         for subscript in reads.iter_mut().flat_map(|read| &mut read.subscripts) {
             self.align(subscript, placement.axis, symbol);
@@ -135,7 +137,7 @@ impl Lowering<'_, '_> {
     /// Returns the step of an implied DO if it is a constant equal to the stride of the section on the left side.
     fn matching_step(&self, implied_do: &ImpliedDo, left: &SectionRange) -> Option<i64> {
         let step = implied_do.step.as_ref().map_or(Some(1), |step| self.evaluator.exact(step).form.as_constant());
-        step.filter(|_| step == left.step())
+        if step == left.step() { step } else { None }
     }
 
     /// Returns the number of elements of an implied DO that has one scalar item per iteration.
@@ -174,6 +176,7 @@ impl Lowering<'_, '_> {
         if !values.iter().any(|value| value.inside.variables.contains(&symbol)) {
             return;
         }
+
         let is_window = matches!(subscript.kind, SubscriptKind::Window(_));
         let axis_atom = axis_index(axis, symbol);
         let offset = match values.as_slice() {

@@ -80,6 +80,7 @@ impl<'t> Lowering<'_, 't> {
             lowering.resolved_designator(&written_target, selector, span).unwrap_or(written_target)
         });
         let Designator { mut key, spelling: mut name, dimensions: target_dimensions, is_composed } = target?;
+
         // The name of a whole array has its bounds, and the name of a section counts from 1.
         let is_whole =
             selector.parts.last()?.lists.is_empty() && matches!(classes.last(), Some(PartClass::Array { .. }));
@@ -93,6 +94,7 @@ impl<'t> Lowering<'_, 't> {
             });
         }
         dimensions.extend(written_dimensions);
+
         key.components.extend(written.key.components.iter().copied());
         let is_composed = is_composed || selector.parts.iter().any(|part| !part.lists.is_empty());
         if !is_composed {

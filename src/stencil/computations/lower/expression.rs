@@ -22,7 +22,8 @@ impl Lowering<'_, '_> {
     }
 
     fn lower_by_kind(&mut self, whole: &Expression, alignments: &Alignments) -> NodeId {
-        let (names, scalar) = (&self.context().tree.names, &Alignments::scalar());
+        let names = &self.context().tree.names;
+        let scalar = &Alignments::scalar();
         match &whole.kind {
             ExpressionKind::Literal(literal) => self.lower_literal(literal, whole.span),
             ExpressionKind::Reference(reference) => self.lower_reference(whole, reference, alignments),
@@ -95,7 +96,8 @@ impl Lowering<'_, '_> {
         let text = self.context().tree.names.text(literal.text);
         let digits = || text.split('_').next().unwrap_or(text).replace(['d', 'q'], "e");
         let is_integer = matches!(literal.kind, LiteralKind::Integer(_));
-        let node = match (is_integer || literal.kind == LiteralKind::Real).then(|| digits().parse().ok()).flatten() {
+        let number = if is_integer || literal.kind == LiteralKind::Real { digits().parse().ok() } else { None };
+        let node = match number {
             Some(value) => Node::number(value, span, is_integer),
             None => Node::new(Operation::Symbol(text.into()), span, false),
         };
@@ -114,13 +116,16 @@ impl Lowering<'_, '_> {
     }
 
     fn lower_chain(&mut self, whole: &Expression, chain: &Operations, alignments: &Alignments) -> NodeId {
-        let (context, span) = (self.context(), whole.span);
+        let context = self.context();
+        let span = whole.span;
         let has_defined_name = chain.rest.iter().any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_)));
         let alignments = &operand_alignments(alignments, has_defined_name);
         if self.arithmetic.is_discarded {
             return self.opaque_of("", whole, chain.operands(), alignments);
         }
-        match Some(chain.rest[0].0).filter(|_| !context.has_defined_operation(chain)) {
+
+        let intrinsic_operator = if context.has_defined_operation(chain) { None } else { Some(chain.rest[0].0) };
+        match intrinsic_operator {
             Some(BinaryOperator::Add | BinaryOperator::Subtract) => {
                 let mut terms = smallvec![self.lower_term(&chain.first, alignments, false)];
                 for (operator, operand) in &chain.rest {
@@ -134,6 +139,7 @@ impl Lowering<'_, '_> {
                 for (operator, operand) in &chain.rest {
                     let exponent = if *operator == BinaryOperator::Divide { -1 } else { 1 };
                     factors.push((self.lower_expression(operand, alignments), exponent));
+                    // In `1/2*a(i)`, the quotient is truncated before the next factor multiplies it.
                     if exponent < 0 && factors.iter().all(|&(factor, _)| self.arithmetic.nodes[factor].is_integer) {
                         let quotient = self.push(Operation::Product(factors), span, false);
                         factors = smallvec![(self.convert(quotient, true), 1)];
@@ -203,16 +209,22 @@ impl Lowering<'_, '_> {
     }
 
     fn lower_reference(&mut self, whole: &Expression, reference: &Reference, alignments: &Alignments) -> NodeId {
-        let (context, span, paper_mode) = (self.context(), whole.span, self.values().paper_mode);
+        let context = self.context();
+        let span = whole.span;
+        let paper_mode = self.values().paper_mode;
         let ExpressionContext { tree, resolved, statement } = context;
         let symbol = resolved.symbol_at(statement, reference.parts[0].name.name);
-        let argument = symbol.filter(|_| reference.as_name().is_some()).and_then(|symbol| self.arguments.get(&symbol));
-        if let Some(&value) = argument {
+        if reference.as_name().is_some()
+            && let Some(&value) = symbol.and_then(|symbol| self.arguments.get(&symbol))
+        {
             return self.copy(value, span);
         }
-        if let Some(symbol) = symbol.filter(|_| self.is_plain_scalar(reference)) {
+        if let Some(symbol) = symbol
+            && self.is_plain_scalar(reference)
+        {
             return self.lower_scalar(reference, (canonical_symbol(resolved, symbol), Vec::new()), span);
         }
+
         let is_constant = symbol.is_some_and(|symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_)));
         // A comparison does not evaluate the named constants in subscripts, so it could not find the element later.
         if is_constant
@@ -224,6 +236,7 @@ impl Lowering<'_, '_> {
             let number = self.push_node(Node::number(value, span, self.is_integer(reference)));
             return self.combine(Operation::Named(context.text(span).into(), number), span);
         }
+
         match context.intrinsic(reference) {
             Some((function, list)) if function.is_inquiry() => {
                 let others = list.items.iter().skip(1).filter_map(Argument::expression);
@@ -235,6 +248,7 @@ impl Lowering<'_, '_> {
             Some((function, list)) if !paper_mode => return self.lower_intrinsic(whole, function, list, alignments),
             Some(_) | None => {}
         }
+
         if let Some(node) = self.lower_array(reference, span, alignments) {
             return node;
         }
@@ -245,9 +259,11 @@ impl Lowering<'_, '_> {
         {
             return node;
         }
-        let Some(symbol) = symbol.filter(|_| reference.parts.iter().all(|part| part.lists.is_empty())) else {
-            return self.lower_unsummarised(whole, reference, alignments);
+        let symbol = match symbol {
+            Some(symbol) if reference.parts.iter().all(|part| part.lists.is_empty()) => symbol,
+            _ => return self.lower_unsummarised(whole, reference, alignments),
         };
+
         if let SymbolKind::AssociateName { whole_variable: Some(variable), .. } = resolved.symbol(symbol).kind
             && reference.as_name().is_some()
             && resolved.symbol_at(statement, resolved.symbol(variable).name) == Some(variable)
@@ -287,11 +303,14 @@ impl Lowering<'_, '_> {
 
     /// Adds a symbol node for a scalar variable, which is given by its symbol and its components.
     pub(super) fn push_scalar(&mut self, node: Node, (symbol, components): (SymbolId, Vec<Name>)) -> NodeId {
-        let (id, position) = (self.push_node(node), self.evaluator.position);
+        let id = self.push_node(node);
+        let position = self.evaluator.position;
         let variable = self.values().flow.effects.variables.get(symbol, components);
         let scalar = ScalarUse { symbol, variable, position };
         self.arithmetic.scalars.push((id, scalar));
-        self.arithmetic.inputs.extend(self.records_inputs.then_some(scalar));
+        if self.records_inputs {
+            self.arithmetic.inputs.push(scalar);
+        }
         id
     }
 
@@ -326,7 +345,10 @@ impl Lowering<'_, '_> {
         let context = self.context();
         let [Part { name, lists, .. }] = reference.parts.as_slice() else { return None };
         let symbol = context.resolved.symbol_at(context.statement, name.name)?;
-        let (statement, selector) = selector_of(context.tree, context.resolved, symbol).filter(|_| lists.is_empty())?;
+        let (statement, selector) = selector_of(context.tree, context.resolved, symbol)?;
+        if !lists.is_empty() {
+            return None;
+        }
         let value =
             self.inline_selector(statement, span, |lowering| lowering.lower_expression(selector, alignments))?;
         Some(self.alias(context.tree.names.text(name.name), value, span))
@@ -341,7 +363,12 @@ impl Lowering<'_, '_> {
         lower: impl FnOnce(&mut Self) -> T,
     ) -> Option<T> {
         let values = self.values();
-        let position = values.flow.position(statement).filter(|_| self.unit.try_count_inlining())?;
+        let position = values.flow.position(statement)?;
+        let is_within_limit = self.unit.try_count_inlining();
+        if !is_within_limit {
+            return None;
+        }
+
         let first_read = self.reads.len();
         let outer = (self.evaluator, self.records_inputs);
         (self.evaluator, self.records_inputs) = (Evaluator::new(values, position), true);

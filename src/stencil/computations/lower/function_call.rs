@@ -53,6 +53,7 @@ impl Lowering<'_, '_> {
         } else if !matches!(kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure) {
             return None;
         }
+
         let summary = self.unit.functions.function_reads(symbol)?;
         // An elemental function is referenced once for each element, which matters only if it reads arrays itself.
         let alignments = if self.is_elemental(reference) { alignments } else { &Alignments::scalar() };
@@ -74,7 +75,8 @@ impl Lowering<'_, '_> {
         reference: &Reference,
         alignments: &Alignments,
     ) -> NodeId {
-        let (context, paper_mode) = (self.context(), self.values().paper_mode);
+        let context = self.context();
+        let paper_mode = self.values().paper_mode;
         let classes = context.resolved.classify(context.tree, context.statement, reference);
         let passes_through = paper_mode || self.is_elemental(reference);
         let symbol = context.resolved.symbol_at(context.statement, reference.parts[0].name.name);
@@ -84,7 +86,7 @@ impl Lowering<'_, '_> {
             let alignments = if is_function { &Alignments::unknown() } else { alignments };
             for list in part.all_lists() {
                 if *class == PartClass::Function && is_function {
-                    let function = symbol.filter(|_| index == 0);
+                    let function = if index == 0 { symbol } else { None };
                     operands
                         .extend(self.operands_of(|call| call.collect_unsummarised_call(function, list, alignments)));
                     self.record_nonlocal_reads(reference);
@@ -93,6 +95,7 @@ impl Lowering<'_, '_> {
                 }
             }
         }
+
         if operands.len() == reference.arguments().count() {
             // The order of keyword arguments does not matter.
             let mut actuals: Vec<_> = reference.arguments().zip(operands).collect();
@@ -137,6 +140,7 @@ impl Lowering<'_, '_> {
             let call = self.lower_summarised(&summary, name, &argument_list, span, alignments);
             return Some(self.push(call, span, self.has_integer_value(whole)));
         }
+
         // An elemental function is referenced once for each element.
         let interface = || context.resolved.interface_of_bound(&bound);
         let is_aligned = alignments.are_scalar() || interface().is_some_and(|interface| interface.is_elemental);
@@ -158,22 +162,29 @@ impl Lowering<'_, '_> {
         if limits::reached!(DEPTH, self.inlining_depth >= DEPTH) || !self.unit.try_count_inlining() {
             return None;
         }
-        let (mut bindings, mut arguments, mut structures) = (Bindings::new(), BTreeMap::new(), Vec::new());
+
+        let mut bindings = Bindings::new();
+        let mut arguments = BTreeMap::new();
+        let mut structures = Vec::new();
         let mut dummies = dummies.items.iter();
         for actual in list.items.iter().filter_map(Argument::expression) {
             let value = self.lower_expression(actual, &Alignments::scalar());
-            structures.extend(context.is_derived(actual).then_some(value));
+            if context.is_derived(actual) {
+                structures.push(value);
+            }
             let dummy = dummies.next().and_then(|dummy| dummy.reference()?.parts.first());
             if let Some(symbol) = dummy.and_then(|dummy| context.resolved.symbol_at(statement, dummy.name.name)) {
                 bindings.insert(canonical_symbol(context.resolved, symbol), computed(self.evaluator.evaluate(actual)));
                 arguments.insert(symbol, value);
             }
         }
+
         let first_read = self.reads.len();
         let result = self.with_bindings(&bindings, |body| {
             body.evaluator.context.statement = statement;
             (body.axes, body.arguments, body.inlining_depth) = (Vec::new(), arguments, body.inlining_depth + 1);
-            let (value, is_integer) = (body.lower_term(value, &Alignments::scalar(), false), body.is_integer(target));
+            let value = body.lower_term(value, &Alignments::scalar(), false);
+            let is_integer = body.is_integer(target);
             let value = body.convert(value, is_integer);
             // The components of a dummy argument are not traced to the actual argument.
             let operation = match structures.is_empty() {
@@ -206,12 +217,14 @@ impl Lowering<'_, '_> {
             // For an array, or a structure with arrays, the summary lists the reads.
             let is_array = !summary.dummies[dummy].lower_bounds.is_empty() || summary.reads_dummy(dummy);
             actuals[dummy] = argument.expression();
-            values[dummy] =
-                argument.expression().filter(|_| summary.uses_dummy(dummy)).and_then(|actual| match is_array {
-                    true => self.lower_array_argument(actual),
-                    false => Some(self.lower_expression(actual, alignments)),
-                });
+            values[dummy] = match argument.expression() {
+                Some(_) if !summary.uses_dummy(dummy) => None,
+                Some(actual) if is_array => self.lower_array_argument(actual),
+                Some(actual) => Some(self.lower_expression(actual, alignments)),
+                None => None,
+            };
         }
+
         let actual_values: Vec<Option<Vec<Index>>> =
             actuals.iter().map(|actual| actual.map(|actual| self.evaluator.evaluate(actual))).collect();
         let subscript_values = |subscript: &FunctionSubscript| {
@@ -220,7 +233,8 @@ impl Lowering<'_, '_> {
                 SubscriptKind::Index(vec![Index::several(OpaqueKey::InFunction(name.to_owned(), form.clone()))])
             })
         };
-        let (first_read, mut elements) = (self.reads.len(), Vec::new());
+        let first_read = self.reads.len();
+        let mut elements = Vec::new();
         for read in &summary.reads {
             elements.push(match self.translate_read(summary, read, &actuals, span, &subscript_values) {
                 Some(read) => {
@@ -231,6 +245,7 @@ impl Lowering<'_, '_> {
             });
         }
         self.attribute_reads(first_read, span);
+
         match self.instantiate(summary, name, &actuals, &values, &elements, span) {
             Some(result) => Operation::Sum(smallvec![result]),
             None => {
@@ -243,12 +258,13 @@ impl Lowering<'_, '_> {
 
     /// Lowers a function's use of a scalar component, such as `grid%dx`, if the actual argument is a scalar structure.
     fn lower_component(&mut self, read: &FunctionRead, actuals: &[Option<&Expression>], span: Span) -> Option<NodeId> {
-        let (ExpressionContext { tree, resolved, statement }, &FunctionArray::Dummy(dummy)) =
-            (self.context(), &read.base)
-        else {
+        let ExpressionContext { tree, resolved, statement } = self.context();
+        let FunctionArray::Dummy(dummy) = read.base else { return None };
+        if !read.subscripts.is_empty() {
             return None;
-        };
-        let actual = as_reference((*actuals.get(dummy)?)?).filter(|_| read.subscripts.is_empty())?;
+        }
+
+        let actual = as_reference((*actuals.get(dummy)?)?)?;
         let (symbol, mut components) = scalar_variable(tree, resolved, statement, actual)?;
         // If this file never names the component, it can change only together with the whole structure.
         components.extend(read.components.iter().map_while(|name| tree.names.get(name)));
@@ -270,9 +286,11 @@ impl Lowering<'_, '_> {
         let context @ ExpressionContext { tree, resolved, statement } = self.context();
         let FunctionFormula { formula, variables } = summary.formula.as_ref()?;
         let version = LazyCell::new({
-            let (values, position) = (self.values(), self.evaluator.position);
+            let values = self.values();
+            let position = self.evaluator.position;
             move || values.nonlocal_version(position)
         });
+
         let mut copies: IndexVec<NodeId, NodeId> = IndexVec::with_capacity(formula.nodes.len());
         for (id, original) in formula.nodes.iter_enumerated() {
             let mut node = original.with_operands(|operand| copies[operand]);
@@ -304,6 +322,7 @@ impl Lowering<'_, '_> {
                 }
                 _ => {}
             }
+
             // The function's own variable may have the name of one in the caller.
             let namesake = node.name().and_then(|name| resolved.symbol_at(statement, tree.names.get(name)?));
             let is_unshared = |variable: &Symbol| {
@@ -387,6 +406,7 @@ impl Lowering<'_, '_> {
                 return Some(array(ArrayKey { symbol, components }, format!("{name}{suffix}"), subscripts));
             }
         };
+
         let actual = (*actuals.get(dummy)?)?;
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
         if !is_variable(self.context(), reference) {
@@ -396,6 +416,7 @@ impl Lowering<'_, '_> {
         let mut key = ArrayKey::new(canonical_symbol(context.resolved, symbol), &reference.parts);
         key.components.extend(components);
         let text = format!("{}{suffix}", spelling(context, &reference.parts));
+
         let dummy = summary.dummies.get(dummy)?;
         let actual_subscripts = self.translate_subscripts(reference, dummy, &read.subscripts, span, values);
         let after_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(subscript_at);
@@ -420,6 +441,7 @@ impl Lowering<'_, '_> {
         let bounds = &dummy.lower_bounds;
         // With another rank or layout, or with sequence association, the correspondence of elements is not modelled.
         let has_same_layout = rank == bounds.len() && self.has_matching_layout(reference, dummy);
+
         let mut sections = bounds.iter().zip(read.iter().map(Some).chain(std::iter::repeat(None)));
         let kinds = dimensions.into_iter().filter_map(|dimension| {
             let dummy_dimension = if dimension.is_section() { sections.next() } else { None };

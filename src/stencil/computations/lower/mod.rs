@@ -136,18 +136,17 @@ impl<'a, 't> Lowering<'a, 't> {
     /// Starts the walk over the statement at a position, with no sections of the left side recorded yet.
     fn new(unit: &'a UnitContext<'t>, position: FlowPosition) -> Self {
         let evaluator = Evaluator::new(&unit.values, position);
-        let (axes, limits, arguments, inlining_depth, reads, arithmetic) = Default::default();
         Lowering {
             unit,
             evaluator,
-            axes,
-            limits,
-            arguments,
-            inlining_depth,
+            axes: Vec::new(),
+            limits: Vec::new(),
+            arguments: BTreeMap::new(),
+            inlining_depth: 0,
             records_inputs: true,
             unrolls: false,
-            reads,
-            arithmetic,
+            reads: Vec::new(),
+            arithmetic: Arithmetic::default(),
         }
     }
 
@@ -242,13 +241,13 @@ impl<'a, 't> Lowering<'a, 't> {
     /// Keeps the reads that `collect` records, but not their arithmetic. An example is the reads in a subscript.
     fn reads_only<T>(&mut self, collect: impl FnOnce(&mut Self) -> T) -> T {
         let Arithmetic { nodes, scalars, operands, is_discarded, .. } = &mut self.arithmetic;
-        let counts = (nodes.len(), scalars.len(), operands.len());
+        let (node_count, scalar_count, operand_count) = (nodes.len(), scalars.len(), operands.len());
         let was_discarded = std::mem::replace(is_discarded, true);
         let result = collect(self);
         let Arithmetic { nodes, scalars, operands, is_discarded, .. } = &mut self.arithmetic;
-        nodes.truncate(counts.0);
-        scalars.truncate(counts.1);
-        operands.truncate(counts.2);
+        nodes.truncate(node_count);
+        scalars.truncate(scalar_count);
+        operands.truncate(operand_count);
         *is_discarded = was_discarded;
         result
     }

@@ -2,7 +2,6 @@
 //! arguments of a CALL.
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
 use camfort_syntax::{
     Expression, Identifier, NameTable, Reference, Statement, StatementId, StatementKind, Tree, declarative,
@@ -85,7 +84,7 @@ pub(crate) fn lower_operands(
     let kind = &context.tree.statements[context.statement].kind;
     let is_call = matches!(kind.executed_statement(), StatementKind::Call { .. });
     for operand in operands(context.tree, kind, includes_any_action) {
-        let rank = has_mask(kind).then(|| context.resolved.rank(context.tree, context.statement, operand)).flatten();
+        let rank = if has_mask(kind) { context.resolved.rank(context.tree, context.statement, operand) } else { None };
         if let Some(rank) = rank {
             lowering.axes = mask_axes(unit, position, rank.into());
             lowering.limits = vec![None; rank.into()];
@@ -94,13 +93,16 @@ pub(crate) fn lower_operands(
         let read_count = lowering.reads.len();
         let value = lowering.lower_expression(operand, &alignments);
         // An option that is added to a call is not a change of its stencil.
-        lowering.arithmetic.operands.extend((!is_call || lowering.reads.len() > read_count).then_some(value));
+        if !is_call || lowering.reads.len() > read_count {
+            lowering.arithmetic.operands.push(value);
+        }
     }
-    if let StatementKind::Call { procedure } = kind.executed_statement() {
-        let callee = procedure.parts.first().filter(|_| procedure.parts.len() == 1);
-        let callee: Option<SymbolId> =
-            callee.and_then(|part| context.resolved.symbol_at(context.statement, part.name.name));
-        callee.into_iter().for_each(|callee| lowering.mark_sequence_association(callee, procedure));
+
+    if let StatementKind::Call { procedure } = kind.executed_statement()
+        && let [part] = procedure.parts.as_slice()
+        && let Some(callee) = context.resolved.symbol_at(context.statement, part.name.name)
+    {
+        lowering.mark_sequence_association(callee, procedure);
     }
     let operation = Operation::Opaque("the operands".into(), std::mem::take(&mut lowering.arithmetic.operands));
     lowering.push(operation, context.tree.statements[context.statement].span, false);

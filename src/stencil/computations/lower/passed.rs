@@ -46,7 +46,9 @@ impl Lowering<'_, '_> {
     pub(super) fn record_nonlocal_reads(&mut self, reference: &Reference) {
         let context = self.context();
         let list = reference.parts.last().and_then(|last| last.lists.first());
-        if let Some(list) = list.filter(|_| !self.values().paper_mode) {
+        if let Some(list) = list
+            && !self.values().paper_mode
+        {
             let callees = self.unit.functions.procedures.candidate_callees(context.statement, reference);
             self.record_nonlocal_arrays(callees, list.span);
         }
@@ -147,7 +149,8 @@ impl Lowering<'_, '_> {
         if let ExpressionKind::PercentFunction(_, operand) = &expression.kind {
             return self.passed_array(operand);
         }
-        let (ExpressionContext { tree, resolved, statement }, reference) = (self.context(), as_reference(expression)?);
+        let ExpressionContext { tree, resolved, statement } = self.context();
+        let reference = as_reference(expression)?;
         let classes = resolved.classify(tree, statement, reference);
         may_be_array((reference.parts.last()?, classes.last()?)).then_some(expression)
     }

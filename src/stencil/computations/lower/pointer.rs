@@ -37,6 +37,7 @@ impl<'t> Lowering<'_, 't> {
         let position = *self.unit.memo.neighbour_pointers.get_or_init(|| neighbour_pointers(self.unit)).get(&symbol)?;
         let statement = flow.statements[position];
         let StatementKind::PointerAssignment { value, .. } = &tree.statements[statement].kind else { return None };
+
         // In any other place, the bounds of the section may be those of an earlier iteration.
         let enclosing_construct = tree.construct_ids_around(statement).next();
         let is_current = enclosing_construct.is_none_or(|id| {
@@ -80,7 +81,8 @@ impl PointerUses {
         let symbol_of = |reference: &Reference| resolved.symbol_at(statement, reference.parts[0].name.name);
         let kind = &tree.statements[statement].kind;
         if let StatementKind::PointerAssignment { target, value } = kind
-            && let Some(pointer) = symbol_of(target).filter(|_| target.as_name().is_some())
+            && let Some(pointer) = symbol_of(target)
+            && target.as_name().is_some()
             && let Some(section) = as_reference(value)
         {
             if context.intrinsic(section).is_some() {
@@ -96,6 +98,7 @@ impl PointerUses {
                 self.by_target.entry(array).or_default().push(association);
             }
         }
+
         let mut moved = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, access| {
             // A dummy argument may be a pointer too, and the reads of a callee are recorded under the actual's name.
@@ -125,8 +128,10 @@ impl PointerUses {
             && !pointer.is_dummy
             && !pointer.in_common
             && !changed_by_internal.contains(&association.pointer);
+
         let is_shared = !is_local(target) || changed_by_internal.contains(&array.symbol);
-        let last_move = moves(array.symbol).last().max(flow.effects.calls.last().filter(|_| is_shared));
+        let last_call = if is_shared { flow.effects.calls.last() } else { None };
+        let last_move = moves(array.symbol).last().max(last_call);
         let is_movable = target.is_pointer || target.is_allocatable || !array.components.is_empty();
         // A target that is a local pointer itself could make a chain of any length.
         let is_link = target.is_pointer && !moves(array.symbol).is_empty();
@@ -139,7 +144,8 @@ impl PointerUses {
 
 /// Returns the pointers that name a neighbour throughout a unit, each with its pointer assignment.
 fn neighbour_pointers(unit: &UnitContext<'_>) -> FxHashMap<SymbolId, FlowPosition> {
-    let (mut uses, mut pointers) = (PointerUses::default(), FxHashMap::default());
+    let mut uses = PointerUses::default();
+    let mut pointers = FxHashMap::default();
     unit.values.flow.statements.indices().for_each(|position| uses.record(&unit.values, position));
     let is_read = |association: &&Association| {
         uses.read_arrays.contains(&ArrayKey { symbol: association.pointer, components: Vec::new() })
@@ -151,7 +157,9 @@ fn neighbour_pointers(unit: &UnitContext<'_>) -> FxHashMap<SymbolId, FlowPositio
                     .iter()
                     .take(MAX_COMPARED)
                     .any(|other| association.is_next_to(other) && (is_read(&association) || is_read(&other)));
-            pointers.extend(has_neighbour.then_some((association.pointer, association.position)));
+            if has_neighbour {
+                pointers.insert(association.pointer, association.position);
+            }
         }
     }
     pointers

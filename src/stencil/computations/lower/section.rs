@@ -69,10 +69,13 @@ impl Lowering<'_, '_> {
     }
 
     fn index_subscript(&self, index: &Expression, span: Span) -> Subscript {
-        let (context, values) = (self.context(), self.evaluator.evaluate(index));
+        let context = self.context();
+        let values = self.evaluator.evaluate(index);
         let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(index);
         // In `1 + reach`, the name is the offset and not the base.
-        let name = name.filter(|_| !matches!(terms(index)[0].1.kind, ExpressionKind::Literal(_)));
+        let is_offset = name.is_some() && matches!(terms(index)[0].1.kind, ExpressionKind::Literal(_));
+        let name = if is_offset { None } else { name };
+
         let mut constant_name = None;
         if let ExpressionKind::Reference(reference) = &index.kind
             && reference.as_name().is_some()
@@ -127,6 +130,7 @@ impl Lowering<'_, '_> {
         if let Some(lower) = declared_lower {
             return start(Index::constant(lower), true, false);
         }
+
         let prefix = || Reference { parts: reference.parts[..=part_index].iter().cloned().collect() };
         let array = if part_index + 1 == reference.parts.len() {
             TrackedArray::new(self.context(), reference)
@@ -136,6 +140,7 @@ impl Lowering<'_, '_> {
         let Some(array) = array else {
             return SectionRange { is_lower_omitted: true, has_unknown_lower_bound: true, ..SectionRange::default() };
         };
+
         let lower = bounds.lower_bound(&array, dimension);
         if let (LowerBound::Symbolic { is_undetermined: true, .. }, TrackedArrayKey::Array(key)) = (&lower, &array.key)
             && key.components.is_empty()
@@ -162,11 +167,15 @@ impl Lowering<'_, '_> {
         let mut bindings = Bindings::new();
         walk_subexpressions(bound, &mut |expression| {
             let ExpressionKind::Reference(reference) = &expression.kind else { return };
-            let Some(first) = reference.parts.first().filter(|_| unit != Some(values.flow.unit)) else { return };
+            let Some(first) = reference.parts.first() else { return };
+            if unit == Some(values.flow.unit) {
+                return;
+            }
             let Some(symbol) = context.resolved.symbol_at(statement, first.name.name) else { return };
             let symbol = canonical_symbol(context.resolved, symbol);
             bindings.insert(symbol, vec![Index::unknown(OpaqueKey::OnEntry(symbol, unit))]);
         });
+
         let position = FlowPosition::default();
         let value = Evaluator { context, position, bindings: Some(&bindings), ..self.evaluator }.exact(bound);
         let is_expression =
@@ -226,6 +235,7 @@ impl Lowering<'_, '_> {
         if let Some(difference) = lengths.and_then(|(length, model_length)| length.distance_from(&model_length)) {
             return difference != 0;
         }
+
         let is_limit = |(_, limit): &(IndexSum, IndexSum)| limit.as_constant().is_none() && limit.has_same_terms(upper);
         let Some(shift) = lower.distance_from(&model_lower) else { return false };
         shift == 0
@@ -242,6 +252,7 @@ impl Lowering<'_, '_> {
         }
         let step = if shift == 0 { 1 } else { read.step().ok_or(Reason::StridedSection)? };
         let displacement = shift.checked_mul(step).ok_or(Reason::NonNeighbourIndex)?;
+
         // Unknown lower bounds are assumed to be equal if both dimensions are whole, and otherwise to be 1.
         let is_usual =
             |range: &SectionRange| range.is_lower_omitted && range.first_index().as_ref().is_some_and(is_one);
@@ -267,19 +278,20 @@ impl Lowering<'_, '_> {
     /// Classifies a section whose elements are all read. A short section of known length that starts at a variable is
     /// expanded into its indices.
     fn reduced_subscript(&self, triplet: Option<&Section>, range: &SectionRange, span: Span) -> SubscriptKind {
-        let lower = range.lower.as_ref().filter(|_| !range.is_lower_omitted);
+        let lower = if range.is_lower_omitted { None } else { range.lower.as_ref() };
         // A window such as `max(i-1, 1):min(i+1, n)` has its full length away from the boundary.
         let interior = |bound: Option<&Expression>, exact: Option<&Index>| {
             let mut values = bound.map_or_else(Vec::new, |bound| self.evaluator.evaluate(bound));
             let reach = values.first().map_or(1, |value| value.offset().unsigned_abs().max(1));
             values.retain(|value| value.derivation.boundary_width.is_none_or(|width| width > reach));
-            values.pop().filter(|_| values.is_empty()).or(exact.cloned())
+            if values.len() == 1 { values.pop() } else { exact.cloned() }
         };
         let first = interior(triplet.and_then(|section| section.lower.as_deref()), lower);
         let last = interior(triplet.and_then(|section| section.upper.as_deref()), range.upper.as_ref());
         if let Some(elements) = first.zip(last).and_then(|(first, last)| window(&first, &last)) {
             return SubscriptKind::Window(elements);
         }
+
         let mut dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
         for bound in lower.into_iter().chain(&range.upper) {
             dependencies.variables.extend(bound.variables());
@@ -313,6 +325,8 @@ pub(super) fn is_one(value: &Index) -> bool {
 /// Returns every index from `lower` to `upper`, if the two are variable and differ by a small constant.
 fn window(lower: &Index, upper: &Index) -> Option<Vec<Index>> {
     let last = upper.form.distance_from(&lower.form).filter(|last| (0..MAX_WINDOW_LENGTH).contains(last))?;
-    let steps = lower.form.as_constant().is_none().then_some(0..=last)?;
-    steps.map(|step| lower.plus_scaled(&Index::constant(step), 1)).collect()
+    if lower.form.as_constant().is_some() {
+        return None;
+    }
+    (0..=last).map(|step| lower.plus_scaled(&Index::constant(step), 1)).collect()
 }

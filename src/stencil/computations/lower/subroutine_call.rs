@@ -41,7 +41,9 @@ pub(crate) fn defined_by_functions(unit: &UnitContext<'_>, position: FlowPositio
                 Some(intent) => intent != Intent::In,
                 None => unit.is_never_defined(symbol) && unit.functions.function_reads(function).is_none(),
             };
-            symbols.extend(is_output.then_some(symbol));
+            if is_output {
+                symbols.push(symbol);
+            }
         }
     }
     symbols.sort_unstable();
@@ -81,6 +83,12 @@ pub(crate) fn passed_reads(
     lowering.finish(Vec::new())
 }
 
+/// Counts one more inlined call, and returns `value` unless that exceeds the limit.
+fn counted_as_inlined<T>(unit: &UnitContext<'_>, value: T) -> Option<T> {
+    let is_within_limit = unit.try_count_inlining();
+    is_within_limit.then_some(value)
+}
+
 pub(crate) struct SubroutineCall<'a, 't> {
     unit: &'a UnitContext<'t>,
     position: FlowPosition,
@@ -114,11 +122,13 @@ impl<'a, 't> SubroutineCall<'a, 't> {
         let (procedure, span) = Self::statement_at(unit, position)?;
         let ValueContext { tree, resolved, flow, .. } = unit.values;
         let statement = flow.statements[position];
-        let (functions, no_arguments) = (unit.functions, || Cow::Owned(ArgumentList { items: ThinVec::new(), span }));
+        let functions = unit.functions;
+        let no_arguments = || Cow::Owned(ArgumentList { items: ThinVec::new(), span });
         let last = procedure.parts.last();
         let list = last.and_then(|part| part.lists.first()).map_or_else(no_arguments, Cow::Borrowed);
         let name = last.map_or("", |part| tree.names.text(part.name.name));
         let mut call = SubroutineCall { unit, position, name, summary: None, interface: None, list, span };
+
         if let [part] = procedure.parts.as_slice() {
             let symbol = resolved.symbol_at(statement, part.name.name);
             if let Some(SymbolKind::Subroutine { interface }) = symbol.map(|symbol| &resolved.symbol(symbol).kind) {
@@ -126,14 +136,15 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             }
             // A summary may require reading another file, and for a structure it adds nothing to the interface.
             if call.interface.is_none() || call.is_scalar_argument(variable) {
-                call.summary =
-                    symbol.and_then(|symbol| functions.subroutine_reads(symbol)).filter(|_| unit.try_count_inlining());
+                let summary = symbol.and_then(|symbol| functions.subroutine_reads(symbol));
+                call.summary = summary.and_then(|summary| counted_as_inlined(unit, summary));
             }
         } else if let Some(bound) = resolved.binding_of(tree, statement, procedure) {
             let location = functions.procedures.location_of_bound(&bound);
             let summary = location.and_then(|location| functions.subroutine_reads_at(location));
             let dummies = summary.as_ref().map_or(&[][..], |summary| &summary.dummies);
-            match with_passed_object(&bound, &call.list, dummies, span).filter(|_| unit.try_count_inlining()) {
+            let full_list = with_passed_object(&bound, &call.list, dummies, span);
+            match full_list.and_then(|list| counted_as_inlined(unit, list)) {
                 Some(list) => (call.summary, call.list) = (summary, Cow::Owned(list)),
                 None => call.list.to_mut().items.insert(0, object_argument(&bound.object, span)),
             }
@@ -197,6 +208,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     fn read_result(&self, lowering: &mut Lowering<'_, '_>, summary: &FunctionReads) {
         let result = lowering.lower_summarised(summary, self.name, &self.list, self.span, &Alignments::scalar());
         lowering.push(result, self.span, false);
+
         let arrays = self.list.items.iter().enumerate().filter_map(|(position, actual)| {
             let dummy = summary.dummies.get(dummy_index(&summary.dummies, position, actual, self.unit.values.tree)?)?;
             let reference = actual.reference()?;

@@ -113,9 +113,14 @@ impl Lowering<'_, '_> {
             ("sum", count @ 1) | ("dot_product", count @ 2) if self.unrolls && arguments().count() == count => {
                 // DOT_PRODUCT takes the conjugate of its first argument.
                 let is_conjugated = count == 2 && self.has_category(arguments().next()?, TypeCategory::Complex);
-                let mut shapes = arguments().flat_map(|argument| self.constant_shapes(argument));
-                let shape = shapes.next().filter(|shape| !is_conjugated && shapes.all(|other| other == *shape))?;
-                drop(shapes);
+                let shape = {
+                    let mut shapes = arguments().flat_map(|argument| self.constant_shapes(argument));
+                    let first = shapes.next()?;
+                    if is_conjugated || shapes.any(|other| other != first) {
+                        return None;
+                    }
+                    first
+                };
                 self.lower_terms(whole, &Vec::from_iter(arguments()), &shape)
             }
             _ => None,
@@ -128,7 +133,8 @@ impl Lowering<'_, '_> {
         if count == 0 || limits::exceeds!(count, MAX_UNROLLED) || !self.unit.try_count_inlining() {
             return None;
         }
-        let (first_read, mut terms) = (self.reads.len(), smallvec![]);
+        let first_read = self.reads.len();
+        let mut terms = smallvec![];
         // A sum inside a sum would multiply the number of terms.
         self.unrolls = false;
         for mut rest in 0..count {
@@ -169,8 +175,11 @@ impl Lowering<'_, '_> {
 
     fn constant_shape(&self, reference: &Reference) -> Option<Vec<i64>> {
         let context @ ExpressionContext { tree, resolved, statement } = self.context();
-        let classes =
-            Some(resolved.classify(tree, statement, reference)).filter(|_| is_variable(context, reference))?;
+        if !is_variable(context, reference) {
+            return None;
+        }
+
+        let classes = resolved.classify(tree, statement, reference);
         let declared =
             resolved.part_shapes(tree, statement, reference).into_iter().flatten().flat_map(|shape| &shape.bounds);
         let mut declared_limits = declared.map(|bounds| bounds.upper.map(Index::constant));
@@ -180,7 +189,7 @@ impl Lowering<'_, '_> {
             match dimension.kind {
                 DimensionKind::Section(range, _) => {
                     let step = range.step().filter(|step| *step != 0)?;
-                    let limit = range.upper.or(declared_limit.filter(|_| step > 0))?;
+                    let limit = if step > 0 { range.upper.or(declared_limit)? } else { range.upper? };
                     shape.push(limit.form.distance_from(&range.lower?.form)?.checked_add(step)?.checked_div(step)?);
                 }
                 DimensionKind::Index(_) => {}
@@ -204,8 +213,13 @@ impl Lowering<'_, '_> {
         alignments: &Alignments,
     ) -> Option<NodeId> {
         let [Position { index, .. }] = selected_element(alignments)?[..] else { return None };
-        let value = values.get(usize::try_from(index).ok()?).filter(|_| self.are_scalars(values))?;
-        let (node, span) = (self.lower_term(value, &Alignments::scalar(), false), value.span);
+        let value = values.get(usize::try_from(index).ok()?)?;
+        if !self.are_scalars(values) {
+            return None;
+        }
+
+        let node = self.lower_term(value, &Alignments::scalar(), false);
+        let span = value.span;
         let is_integer = type_spec.map_or(self.arithmetic.nodes[node].is_integer, TypeSpec::is_integer);
         let node = self.convert(node, is_integer);
         Some(self.push(Operation::Sum(smallvec![node]), span, is_integer))

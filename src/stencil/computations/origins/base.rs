@@ -80,7 +80,8 @@ impl Classifier<'_, '_> {
     /// Returns whether a dummy argument selects a grid point, as `i` does in `slope = f(i+1) - f(i)`. A name in a
     /// bound, as in `real f(n)`, is a size.
     fn is_point(&self, symbol: SymbolId) -> bool {
-        let (values, variable) = (&self.unit.values, self.unit.values.resolved.symbol(symbol));
+        let values = &self.unit.values;
+        let variable = self.unit.values.resolved.symbol(symbol);
         variable.is_dummy
             && self.unit.functions.procedures.is_local(values.flow.unit, variable)
             && values.assigned_version(self.position, symbol).is_none()
@@ -91,7 +92,8 @@ impl Classifier<'_, '_> {
 /// Returns the names in the bounds of a unit's arrays, loops and sections. A window such as `i-1:i+1` does not count.
 fn names_in_bounds(values: &ValueContext<'_>) -> FxHashSet<Name> {
     use StatementKind::{Allocate, AttributeStatement, Do, ForallConstruct, TypeDeclaration};
-    let (tree, mut names) = (values.tree, FxHashSet::default());
+    let tree = values.tree;
+    let mut names = FxHashSet::default();
     for kind in values.flow.statements.iter().map(|&id| tree.statements[id].kind.executed_statement()) {
         let is_concurrent = matches!(kind, ForallConstruct(_) | Do { control: DoControl::Concurrent(_), .. });
         if is_concurrent || matches!(kind, TypeDeclaration(_) | AttributeStatement { .. } | Allocate { .. }) {

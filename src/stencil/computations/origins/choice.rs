@@ -208,7 +208,8 @@ fn common_parts_in(reads: &[ClassifiedRead], dimension: usize) -> Vec<IndexSum> 
 /// Returns the names of the arrays that an assignment indexes with an offset, each with the dimension (from 0). A
 /// scalar such as `km` counts as an offset after `km = k - 1`.
 fn shifted_dimensions(tree: &Tree) -> FxHashSet<(Name, usize)> {
-    let (mut dimensions, mut scalars) = (FxHashSet::default(), FxHashSet::default());
+    let mut dimensions = FxHashSet::default();
+    let mut scalars = FxHashSet::default();
     for statement in &tree.statements {
         let Some((target, value, _)) = assignment_of(&statement.kind) else { continue };
         let scalar = target.as_name().map(|scalar| scalar.name);

@@ -31,7 +31,8 @@ impl Distances {
         if let Some(&cached_id) = self.ids.get(distance) {
             return cached_id;
         }
-        let (id, shared_distance) = (self.all.len() as DistanceId, SharedDistance::from(distance));
+        let id = self.all.len() as DistanceId;
+        let shared_distance = SharedDistance::from(distance);
         self.all.push(Rc::clone(&shared_distance));
         self.ids.insert(shared_distance, id);
         id

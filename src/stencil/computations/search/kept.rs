@@ -20,7 +20,8 @@ pub(super) struct PathSummary {
 impl FlowSearch<'_, '_> {
     /// Summarises the search path after a node was pushed on it.
     pub(super) fn summarise_path(&mut self, node: FlowNodeId) {
-        let (level, direct_reads) = (self.state.path.len() - 1, self.statement_reads(node));
+        let level = self.state.path.len() - 1;
+        let direct_reads = self.statement_reads(node);
         self.path_summaries.truncate(level);
         let previous = self.path_summaries.last().copied().unwrap_or_default();
         let has_same_variable =
@@ -47,7 +48,8 @@ impl FlowSearch<'_, '_> {
     /// Gives an unknown age to the reads that flow to the recorded cycles from within the root's loop.
     pub(super) fn mark_kept_reads(&mut self, root: &mut Root) {
         let mut pending: Vec<FlowNodeId> = self.state.keeping_nodes.drain().collect();
-        let (mut visited, mut positions) = (FxHashSet::default(), FxHashSet::default());
+        let mut visited = FxHashSet::default();
+        let mut positions = FxHashSet::default();
         while let Some(node) = pending.pop() {
             if visited.insert(node) {
                 positions.insert(self.nodes.get(node).position());
@@ -57,8 +59,8 @@ impl FlowSearch<'_, '_> {
         let (values, root_position) = (&self.unit.values, root.position);
         let innermost = values.flow.loops.innermost(root_position);
         for contribution in root.contributions.iter_mut().filter(|read| positions.contains(&read.position)) {
-            if let Some(id) =
-                innermost.filter(|_| values.common_loop(root_position, contribution.position) == innermost)
+            if let Some(id) = innermost
+                && values.common_loop(root_position, contribution.position) == innermost
             {
                 let outer = contribution.distance.iter().copied().filter(|(other, _)| *other != id);
                 contribution.distance = outer.chain([(id, None)]).collect();

@@ -113,7 +113,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     pub(super) fn new(unit: &'a UnitContext<'t>) -> Self {
         let flow = unit.values.flow;
         let nodes = Nodes::new(unit);
-        let (count, variables) = (nodes.count(), flow.effects.variables.len());
+        let count = nodes.count();
+        let variables = flow.effects.variables.len();
         FlowSearch {
             unit,
             nodes,
@@ -135,7 +136,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
 
     /// Finds the reads that flow to the assignment at a position, and the assignments that are its parts.
     pub(super) fn contributions(&mut self, position: FlowPosition) -> Root {
-        let (node, target) = (self.nodes.statement(position), self.target(position));
+        let node = self.nodes.statement(position);
+        let target = self.target(position);
         let result = self.search(node, target);
         if target.is_none() {
             // It flows to nothing, so no other search will need it.
@@ -193,7 +195,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> Root {
-        let (position, statement) = (self.nodes.get(node).position(), Rc::clone(&self.statement_reads(node).statement));
+        let position = self.nodes.get(node).position();
+        let statement = Rc::clone(&self.statement_reads(node).statement);
         let mut root = Root { position, statement, is_root: true, is_assignment: true, ..Root::default() };
         let mut visited = Vec::new();
         self.state.record_visit(node, 0);
@@ -204,7 +207,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 continue;
             };
             step.pending = next;
-            let (edge, distance) = (step.reaching.edges[next], step.distance);
+            let edge = step.reaching.edges[next];
+            let distance = step.distance;
             let Some(distance) = self.follow(&mut root, edge, distance) else { continue };
             if self.is_plain(edge.node) {
                 self.gather_plain(&mut root, &mut visited, edge.node, distance);
@@ -278,7 +282,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// assignment need not be searched.
     fn follow(&mut self, root: &mut Root, edge: FlowEdge, distance: DistanceId) -> Option<DistanceId> {
         self.examined_count += 1;
-        let (is_carried, distance) = (distance != 0, self.distances.sum(distance, edge.distance));
+        let is_carried = distance != 0;
+        let distance = self.distances.sum(distance, edge.distance);
         if self.state.can_skip(edge.node, distance) {
             return None;
         }
@@ -468,7 +473,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if limits::exceeds!(self.computed_count, FOUND) {
             return None;
         }
-        let (flow_node, direct_reads) = (self.nodes.get(node), self.statement_reads(node));
+        let flow_node = self.nodes.get(node);
+        let direct_reads = self.statement_reads(node);
         let inflow =
             Rc::new(reaching_definitions(self.unit, &self.nodes, flow_node, &direct_reads, &mut self.distances));
         self.computed_count += inflow.edges.len() + inflow.unparsed.len() + 1;

@@ -49,7 +49,8 @@ pub(super) struct Nodes {
 
 impl Nodes {
     pub(super) fn new(unit: &UnitContext<'_>) -> Self {
-        let (statement_count, effects) = (unit.values.flow.statements.len(), &unit.values.flow.effects);
+        let statement_count = unit.values.flow.statements.len();
+        let effects = &unit.values.flow.effects;
         let mut call_results = Vec::new();
         for definitions in effects.definitions.as_raw_slice().chunk_by(|left, right| left.position == right.position) {
             let by_functions = LazyCell::new(|| defined_by_functions(unit, definitions[0].position));
@@ -62,7 +63,9 @@ impl Nodes {
                     }
                     DefinitionKind::Assignment | DefinitionKind::Other | DefinitionKind::Unparsed => false,
                 };
-                call_results.extend(is_node.then_some((position, variable)));
+                if is_node {
+                    call_results.push((position, variable));
+                }
             }
         }
         call_results.sort_unstable();

@@ -37,7 +37,8 @@ impl FlowSearch<'_, '_> {
             }
             return;
         }
-        let (first_new, zero_distance) = (root.contributions.len(), self.distances.get(0));
+        let first_new = root.contributions.len();
+        let zero_distance = self.distances.get(0);
         for node in self.nodes_flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
             let direct_reads = self.statement_reads[node].as_ref();
@@ -70,7 +71,8 @@ impl FlowSearch<'_, '_> {
                     if !limits::reached!(MISSED, contributions.len() >= MISSED)
                         && contributions.iter().all(|contribution| contribution.read.array != read.array)
                     {
-                        let (read, distance) = (Rc::clone(read), self.distances.get(0));
+                        let read = Rc::clone(read);
+                        let distance = self.distances.get(0);
                         contributions.push(Contribution { read, position, distance, is_passed_to_unknown: false });
                     }
                 }

@@ -109,7 +109,8 @@ pub(super) fn collect_unvisited_inputs(
 
 /// Returns the variable uses whose values flow into a node.
 fn input_uses(unit: &UnitContext<'_>, node: FlowNode, direct_reads: &StatementReads) -> Vec<usize> {
-    let (flow, position) = (unit.values.flow, node.position());
+    let flow = unit.values.flow;
+    let position = node.position();
     // A function also receives arguments inside a condition.
     let is_function = matches!(node, FlowNode::CallResult(..)) && !SubroutineCall::is_at(unit, position);
     let is_wanted = |&index: &usize| {
@@ -155,7 +156,11 @@ fn node_of(unit: &UnitContext<'_>, nodes: &Nodes, definition: Definition) -> Opt
     match definition.kind {
         DefinitionKind::Assignment => Some(nodes.statement(definition.position)),
         DefinitionKind::CallArgument | DefinitionKind::FunctionArgument => {
-            nodes.call_result(definition).filter(|_| !unit.values.paper_mode)
+            if unit.values.paper_mode {
+                None
+            } else {
+                nodes.call_result(definition)
+            }
         }
         DefinitionKind::Unparsed | DefinitionKind::Other => None,
     }

@@ -108,7 +108,9 @@ impl SearchState {
         self.level[node] = Some(level);
         let previous_level = variable.and_then(|variable| self.defined_at[variable].replace(level));
         self.record_searched(node, distance, Some(Pruning::default()));
-        let (pending, pruning, waiting) = (inflow.edges.len(), Pruning::default(), Vec::new());
+        let pending = inflow.edges.len();
+        let pruning = Pruning::default();
+        let waiting = Vec::new();
         self.path.push(PathStep {
             node,
             variable,
@@ -150,7 +152,7 @@ impl SearchState {
     /// ancestor. The definition is skipped if it is on the search path, or if it is the history of a variable that the
     /// path defines.
     pub(super) fn prune_history(&mut self, edge: FlowEdge) -> Option<usize> {
-        let definer = self.defined_at[edge.variable].filter(|_| edge.may_be_history);
+        let definer = if edge.may_be_history { self.defined_at[edge.variable] } else { None };
         let level = self.level[edge.node].max(definer)?;
         self.record_pruning(|pruning| insert(&mut pruning.earlier_values, level));
         Some(level)

@@ -37,7 +37,8 @@ impl Splice<'_, '_> {
 
     fn find_definition(&self, read: &ArrayReference, position: FlowPosition) -> Option<ArrayDefinition> {
         let (&ValueContext { tree, resolved, flow, .. }, functions) = (self.values, self.unit.functions);
-        let (symbol, array) = (read.array.symbol, resolved.symbol(read.array.symbol));
+        let symbol = read.array.symbol;
+        let array = resolved.symbol(read.array.symbol);
         if !read.array.components.is_empty() || !read.is_known_array || !has_only_its_name(array) {
             return None;
         }

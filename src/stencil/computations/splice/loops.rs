@@ -236,7 +236,8 @@ impl Splice<'_, '_> {
     }
 
     fn execute(&mut self, step: &Step, distance: &Distance) -> Option<()> {
-        let (values, bindings) = (self.values, &mut self.iteration.as_mut()?.bindings);
+        let values = self.values;
+        let bindings = &mut self.iteration.as_mut()?.bindings;
         let position = match *step {
             Step::Count(id, value) => {
                 bindings.insert(values.flow.loops.loops[id].variables[0].symbol, vec![Index::constant(value)]);
@@ -267,7 +268,9 @@ impl Splice<'_, '_> {
 
     /// Returns the value of a scalar in the current iteration, if the loop changes that scalar.
     pub(super) fn scalar_in_loop(&mut self, node: &Node, scalar: ScalarUse, distance: &Distance) -> Option<NodeId> {
-        let (values, flow, iteration) = (self.values, self.values.flow, self.iteration.as_ref()?);
+        let values = self.values;
+        let flow = self.values.flow;
+        let iteration = self.iteration.as_ref()?;
         if let Some(&value) = scalar.variable.and_then(|variable| iteration.scalars.get(&variable)) {
             return Some(value);
         } else if let Some([counter]) = iteration.bindings.get(&scalar.symbol).map(Vec::as_slice) {
@@ -276,7 +279,8 @@ impl Splice<'_, '_> {
             return self.push(Node { is_foreign: true, ..number });
         }
 
-        let (header, is_total) = (flow.loops.loops[iteration.id].first_position, iteration.is_around_root);
+        let header = flow.loops.loops[iteration.id].first_position;
+        let is_total = iteration.is_around_root;
         if !flow.changes_in(iteration.id, scalar.symbol) || values.is_loop_counter(scalar.position, scalar.symbol) {
             return None;
         }
@@ -322,7 +326,8 @@ impl Splice<'_, '_> {
             self.is_start(position, header)
                 && self.unit.assignment(position).is_some_and(|start| is_written(&start, read))
         };
-        let (position, iteration) = (last_change.filter(is_start), self.iteration.take());
+        let position = last_change.filter(is_start);
+        let iteration = self.iteration.take();
         let start = position.and_then(|position| self.assignment(position, Distance::new()));
         self.iteration = iteration;
         self.start_value(node, start)

@@ -99,7 +99,8 @@ pub(super) fn splice_in_detail(
         return Ok(None);
     }
 
-    let (mut reads, has_empty_entries) = (std::mem::take(&mut splice.reads), splice.has_empty_entries);
+    let mut reads = std::mem::take(&mut splice.reads);
+    let has_empty_entries = splice.has_empty_entries;
     let spliced = splice.finish();
     if has_empty_entries {
         remove_dropped_reads(&spliced, &mut reads);
@@ -393,7 +394,8 @@ impl<'a, 't> Splice<'a, 't> {
     /// Returns whether the reads of a statement can be elements of the formula. Those in an inner loop are not among
     /// the reads of a plain formula's root, but they must keep an operator from holding.
     fn is_near_root(&self, position: FlowPosition) -> bool {
-        let (values, is_in_loop) = (self.values, self.values.flow.loops.innermost(self.root).is_some());
+        let values = self.values;
+        let is_in_loop = self.values.flow.loops.innermost(self.root).is_some();
         let follows_inner_loops = !values.follows_all_loops() && (is_in_loop || self.detail == Detail::Full);
         values.is_in_nest_of(self.root, position)
             || follows_inner_loops && values.is_in_inner_loop_of(self.root, position)

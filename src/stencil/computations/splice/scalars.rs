@@ -145,7 +145,8 @@ impl Splice<'_, '_> {
     /// Returns the assignment or call that defines a use. A value from an earlier iteration counts although the first
     /// iteration gets another one, as a clamped index counts although it differs at the boundary.
     fn only_source<'s>(&self, use_index: usize, symbol: SymbolId, sources: &'s [Source]) -> Option<&'s Source> {
-        let (values, position) = (self.values, self.values.flow.effects.uses[use_index].position);
+        let values = self.values;
+        let position = self.values.flow.effects.uses[use_index].position;
         let hidden_version = values.hidden_version(position, symbol);
         let source = sources.iter().max_by_key(|source| source.position)?;
         let is_only = match source.distance[..] {
@@ -183,7 +184,8 @@ impl Splice<'_, '_> {
             return Some(Vec::new());
         }
 
-        let (effects, mut inputs) = (&values.flow.effects, Vec::new());
+        let effects = &values.flow.effects;
+        let mut inputs = Vec::new();
         let span = values.tree.statements[values.flow.statements[position]].span;
         self.open_statements.push(position);
         // Only a read that also reaches the result in another way matters here, and it must come through a scalar.

@@ -303,7 +303,8 @@ pub fn constant_in_module(
     indices: &[i64],
 ) -> Option<Formula> {
     let is_module = |&unit: &UnitId| tree.module_name(unit).is_some_and(|name| tree.names.text(name) == origin.module);
-    let (module, name) = (tree.units.indices().find(is_module)?, tree.names.get(origin.name)?);
+    let module = tree.units.indices().find(is_module)?;
+    let name = tree.names.get(origin.name)?;
     let symbol = resolved.symbol_at(tree.units[module].last, name)?;
     foreign_formula(tree, resolved, &|functions| {
         if functions.definitions.may_hide(name) { None } else { value_at_end(functions, module, symbol, indices) }
