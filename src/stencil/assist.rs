@@ -212,7 +212,9 @@ impl Assist {
 
     /// Returns the mentions of region variables in the input file, without analysing its computations.
     pub fn regions(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Vec<RegionMention> {
-        let (tree, resolved, modules) = (view.tree(), view.names(), self.stencils.module_regions(context.project));
+        let tree = view.tree();
+        let resolved = view.names();
+        let modules = self.stencils.module_regions(context.project);
         let specifications = attach::find_specifications(tree, resolved, modules);
         region_mentions(&RegionScopes { tree, resolved, modules, regions: &specifications.regions }, &specifications)
     }

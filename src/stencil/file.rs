@@ -150,8 +150,8 @@ impl Stencils {
         depth: AnalysisDepth,
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> StencilFile<'v> {
-        let (paper_mode, needs_all_units) =
-            (self.options.paper, !matches!(depth, AnalysisDepth::Lines | AnalysisDepth::Specified));
+        let paper_mode = self.options.paper;
+        let needs_all_units = !matches!(depth, AnalysisDepth::Lines | AnalysisDepth::Specified);
         let is_analysed = needs_all_units || !attach::specified_spans(view.tree()).is_empty();
         let analysed_view = if is_analysed && !paper_mode { view.in_any_build() } else { view.clone() };
         let modules = self.module_regions(context.project);
@@ -203,10 +203,14 @@ impl Stencils {
         let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
         apply_descriptions(&mut file.computations, descriptions, &withdraw_build_dependent);
         // Unrolling and the search of other files are slow, so they are only for the operators that need them.
-        if let Some((variations, _)) = builds.as_ref().filter(|_| depth != AnalysisDepth::Lines) {
+        if let Some((variations, _)) = builds.as_ref()
+            && depth != AnalysisDepth::Lines
+        {
             let mut open_claims = open_operator_claims(file.check_input(&file.scopes()), &mut self.solver());
             let statements = open_claims.iter().map(|&(_, statement)| statement).collect();
-            let (project, definitions, obstacles) = (context.project, &self.definitions, RefCell::default());
+            let project = context.project;
+            let definitions = &self.definitions;
+            let obstacles = RefCell::default();
             let library = &ProgramLibrary { summaries: library, project, definitions, obstacles };
             let mut computations =
                 detailed_computations(analysed_view.tree(), analysed_view.names(), &statements, library);

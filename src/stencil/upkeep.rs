@@ -63,20 +63,28 @@ impl CommentedText {
     /// Finds the specification comments in the text of a file.
     pub fn new(bytes: Vec<u8>, form: SourceForm) -> Self {
         let texts = SourceTexts::new("", bytes);
-        let (root, mut lines, mut code_lines) = (texts.root(), Vec::new(), Vec::new());
+        let root = texts.root();
+        let mut lines = Vec::new();
+        let mut code_lines = Vec::new();
         for number in 1..=root.line_count() {
             let line = root.line(number);
             // Deleting the end of a C comment would change the program.
-            if let Some(sign) = comment_sign_offset(form, line).filter(|_| c_comments::end(line).is_none()) {
-                let (start, statements_before) = (root.line_start(number) + sign as u32 + 1, code_lines.len() as u32);
+            if let Some(sign) = comment_sign_offset(form, line)
+                && c_comments::end(line).is_none()
+            {
+                let start = root.line_start(number) + sign as u32 + 1;
+                let statements_before = code_lines.len() as u32;
                 lines.push(CommentText { text: &line[sign + 1..], start, has_own_line: true, statements_before });
             } else {
                 let role = line_role(line, form);
-                code_lines.extend((role != LineRole::Comment).then_some((role == LineRole::Code).then_some(number)));
+                if role != LineRole::Comment {
+                    code_lines.push((role == LineRole::Code).then_some(number));
+                }
             }
         }
         let comment = |specifications: &[SpecificationText]| {
-            let (first, specifications) = (&specifications[0], specifications.to_vec());
+            let first = &specifications[0];
+            let specifications = specifications.to_vec();
             let anchor = lines[first.comments.start].statements_before;
             Some(Comment { lines: CommentLines::new(&texts, first)?, specifications, anchor })
         };
@@ -116,7 +124,8 @@ impl CommentedText {
 
     /// Returns the text without some of its claims.
     pub fn without_claims(&self, claims: &BTreeSet<StaleClaim>, options: &StencilOptions) -> Vec<u8> {
-        let (layout, mut changes) = (options.layout(self.texts.root()), Vec::new());
+        let layout = options.layout(self.texts.root());
+        let mut changes = Vec::new();
         for Comment { lines, specifications, .. } in &self.comments {
             let is_stale = |array| claims.contains(&StaleClaim { line: lines.first_line, array });
             let remainder = |(text, unchanged): (&SpecificationText, &String)| {
@@ -148,7 +157,8 @@ impl CommentedText {
                 && previous.has_inferred_form()
                 && next.has_inferred_form()
         };
-        let (layout, mut changes) = (options.layout(self.texts.root()), Vec::new());
+        let layout = options.layout(self.texts.root());
+        let mut changes = Vec::new();
         for group in edited.comments.chunk_by(is_mergeable) {
             let is_new = |comment: &Comment| new_lines.contains(&comment.lines.first_line);
             if !is_new(&group[0]) && group.iter().any(is_new) {
@@ -164,7 +174,8 @@ impl CommentedText {
     /// Returns the claims whose meaning differs in an updated text. A claim that has only moved to the next statement
     /// that reads its array is not listed.
     pub fn changed_claims(&self, updated: &CommentedText) -> Vec<ChangedClaim> {
-        let (mut old_claims, mut new_claims) = (self.claims(), updated.claims());
+        let mut old_claims = self.claims();
+        let mut new_claims = updated.claims();
         let key = |claim: &Claim| (claim.anchor, claim.array.to_ascii_lowercase(), claim.text.clone());
         let (old_keys, new_keys): (BTreeSet<_>, BTreeSet<_>) =
             (old_claims.iter().map(key).collect(), new_claims.iter().map(key).collect());

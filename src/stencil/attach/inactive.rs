@@ -15,11 +15,13 @@ pub fn inactive_specifications(tree: &Tree) -> Vec<Span> {
     let texts = &tree.source.texts;
     let mut spans = Vec::new();
     for &branch in &tree.source.inactive_spans {
-        let (bytes, mut start) = (texts.bytes(branch), 0);
+        let bytes = texts.bytes(branch);
+        let mut start = 0;
         for end in memchr::memchr_iter(line_end(&texts.text_at(branch.start).bytes), bytes).chain([bytes.len()]) {
             let line = &bytes[start..end];
             if let Some(offset) = specification_offset(tree.source.form, line) {
-                let (line_start, length) = (branch.start + start as u32, line.trim_ascii_end().len().max(offset));
+                let line_start = branch.start + start as u32;
+                let length = line.trim_ascii_end().len().max(offset);
                 spans.push(Span::new(line_start + offset as u32, line_start + length as u32));
             }
             start = end + 1;

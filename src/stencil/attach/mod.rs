@@ -79,7 +79,8 @@ pub struct Specifications {
 /// Finds the specifications among the comments of a file.
 pub fn find_specifications(tree: &Tree, resolved: &Resolved, modules: ModuleRegions<'_>) -> Specifications {
     let comments = comment_texts(tree);
-    let (mut result, mut budget) = (Specifications::default(), Budget::new(MAX_EXPANSION_STEPS));
+    let mut result = Specifications::default();
+    let mut budget = Budget::new(MAX_EXPANSION_STEPS);
     for (order, text) in specification_texts(&comments).into_iter().enumerate() {
         let next = statement_below(&comments, &text);
         let is_declaration = is_declaration(&text.text);
@@ -106,7 +107,8 @@ pub(crate) fn specified_spans(tree: &Tree) -> Vec<Span> {
 
 /// Returns each array that a specification names, in lower case, with the statements that the specification covers.
 pub fn specified_arrays(tree: &Tree) -> Vec<(RangeInclusive<StatementId>, String)> {
-    let (comments, mut arrays) = (comment_texts(tree), Vec::new());
+    let comments = comment_texts(tree);
+    let mut arrays = Vec::new();
     for text in specification_texts(&comments) {
         let first = statement_below(&comments, &text);
         if let (Ok(parsed), Ok(construct_end)) = (parse(&text.text), attachment_target(tree, first))

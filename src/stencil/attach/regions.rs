@@ -216,7 +216,8 @@ impl<'t> RegionScopes<'t> {
         order: usize,
         budget: &mut Budget,
     ) -> Result<BTreeMap<String, Cow<'t, Denotation>>, BudgetExhausted> {
-        let (mut exports, mut variables) = (self.exports(), BTreeMap::new());
+        let mut exports = self.exports();
+        let mut variables = BTreeMap::new();
         for name in variable_names(region) {
             if let Some(index) = self.local_declaration(&name, unit, order) {
                 variables.insert(name, Cow::Borrowed(&self.regions.declared[index].1));
@@ -266,7 +267,8 @@ impl<'t> Exports<'t> {
     /// Returns the modules whose declaration of `name` is visible through the given used modules. A module that
     /// declares the name hides the declarations in the modules that it uses.
     fn declaring_modules(&self, modules: impl Iterator<Item = &'t str>, name: &str) -> BTreeSet<&'t str> {
-        let (mut declaring_modules, mut visited) = (BTreeSet::new(), BTreeSet::new());
+        let mut declaring_modules = BTreeSet::new();
+        let mut visited = BTreeSet::new();
         let mut pending: Vec<&str> = modules.collect();
         while let Some(module) = pending.pop() {
             if !visited.insert(module) {

@@ -36,24 +36,31 @@ impl<'p> Combinations<'p> {
             let (path, start, end) = texts.locate(span);
             (path, start.line..=end.line)
         };
+
         let dependent_lines = |&statement: &Span| {
-            let (mut spans, mut names) = (vec![statement], FxHashSet::default());
-            let (mut dependencies, mut visited) = (Vec::new(), FxHashSet::default());
+            let mut spans = vec![statement];
+            let mut names = FxHashSet::default();
+            let mut dependencies = Vec::new();
+            let mut visited = FxHashSet::default();
             while let Some(span) = spans.pop() {
                 if !visited.insert(span) {
                     continue;
                 }
                 dependencies.push(lines(span));
                 let text = texts.bytes(span);
-                let new_names = word_ranges(text).map(|word| lower_case(&text[word]));
-                let new_names = new_names.filter(|name| names.insert(name.clone()));
-                let candidates = new_names.filter_map(|name| definitions.get(&name)).flatten();
-                spans.extend(candidates.filter(|(_, scope)| scope.encloses(statement)).map(|&(span, _)| span));
+                for name in word_ranges(text).map(|word| lower_case(&text[word])) {
+                    let is_new = names.insert(name.clone());
+                    if is_new && let Some(candidates) = definitions.get(&name) {
+                        let visible = candidates.iter().filter(|(_, scope)| scope.encloses(statement));
+                        spans.extend(visible.map(|&(span, _)| span));
+                    }
+                }
             }
             let (path, statement_lines) = lines(statement);
             DependentLines { statement: (path, *statement_lines.start()), dependencies }
         };
         let lines: Vec<DependentLines<'_>> = statements.iter().map(dependent_lines).collect();
+
         let known: Vec<_> = views.iter().map(FileView::configuration).collect();
         let (configurations, untested) = view.branch_model().combining_configurations(&lines, &known, limit);
         let statements = Vec::from_iter(statements);
@@ -68,7 +75,8 @@ impl<'p> Combinations<'p> {
 fn definitions(view: &FileView<'_>, views: &[FileView<'_>]) -> Definitions {
     let mut definitions = Definitions::default();
     for configured_view in views {
-        let (tree, translate) = (configured_view.tree(), view.all_texts().span_converter(configured_view.texts()));
+        let tree = configured_view.tree();
+        let translate = view.all_texts().span_converter(configured_view.texts());
         for (id, statement) in tree.statements.iter_enumerated() {
             let text = configured_view.texts().bytes(statement.span);
             if !text.contains(&b'=') {

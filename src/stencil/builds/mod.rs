@@ -32,7 +32,8 @@ fn word_ranges(text: &[u8]) -> impl Iterator<Item = Range<usize>> {
     let (mut position, mut has_quote) = (0, false);
     std::iter::from_fn(move || {
         loop {
-            let (start, rest) = (position, &text[position..]);
+            let start = position;
+            let rest = &text[position..];
             match *rest.first()? {
                 byte if is_name_byte(byte) => {
                     position += rest.iter().take_while(|&&byte| is_name_byte(byte)).count();

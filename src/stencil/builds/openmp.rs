@@ -28,7 +28,11 @@ impl<'t> OpenMpBuild<'t> {
         request: Request<'_>,
     ) -> Option<Self> {
         let (tree, texts) = (view.tree(), view.texts());
-        let parallel_view = has_conditional_line(view).then(|| view.in_openmp_build().in_any_build())?;
+        if !has_conditional_line(view) {
+            return None;
+        }
+
+        let parallel_view = view.in_openmp_build().in_any_build();
         // An INCLUDE line after the sentinel moves the later files in the offset space.
         let has_same_texts = texts.all().len() == parallel_view.texts().all().len();
         let translate = texts.span_converter(parallel_view.texts());
@@ -36,6 +40,7 @@ impl<'t> OpenMpBuild<'t> {
         let statements = parallel_view.tree().statements.iter_enumerated();
         let by_start = statements.map(|(id, statement)| (start_of(statement.span), id)).collect();
         let mut build = OpenMpBuild { tree, by_start, computations: Vec::new() };
+
         let specified_statements = specified_statements.iter().filter_map(|&id| build.counterpart(id)).collect();
         // A statement may be pointwise only with OpenMP, and its arrays must still be compared.
         let selection = if request.selection == Selection::Stencils { Selection::All } else { request.selection };
@@ -59,6 +64,7 @@ impl<'t> OpenMpBuild<'t> {
             let array = spellings.position(|spelling| spelling.eq_ignore_ascii_case(&access.spelling))?;
             Some(has_same_reads(access, &parallel.describe(array, &access.interpretation).ok()?))
         };
+
         let fingerprint = |computation: &Computation| {
             computation.formula.as_ref().ok()?.formula.fingerprints(&|element| element.raw().into()).pop()
         };
@@ -67,6 +73,7 @@ impl<'t> OpenMpBuild<'t> {
         {
             computation.formula = Err(Obstacle::DependsOnBuild);
         }
+
         let span = self.tree.statements[computation.statement].span;
         computation
             .withdraw(|access| (is_unchanged(access) != Some(true)).then_some((Reason::ConfigurationsDiffer, span)));

@@ -14,10 +14,15 @@ use crate::computations::{FileReadSummaries, OutputArgument, SummaryLibrary, fil
 /// Returns the summary of each procedure on which all configurations that compile it agree.
 pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn SummaryLibrary) -> FileReadSummaries {
     let mut views = view.configurations();
-    views.extend(has_conditional_line(view).then(|| view.in_openmp_build()));
-    let (mut merged, mut varying_names) = (FileReadSummaries::default(), FxHashSet::default());
+    if has_conditional_line(view) {
+        views.push(view.in_openmp_build());
+    }
+
+    let mut merged = FileReadSummaries::default();
+    let mut varying_names = FxHashSet::default();
     for view in views.iter().map(FileView::in_any_build) {
-        let (tree, mut summaries) = (view.tree(), file_summaries(view.tree(), view.names(), library));
+        let tree = view.tree();
+        let mut summaries = file_summaries(view.tree(), view.names(), library);
         let summarised: FxHashSet<&str> =
             summaries.functions.keys().chain(summaries.subroutines.keys()).map(|(_, name)| name.as_str()).collect();
         let variations = (!summarised.is_empty()).then(|| Variations::new(&view));
@@ -27,6 +32,7 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
                 varying_names.insert(text.to_owned());
             }
         }
+
         for (name, summary) in &mut summaries.functions {
             // The reads may be the same in all builds although the arithmetic is not.
             if let Some(other) = merged.functions.get_mut(name).filter(|other| other.formula != summary.formula) {
@@ -41,10 +47,12 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
                 }
             }
         }
+
         let differing_functions = merge(&mut merged.functions, summaries.functions);
         let differing_subroutines = merge(&mut merged.subroutines, summaries.subroutines);
         varying_names.extend(differing_functions.into_iter().chain(differing_subroutines).map(|(_, name)| name));
     }
+
     merged.functions.retain(|(_, name), _| !varying_names.contains(name));
     merged.subroutines.retain(|(_, name), _| !varying_names.contains(name));
     merged

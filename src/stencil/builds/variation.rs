@@ -84,13 +84,22 @@ impl<'v> Variations<'v> {
             .chain(scalars_set_by_build(tree, resolved, &macros))
             .map(varying)
             .collect();
-        let (procedures, statements, value_texts) = Default::default();
-        let mut variations = Variations { tree, resolved, macros, symbols, procedures, statements, value_texts };
+        let mut variations = Variations {
+            tree,
+            resolved,
+            macros,
+            symbols,
+            procedures: FxHashMap::default(),
+            statements: FxHashMap::default(),
+            value_texts: Vec::new(),
+        };
+
         let all_macros = Arc::clone(&variations.macros);
         let macros =
             all_macros.iter().enumerate().map(|(position, (name, found))| (name.as_bytes(), (position, found.form)));
         let macros: MacrosByName<'_> = macros.collect();
         let (mut pending, mentions) = variations.index_statements(&macros);
+        // After `k = HALO`, each statement that mentions `k` is scanned again, until nothing is new.
         while let Some(id) = pending.pop_first() {
             let variation = variations.scan(id, &macros);
             if !variation.macros.is_clear() || !variation.texts.is_empty() {
@@ -99,6 +108,7 @@ impl<'v> Variations<'v> {
                 variations.statements.insert(id, variation);
             }
         }
+
         let texts = variations.statements.values().flat_map(|variation| &variation.texts);
         let mut value_texts: Vec<Span> =
             texts.filter(|(_, kind)| *kind != VaryingText::Alias).map(|&(span, _)| span).collect();
@@ -118,6 +128,7 @@ impl<'v> Variations<'v> {
         if statements.is_empty() && self.macros.is_empty() && self.symbols.is_empty() {
             return (statements, mentions);
         }
+
         for id in tree.statements.indices() {
             // A declaration matters only if it defines a value.
             if matches!(tree.statements[id].kind, StatementKind::Common(_)) {
@@ -128,7 +139,9 @@ impl<'v> Variations<'v> {
                 continue;
             }
             for word in word_ranges(text).map(|word| &text[word]) {
-                statements.extend(macros.contains_key(word).then_some(id));
+                if macros.contains_key(word) {
+                    statements.insert(id);
+                }
                 if let Some(name) = name_of(tree, word) {
                     mentions.entry(name).or_default().push(id);
                 }
@@ -150,8 +163,8 @@ impl<'v> Variations<'v> {
         let last = if computation.shared_arrays.is_empty() { id + 1 } else { statements_on_line(self.tree, id).end };
         let on_left = (id.raw()..last.raw()).find_map(|id| self.obstacle_on_left(StatementId::from_raw(id)));
         let in_macro = |access: &ArrayAccess| {
-            let (used_macros, name) =
-                (&self.statements.get(&id)?.macros, access.spelling.rsplit('%').next()?.to_ascii_lowercase());
+            let used_macros = &self.statements.get(&id)?.macros;
+            let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
             let mut macros = self.macros.values().enumerate().filter(|(position, _)| used_macros.contains(*position));
             macros
                 .any(|(_, used)| used.inner_names.contains(&name))
@@ -188,8 +201,13 @@ impl<'v> Variations<'v> {
     /// Finds a branch of an included file on which the reads of a statement in that file depend. The configurations of
     /// a file do not activate the branches of its headers.
     fn obstacle_in_header(&self, id: StatementId, access: &ArrayAccess) -> Option<(Reason, Span)> {
-        let (source, span) = (&self.tree.source, self.tree.statements[id].span);
-        let scope = Some(id).filter(|_| !source.texts.is_in_root(span)).and_then(|id| scope(self.tree, id))?;
+        let source = &self.tree.source;
+        let span = self.tree.statements[id].span;
+        if source.texts.is_in_root(span) {
+            return None;
+        }
+
+        let scope = scope(self.tree, id)?;
         let words = |span: Span| {
             word_ranges(source.texts.bytes(span)).map(move |word| lower_case(&source.texts.bytes(span)[word]))
         };
@@ -206,6 +224,7 @@ impl<'v> Variations<'v> {
                 false => assigned.any(is_subscript),
             }
         };
+
         // No build compiles both the statement and another branch of its own conditional.
         let is_alternative = |branch: Span| {
             let around = source.conditionals.iter().filter(|conditional| conditional.encloses(branch));
@@ -260,7 +279,8 @@ impl<'v> Variations<'v> {
         let is_fypp = self.tree.source.is_fypp && !self.tree.is_from_macro(id);
         let mut variation = StatementVariation::default();
         for word in word_ranges(text) {
-            let (spelling, rest) = (&text[word.clone()], &text[word.end..]);
+            let spelling = &text[word.clone()];
+            let rest = &text[word.end..];
             let kind = if let Some(&(position, form)) = macros.get(spelling) {
                 variation.macros.grow_and_insert(position);
                 match form {
@@ -277,7 +297,10 @@ impl<'v> Variations<'v> {
             let list_length = if kind == Some(VaryingText::Value) { list_length(rest) } else { 0 };
             variation.texts.extend(kind.map(|kind| (span(word.start, word.end + list_length), kind)));
         }
-        variation.texts.extend(has_missing_part(self.tree, id).then_some((statement_span, VaryingText::Missing)));
+
+        if has_missing_part(self.tree, id) {
+            variation.texts.push((statement_span, VaryingText::Missing));
+        }
         if is_fypp {
             let openings = memchr::memchr_iter(b'{', text).filter(|&brace| brace > 0);
             variation.texts.extend(openings.map(|brace| (span(brace - 1, brace + 1), VaryingText::Fypp)));
@@ -318,10 +341,31 @@ impl<'v> Variations<'v> {
         let assignment = assignment_of(&tree.statements[id].kind);
         if let Some(procedure) = assignment.and(tree.unit_of[id]).and_then(|unit| tree.subprogram(unit)) {
             let name = procedure.name.name;
-            changed_names
-                .extend(self.procedures.entry(name).or_default().add(variation, may_change_reads).then_some(name));
+            let has_changed = self.procedures.entry(name).or_default().add(variation, may_change_reads);
+            if has_changed {
+                changed_names.push(name);
+            }
         }
-        let mut defined_symbols: Vec<SymbolId> = match assignment {
+
+        for symbol_id in self.defined_symbols(id) {
+            let symbol = resolved.symbol(symbol_id);
+            let has_varying_value = if matches!(symbol.kind, SymbolKind::StatementFunction { .. }) {
+                may_change_reads
+            } else {
+                !variation.texts.is_empty() && symbol.type_.is_none_or(|type_| type_.is_integer())
+            };
+            let has_changed = self.symbols.entry(symbol_id).or_default().add(variation, has_varying_value);
+            if has_changed {
+                changed_names.push(symbol.name);
+            }
+        }
+        changed_names
+    }
+
+    /// Returns the scalars, named constants and associate names to which a statement gives a value.
+    fn defined_symbols(&self, id: StatementId) -> Vec<SymbolId> {
+        let (tree, resolved) = (self.tree, self.resolved);
+        let mut defined_symbols: Vec<SymbolId> = match assignment_of(&tree.statements[id].kind) {
             Some((target, ..)) => {
                 let symbol = target.parts.first().and_then(|part| resolved.symbol_at(id, part.name.name));
                 let is_scalar = |&symbol: &SymbolId| target.parts.len() == 1 && resolved.symbol(symbol).shape.is_none();
@@ -340,6 +384,7 @@ impl<'v> Variations<'v> {
                     .collect()
             }
         };
+
         // The other units of the file see the values that a module's constants have in this build.
         if let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)) {
             let names =
@@ -352,17 +397,7 @@ impl<'v> Variations<'v> {
                 origin.is_some_and(|origin| origin.module == tree.names.text(module) && names.contains(&origin.name))
             }));
         }
-        for symbol_id in defined_symbols {
-            let symbol = resolved.symbol(symbol_id);
-            let has_varying_value = if matches!(symbol.kind, SymbolKind::StatementFunction { .. }) {
-                may_change_reads
-            } else {
-                !variation.texts.is_empty() && symbol.type_.is_none_or(|type_| type_.is_integer())
-            };
-            let has_changed = self.symbols.entry(symbol_id).or_default().add(variation, has_varying_value);
-            changed_names.extend(has_changed.then_some(symbol.name));
-        }
-        changed_names
+        defined_symbols
     }
 }
 
@@ -391,14 +426,17 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
     let mut branches: Vec<Span> = branches.rev().copied().collect();
     branches.dedup_by(|inner, outer| outer.encloses(*inner));
     let mut names = names_assigned_in(tree, branches.into_iter());
+
     let has_statement_macro = macros.values().any(|varying_macro| varying_macro.form == MacroForm::Other);
     let lines = texts.root().bytes.split(|&byte| byte == b'\n').take_while(|_| has_statement_macro);
     for line in lines.filter(|line| line_role(line, source.form) == LineRole::Code) {
         let Some(first) = word_ranges(line).next() else { continue };
-        let (name, rest) = (String::from_utf8_lossy(&line[first.clone()]), &line[first.end..]);
+        let name = String::from_utf8_lossy(&line[first.clone()]);
+        let rest = &line[first.end..];
         let (arguments, rest) = rest.split_at(list_length(rest));
-        if let Some(varying_macro) =
-            macros.get(&*name).filter(|_| rest.trim_ascii().is_empty() && line[..first.start].trim_ascii().is_empty())
+        let fills_line = rest.trim_ascii().is_empty() && line[..first.start].trim_ascii().is_empty();
+        if fills_line
+            && let Some(varying_macro) = macros.get(&*name)
             && varying_macro.form == MacroForm::Other
         {
             let arguments = word_ranges(arguments).map(|word| lower_case(&arguments[word]));
@@ -406,6 +444,7 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
             names.extend(words.filter_map(|word| tree.names.get(&word)));
         }
     }
+
     let scalars = resolved.symbols().enumerate().filter(move |(_, symbol)| {
         names.contains(&symbol.name)
             && symbol.is_scalar_variable()

@@ -48,6 +48,7 @@ impl CheckOutcome {
             let translate = view.all_texts().span_converter(configured_view.texts());
             statements.extend(specified_spans(configured_view.tree()).into_iter().map(translate));
         }
+
         let read_rules = [
             &rules::REGION_DIFFERS,
             &rules::REPEATED_READ,
@@ -56,9 +57,12 @@ impl CheckOutcome {
             &rules::WEIGHTS_DIFFER,
         ];
         // A failure in a further configuration has no finding yet if it needs the macros of several branches.
-        let further_views =
-            view.configurations().into_iter().skip(1).filter(|_| self.verdicts.count(Verdict::Fails) > 0);
-        let views: Vec<_> = further_views.chain(Combinations::new(view, &statements).views).collect();
+        let mut views = Vec::new();
+        if self.verdicts.count(Verdict::Fails) > 0 {
+            views.extend(view.configurations().into_iter().skip(1));
+        }
+        views.extend(Combinations::new(view, &statements).views);
+
         for combination in views {
             let CheckOutcome { mut findings, verdicts, .. } = analyse(&combination);
             findings.retain(|new| {
@@ -137,8 +141,10 @@ impl Check {
         };
         let all_hold =
             |file: &CheckedFile| file.verdicts.attached.iter().all(|(_, verdict)| *verdict == Verdict::Holds);
-        let quick_result = (depth == AnalysisDepth::Specified).then(|| check(AnalysisDepth::Lines)).filter(all_hold);
-        let CheckedFile { findings, verdicts, .. } = quick_result.unwrap_or_else(|| check(depth));
+
+        // The specified lines alone can show that all specifications hold.
+        let quick_result = if depth == AnalysisDepth::Specified { Some(check(AnalysisDepth::Lines)) } else { None };
+        let CheckedFile { findings, verdicts, .. } = quick_result.filter(all_hold).unwrap_or_else(|| check(depth));
         CheckOutcome { findings, verdicts, is_paper: self.stencils.options.paper }
     }
 

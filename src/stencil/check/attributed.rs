@@ -69,8 +69,14 @@ impl AttributedFinding {
 
     /// Returns a finding that belongs to no specification.
     pub(super) fn unattached(finding: Finding) -> Self {
-        let (anchor, array, edits, stale_claims, is_unchecked_operator) = Default::default();
-        AttributedFinding { finding, anchor, array, edits, stale_claims, is_unchecked_operator }
+        AttributedFinding {
+            finding,
+            anchor: None,
+            array: None,
+            edits: CommentEdits::new(),
+            stale_claims: Vec::new(),
+            is_unchecked_operator: false,
+        }
     }
 
     /// Records that the finding concerns an operator that may be true. No update replaces such an operator, because no

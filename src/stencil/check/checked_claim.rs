@@ -29,7 +29,8 @@ pub(crate) fn open_operator_claims(
     input: CheckInput<'_>,
     solver: &mut dyn Solver,
 ) -> Vec<((usize, usize), StatementId)> {
-    let (mut open_claims, mut budget) = (Vec::new(), Budget::new(MAX_EXPANSION_STEPS));
+    let mut open_claims = Vec::new();
+    let mut budget = Budget::new(MAX_EXPANSION_STEPS);
     let attachments = input.specifications.attached.iter().enumerate();
     for (number, attachment) in attachments.filter(|(_, attachment)| attachment.specification.operator().is_some()) {
         let claims = check_specification_claims(input, number, attachment, solver, &mut budget);

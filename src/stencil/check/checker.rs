@@ -130,12 +130,14 @@ impl<'s, 'c> Checker<'s, 'c> {
                 return Verdict::NotChecked;
             }
         };
+
         let mut group = self.group_claims(claims, access);
         let remaining_claims: Vec<Claim<'s>> =
             group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
         let violation = |(index, claim)| Some((index, conformance::claim_violation(access, claim, self.solver)?));
         let violations: Vec<(usize, Violation)> = group.consistent.iter().enumerate().filter_map(violation).collect();
         self.report_unevaluable(&mut group, access, violations.is_empty());
+
         let Some(first) = group.consistent.first() else { return Verdict::Fails };
         match violations.iter().min_by_key(|(_, violation)| violation.priority()) {
             None => {
@@ -149,23 +151,23 @@ impl<'s, 'c> Checker<'s, 'c> {
                 let violated_claim = &group.consistent[*index];
                 let finding =
                     finding::violation_finding(self.input, violated_claim, access, violation, &inferred_texts);
-                let (rule, verdict) = (finding.rule, Verdict::from_rule(finding.rule));
+                let rule = finding.rule;
+                let verdict = Verdict::from_rule(finding.rule);
                 let edits = if verdict == Verdict::Fails && rule != &rules::MALFORMED_SPECIFICATION {
                     self.inferred_edits(&group, access, &inferred_texts)
                 } else {
                     CommentEdits::new()
                 };
                 self.report(finding, &first.claim, edits);
+
                 if let Some(entry) = self.findings.last_mut() {
                     let tree = self.input.scopes.tree;
                     let violated_claims = violations.iter().map(|&(index, _)| group.consistent[index].claim);
                     let stale = |claim: Claim<'_>| StaleClaim::new(tree, &claim.attached.text, Some(claim.variable));
                     entry.stale_claims = violated_claims.map(stale).collect();
                 }
-                self.record_checked(
-                    &remaining_claims,
-                    Some(violation).filter(|_| rule != &rules::MALFORMED_SPECIFICATION),
-                );
+                let blamed_on_code = if rule == &rules::MALFORMED_SPECIFICATION { None } else { Some(violation) };
+                self.record_checked(&remaining_claims, blamed_on_code);
                 verdict
             }
         }
@@ -259,7 +261,9 @@ impl<'s, 'c> Checker<'s, 'c> {
         let dropped_claims = group.consistent.iter().chain(violated_claims).map(|denoted| denoted.claim);
         let mut dropped_claims = dropped_claims.chain(group.claims_beyond_rank());
         let mut edits = fix::removal_edits(dropped_claims.clone());
-        if let Some(first) = dropped_claims.next().filter(|_| satisfied_claims.is_empty()) {
+        if let Some(first) = dropped_claims.next()
+            && satisfied_claims.is_empty()
+        {
             edits.entry(first.specification_index).or_default().added_specifications.extend_from_slice(inferred_texts);
         }
         edits
@@ -295,8 +299,11 @@ impl<'s, 'c> Checker<'s, 'c> {
             denoted_claim.approximation() != Approximation::Exact
                 && denoted_claim.claim.attached.specification.operator().is_none()
         };
-        let may_report = group.is_consistent && !self.input.paper;
-        let Some(first) = group.consistent.iter().find(is_bound).filter(|_| may_report) else { return };
+        if !group.is_consistent || self.input.paper {
+            return;
+        }
+        let Some(first) = group.consistent.iter().find(is_bound) else { return };
+
         let language = self.language(group);
         let regions = regions_of(access, language);
         let is_exact = matches!(regions.as_slice(), [(Approximation::Exact, _)]);
@@ -305,6 +312,7 @@ impl<'s, 'c> Checker<'s, 'c> {
         if !(is_exact || are_loose) {
             return;
         }
+
         let manner = if is_exact { "exactly" } else { "by a tighter bound" };
         let message = format!("The reads of '{}' can be specified {manner}", first.claim.variable.text);
         let span = whole_span(&first.claim.attached.text);

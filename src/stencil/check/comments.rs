@@ -26,6 +26,7 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
     for (index, text) in &input.specifications.orphans {
         findings[*index].stale_claims.push(StaleClaim::new(tree, text, None));
     }
+
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
         let old_words = obsolete_keyword_findings(tree, &attachment.text, &attachment.old_spellings);
         findings.extend(old_words.zip(&attachment.old_spellings).map(|(finding, spelling)| {
@@ -42,6 +43,7 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
             },
         ));
     }
+
     for declaration in input.scopes.unused_variables(&input.specifications.attached) {
         let message = format!("Region variable '{}' is never used", declaration.declaration.name.text);
         let unused_finding = finding(tree, &rules::UNUSED_REGION_VARIABLE, declaration.name_span(), message);
@@ -62,7 +64,11 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
     };
     let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
     let specification_count = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
-    let findings = spans.into_iter().filter(|_| request.has_all_branches).map(|span| {
+    if !request.has_all_branches {
+        return (Vec::new(), specification_count);
+    }
+
+    let findings = spans.into_iter().map(|span| {
         let (path, start, _) = texts.locate(span);
         let claim = (path.to_path_buf(), StaleClaim { line: start.line, array: None });
         let stale_claims = vec![claim];
@@ -97,7 +103,8 @@ pub(super) fn missing_specification_findings(
     covered_arrays: &CoveredArrays,
     request: CheckRequest<'_>,
 ) -> Vec<AttributedFinding> {
-    let (tree, mut findings) = (input.scopes.tree, Vec::new());
+    let tree = input.scopes.tree;
+    let mut findings = Vec::new();
     let Some(level) = request.require else { return findings };
     let style = LazyCell::new(|| CommentStyle::new(tree, request.options));
     for computation in &input.inference.clone().selected(level, covered_arrays, |_| Default::default()).computations {
@@ -108,6 +115,7 @@ pub(super) fn missing_specification_findings(
         if texts.is_empty() {
             continue;
         }
+
         let is_covered = |name: &str| covered_names.is_some_and(|names| names.contains(&name.to_ascii_lowercase()));
         let mut names: Vec<String> = Vec::new();
         for name in requirements.iter().flat_map(|specification| &specification.variables) {
@@ -116,6 +124,7 @@ pub(super) fn missing_specification_findings(
                 names.push(quoted_name);
             }
         }
+
         let message = format!("No specification for {}", names.join(", "));
         let mut finding = finding(input.scopes.tree, &rules::MISSING_SPECIFICATION, computation.span, message);
         finding.notes.extend(texts.iter().cloned().map(Note::Inferred));

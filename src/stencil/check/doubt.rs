@@ -24,6 +24,7 @@ pub(super) fn doubt_about_reads(
     let mut reads = access.reads.iter();
     let in_reads =
         reads.find_map(|read| find_doubt(input, claim.computation, read.statement, |span| read.span.encloses(span)));
+
     // A left side with subscripts is an array whatever its declaration, but its bounds may be unknown.
     let is_bare = |target: &Reference| target.parts.iter().all(|part| part.lists.is_empty());
     let mut indices =
@@ -53,7 +54,7 @@ pub(super) fn doubt_about_undescribed(
     let mut in_blamed_code = || enclosing_statements.find_map(|(id, _)| find_doubt(input, computation, id, is_blamed));
     let may_be_of_bounds = matches!(reason, Reason::NonNeighbourIndex | Reason::SymbolicOffset);
     let on_left = || reference_doubt(input, computation.statement, left_side(input, computation)?);
-    in_blamed_code().or_else(|| may_be_of_bounds.then(on_left).flatten()).map(doubt_text)
+    in_blamed_code().or_else(|| if may_be_of_bounds { on_left() } else { None }).map(doubt_text)
 }
 
 /// Returns a sentence about a name of unknown meaning that may explain why a computation does not appear to read a
@@ -69,6 +70,7 @@ pub(super) fn doubt_about_unread(
         .filter(|undescribed| matches!(undescribed.reason, Reason::UndeclaredArray | Reason::ProcedureInFlow));
     let in_flow = unknown_arrays
         .find_map(|undescribed| doubt_about_undescribed(input, computation, undescribed.reason, undescribed.span));
+
     let key = variable.key();
     let names = &input.scopes.tree.names;
     let is_named = |reference: &Reference| {
@@ -96,8 +98,10 @@ fn doubt_text(unknown_name: UnknownReason) -> String {
 }
 
 fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s Reference> {
-    let assignment = assignment_of(&input.scopes.tree.statements[computation.statement].kind);
-    assignment.filter(|_| computation.is_assignment).map(|(target, ..)| target)
+    if !computation.is_assignment {
+        return None;
+    }
+    assignment_of(&input.scopes.tree.statements[computation.statement].kind).map(|(target, ..)| target)
 }
 
 /// Finds the first reference in a statement whose meaning is unknown. Only references whose span `is_candidate` accepts
@@ -124,7 +128,8 @@ fn reference_doubt(input: CheckInput<'_>, statement: StatementId, reference: &Re
 
 /// Returns the references in a statement with their spans.
 fn references<'s>(input: CheckInput<'s>, statement: StatementId) -> Vec<(&'s Reference, Span)> {
-    let (tree, mut references) = (input.scopes.tree, Vec::new());
+    let tree = input.scopes.tree;
+    let mut references = Vec::new();
     walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
         if let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) {
             let end = last.lists.last().map_or(last.name.span.end, |list| list.span.end);

@@ -181,7 +181,6 @@ fn explain_region(
     let specified_names =
         claim.denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
     let names: ConstantNames = specified_names.chain(access.constant_names.clone()).collect();
-    let region_text = notation::union_text(&sets.specified, &names);
     let verb = match claim.approximation() {
         Approximation::AtLeast => "requires",
         Approximation::Exact if not_allowed.is_none() => "requires",
@@ -198,7 +197,8 @@ fn explain_region(
         finding.add_record(DataRecord::WITNESS, &record);
     }
 
-    let region_phrase = notation::with_noun(&format!("offset{}", plural_suffix(&sets.specified)), &region_text);
+    let noun = format!("offset{}", plural_suffix(&sets.specified));
+    let region_phrase = notation::union_phrase(&noun, &sets.specified, &names);
     mark_specification(input, finding, &claim.claim, &format!("{verb} {region_phrase}"));
     if let Some(witness) = not_read {
         let reference = reference(witness);
@@ -340,7 +340,8 @@ pub(super) fn not_specifiable_finding(input: CheckInput<'_>, claim: Claim<'_>, r
         return finding;
     }
 
-    let (name, explanation) = (&claim.variable.text, reason.explanation());
+    let name = &claim.variable.text;
+    let explanation = reason.explanation();
     let message = format!("No specification can describe the reads of '{name}': {explanation}");
     let mut finding = root_finding(input, claim.computation, &rules::NOT_SPECIFIABLE, message);
     mark(input, &mut finding, span, reason.name(), true);

@@ -31,7 +31,8 @@ pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> 
 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
 pub(super) fn attach_fixes(input: CheckInput<'_>, options: &StencilOptions, findings: &mut [AttributedFinding]) {
-    let (all_edits, safe_edits) = (merged_edits(findings, |_| true), merged_edits(findings, |rule| rule.is_fix_safe));
+    let all_edits = merged_edits(findings, |_| true);
+    let safe_edits = merged_edits(findings, |rule| rule.is_fix_safe);
     let (tree, attachments) = (input.scopes.tree, &input.specifications.attached);
     let layout = LazyCell::new(|| options.layout(tree.source.texts.root()));
     for AttributedFinding { finding, anchor, edits, .. } in findings {
@@ -45,8 +46,11 @@ pub(super) fn attach_fixes(input: CheckInput<'_>, options: &StencilOptions, find
             let changes = edits.keys().filter_map(|&number| comment_change(input, number, merged_edits, *layout));
             BTreeSet::from_iter(changes).into_iter().collect()
         };
-        if let Some(description) = finding.rule.fix.filter(|_| edits.values().any(|edit| !edit.is_empty())) {
-            let (safe_changes, changes) = (finding.rule.is_fix_safe.then(|| changes(&safe_edits)), changes(&all_edits));
+        if let Some(description) = finding.rule.fix
+            && edits.values().any(|edit| !edit.is_empty())
+        {
+            let safe_changes = finding.rule.is_fix_safe.then(|| changes(&safe_edits));
+            let changes = changes(&all_edits);
             finding.fix = (!changes.is_empty()).then_some(Fix { description, changes, safe_changes });
         }
     }
@@ -109,7 +113,8 @@ fn with_current_keywords<'w>(
 
 /// Returns the lines of a comment, unless it is in an included file.
 fn editable_lines(tree: &Tree, text: &SpecificationText) -> Option<CommentLines> {
-    CommentLines::new(&tree.source.texts, text).filter(|_| tree.source.texts.is_in_root(whole_span(text)))
+    let lines = CommentLines::new(&tree.source.texts, text)?;
+    tree.source.texts.is_in_root(whole_span(text)).then_some(lines)
 }
 
 /// Returns a fix that is safe to apply without any other fix.

@@ -21,8 +21,12 @@ pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
 /// Describes each specified array that has several interpretations by the one that its specifications use.
 /// `is_detailed` selects the kind of computations.
 pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) -> Descriptions {
+    if input.paper {
+        return Descriptions::new();
+    }
+
     let mut groups: BTreeMap<(ComputationId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
-    for (number, attachment) in input.specifications.attached.iter().enumerate().filter(|_| !input.paper) {
+    for (number, attachment) in input.specifications.attached.iter().enumerate() {
         for name in &attachment.specification.variables {
             let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attachment, name) else { continue };
             if computation.is_detailed == is_detailed && computation.has_interpretations(array.index) {
@@ -30,7 +34,9 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
             }
         }
     }
-    let (mut descriptions, mut budget) = (Descriptions::new(), Budget::new(MAX_EXPANSION_STEPS));
+
+    let mut descriptions = Descriptions::new();
+    let mut budget = Budget::new(MAX_EXPANSION_STEPS);
     for ((id, index), (computation, claims)) in groups {
         let (.., reads) = parts_of(&computation.arrays[index]);
         budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);

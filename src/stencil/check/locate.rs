@@ -57,7 +57,8 @@ pub(super) fn described_computation<'s>(
     input: CheckInput<'s>,
     attachment: &AttachedSpecification,
 ) -> Option<&'s Computation> {
-    let (computations, kind) = (computations_on_line(input, attachment.statement), attachment.specification.kind);
+    let computations = computations_on_line(input, attachment.statement);
+    let kind = attachment.specification.kind;
     let may_have_kind = |computation: &&Computation| computation.is_assignment || kind == ComputationKind::Access;
     computations
         .iter()
@@ -113,6 +114,7 @@ fn locate_in_construct<'s>(
     if candidates.iter().any(|(computation, _)| !computation.is_origin_root) {
         candidates.retain(|(computation, _)| !computation.is_origin_root);
     }
+
     let tree = input.scopes.tree;
     let message = match candidates.as_slice() {
         [candidate] => return Ok(*candidate),
@@ -163,7 +165,7 @@ fn matching_arrays<'s>(
     match exact_matches.as_slice() {
         [] => {
             // The reads may use an associate name where the specification does not, or the reverse.
-            let key = array_key(input, statement, &name).filter(|_| !input.paper);
+            let key = if input.paper { None } else { array_key(input, statement, &name) };
             if let Some(array) = arrays(computation).find(|array| Some(array.key()) == key.as_ref()) {
                 return vec![array];
             }

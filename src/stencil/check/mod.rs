@@ -93,6 +93,7 @@ pub fn check(
             }
         }
     }
+
     let mut covered_arrays = CoveredArrays::new();
     for ((id, ..), claims) in groups {
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
@@ -102,6 +103,7 @@ pub fn check(
         checker.findings[finding_count..].iter_mut().for_each(|finding| record_stale_claims(input, &claims, finding));
         numbers.into_iter().for_each(|number| verdicts[number] = verdicts[number].max(Some(verdict)));
     }
+
     let mut findings = checker.findings;
     findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
     if request.wants_hints {
@@ -114,6 +116,7 @@ pub fn check(
     findings.extend(slip_findings(input, &covered_arrays, request));
     findings.extend(comments::missing_specification_findings(input, &covered_arrays, request));
     let findings = apply_suppressions(input, findings, request);
+
     let is_error = |entry: &&AttributedFinding| entry.finding.rule.level == Level::Error && is_enabled(entry, request);
     let location = |attachment: &AttachedSpecification| {
         Location::from_span(&input.scopes.tree.source.texts, whole_span(&attachment.text))
@@ -151,6 +154,7 @@ fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut 
         // The only malformed claim that is known to be stale names a factor such as `dx`, which was renamed.
         return;
     }
+
     let is_removed = |claim: &Claim<'_>| {
         entry
             .edits
@@ -166,8 +170,12 @@ fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut 
 /// Replaces the message of a finding if an edit has separated its specification from the statement that it describes.
 fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
     let rules = [&rules::UNATTACHED_SPECIFICATION, &rules::KIND_DIFFERS, &rules::ARRAY_NOT_READ];
-    let number = entry.edits.keys().next().filter(|_| !input.paper && rules.contains(&entry.finding.rule));
-    let Some(attachment) = number.map(|&number| &input.specifications.attached[number]) else { return };
+    if input.paper || !rules.contains(&entry.finding.rule) {
+        return;
+    }
+    let Some(&number) = entry.edits.keys().next() else { return };
+
+    let attachment = &input.specifications.attached[number];
     let RegionScopes { tree, resolved, .. } = *input.scopes;
     if let Some(message) = stranded_message(tree, resolved, attachment.statement, &attachment.specification) {
         let cause = std::mem::replace(&mut entry.finding.message, message);
@@ -191,7 +199,8 @@ fn slip_findings(
     for computation in
         input.computations.iter().filter(|computation| request.slips != SlipSearch::Nowhere && computation.is_root)
     {
-        let covered_names = covered_arrays.get(&computation.id()).filter(|_| request.slips == SlipSearch::Unspecified);
+        let covered_names =
+            if request.slips == SlipSearch::Unspecified { covered_arrays.get(&computation.id()) } else { None };
         let arrays = claim::arrays(computation)
             .filter(|array| !covered_names.is_some_and(|names| names.contains(&array.name())));
         let slips = arrays.filter_map(|array| slip_finding(input.scopes.tree, computation, array.index));
@@ -216,9 +225,10 @@ fn add_hints<'s, 'j>(
     let repairs = |statement| Repairs::new(input, statement, &conventions, &confirmed_reads);
     let statement_repairs: Vec<Repairs<'_, '_>> = statements.clone().filter(has_findings).map(repairs).collect();
     let repair_counts = repair::repair_counts(&statement_repairs);
+
     for repairs in &statement_repairs {
         let hints = repairs.likeliest(&repair_counts);
-        let coefficient_change = hints.is_empty().then(|| repairs.coefficient_change(input)).flatten();
+        let coefficient_change = if hints.is_empty() { repairs.coefficient_change(input) } else { None };
         for number in repairs.finding_indices() {
             let finding = &mut findings[number].finding;
             repair::attach_hints(input, &hints, finding);

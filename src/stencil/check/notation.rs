@@ -21,21 +21,33 @@ const FIXED_INDEX: &str = "fixed index";
 /// The words for a fixed index whose value is unknown.
 const SOME_FIXED_INDEX: &str = "some fixed index";
 
-/// Puts `noun` ("offset" or "offsets") before a formatted index or set, unless the text already has a noun such as
-/// "fixed index".
-pub(super) fn with_noun(noun: &str, text: &str) -> String {
-    if text.starts_with(SOME_FIXED_INDEX) {
-        text.to_owned()
-    } else if text.starts_with(FIXED_INDEX) {
-        format!("the {text}")
-    } else {
-        format!("{noun} {text}")
+/// Puts `noun` ("offset" or "offsets") before a formatted index or set. `first_code` is the index with which the text
+/// begins, unless it begins with a tuple. A fixed index has a noun already.
+fn with_noun(noun: &str, text: &str, first_code: Option<i64>) -> String {
+    match first_code.map(DecodedIndex::decode) {
+        Some(DecodedIndex::UnknownFixed) => text.to_owned(),
+        Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) => format!("the {text}"),
+        Some(DecodedIndex::Offset(..)) | None => format!("{noun} {text}"),
     }
+}
+
+/// Describes a set of indices after `noun`, with the names of its constants: `offsets -1..1`, `some fixed index`.
+pub(super) fn union_phrase(noun: &str, union: &UnionNormalForm<IntegerSet>, names: &ConstantNames) -> String {
+    with_noun(noun, &union_text(union, names), first_code(union))
+}
+
+/// Returns the first index of a set in one dimension. A range of fixed indices counts as the unknown one.
+fn first_code(union: &UnionNormalForm<IntegerSet>) -> Option<i64> {
+    let [Component::Within(set)] = &union.schemes().first()?.components[..] else { return None };
+    let &(first, last) = set.ranges().first()?;
+    let are_offsets = [first, last].into_iter().all(|code| DecodedIndex::decode(code).offset().is_some());
+    Some(if first == last || are_offsets { first } else { UNKNOWN_FIXED })
 }
 
 /// Describes the indices of a read, with the names of its constants: `offset (0, 1)`, `the fixed index 'np' (32)`.
 pub(super) fn read_text(names: &ConstantNames, indices: &[Option<i64>]) -> String {
-    with_noun("offset", &offsets_text(names, indices))
+    let only_code = if let [code] = indices { *code } else { None };
+    with_noun("offset", &offsets_text(names, indices), only_code)
 }
 
 fn named_index_text(names: &ConstantNames, dimension: usize, code: i64) -> String {
@@ -160,6 +172,7 @@ pub(super) fn reference_text_at(
             Coordinate::Absolute(_) | Coordinate::Other(..) => None,
         })
     };
+
     let mut subscripts = Vec::with_capacity(indices.len());
     for (dimension, &code) in indices.iter().enumerate() {
         let axis = match DecodedIndex::decode(code) {
@@ -174,6 +187,7 @@ pub(super) fn reference_text_at(
             }
             DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed => None,
         };
+
         subscripts.push(match (DecodedIndex::decode(code), axis) {
             (DecodedIndex::Offset(_, offset), Some(axis)) => {
                 let constant = offset.checked_add(left.origin(axis))?;

@@ -38,7 +38,8 @@ pub(super) fn unknowns_text(unknowns: &BTreeSet<UnknownValue>) -> String {
 
 /// Returns the finding for an operator that names a variable which neither its scope nor its formula has.
 pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Option<Finding> {
-    let (&RegionScopes { tree, resolved, .. }, sum) = (input.scopes, claim.attached.specification.operator()?);
+    let &RegionScopes { tree, resolved, .. } = input.scopes;
+    let sum = claim.attached.specification.operator()?;
     let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(|name| base_name(name).to_ascii_lowercase()));
     let is_absent = |name: &str| {
         let mut names = tree.names.clone();
@@ -116,8 +117,9 @@ fn row_label(group: &WeightGroup, groups: &[WeightGroup]) -> String {
 
 /// Returns the elements of an operator's grid in a trial, if it has a grid.
 fn grid_text(operator: &Operator, trial: usize) -> Option<String> {
-    let (array, grid, (first, last)) =
-        (&operator.grid.as_ref()?.array, operator.trial_grid(trial)?, operator.extent().ok()?);
+    let array = &operator.grid.as_ref()?.array;
+    let grid = operator.trial_grid(trial)?;
+    let (first, last) = operator.extent().ok()?;
     let elements = Vec::from_iter((first..=last).map(|offset| grid.element(offset).to_string()));
     Some(format!("'{array}' is {} at the offsets {first} to {last}", elements.join(", ")))
 }
@@ -260,7 +262,8 @@ fn consistency_fault(terms: &[Term], specified: &Weights, actual: &Weights) -> O
         ))
     };
     let (k, found, wanted) = (0..MAX_POINTS).map_while(coefficients).find(|(_, found, wanted)| found != wanted)?;
-    let (name, order) = (operator.name(), operator.order.or(operator.accuracy())?);
+    let name = operator.name();
+    let order = operator.order.or(operator.accuracy())?;
     match k.checked_sub(operator.derivative) {
         None => Some(format!("The weights include {found} times the derivative of order {k}, which should cancel")),
         Some(0) => Some(format!("The code approximates {} times the specified '{name}'", found.over(wanted)?)),

@@ -168,7 +168,8 @@ impl ArrayWeights<'_> {
         nodes: &mut IndexVec<NodeId, Node>,
         samples: &mut IndexVec<ElementId, Sample>,
     ) -> NodeId {
-        let (start, is_frozen) = (nodes.len(), !definition.has_subtraction());
+        let start = nodes.len();
+        let is_frozen = !definition.has_subtraction();
         for node in &definition.formula.nodes {
             let mut copy = Node { span, is_foreign: true, ..node.with_operands(|operand| operand + start) };
             if let Operation::Symbol(text) = &node.operation {

@@ -272,7 +272,8 @@ impl<'f> Evaluation<'_, 'f> {
             return Some(value.clone());
         }
 
-        let (array, node) = (self.array, &self.array.formula.nodes[id]);
+        let array = self.array;
+        let node = &self.array.formula.nodes[id];
         let is_rounded = self.setting.uses_all_literals && last_place(node.literal) > 0.0;
         let value = match &node.operation {
             _ if !self.is_on_grid(node)

@@ -31,7 +31,8 @@ impl ArrayWeights<'_> {
             return Err(Obstacle::TooLarge);
         }
 
-        let (mut settings, mut conditions) = (Vec::new(), Vec::new());
+        let mut settings = Vec::new();
+        let mut conditions = Vec::new();
         for (mask, id) in masks {
             let [off, on] = [false, true].map(|value| self.reads_in(&self.with_settings(&[(mask, value)])));
             let open_value = match (self.is_open(&off, &on), self.is_open(&on, &off)) {
@@ -129,8 +130,8 @@ impl ArrayWeights<'_> {
     fn condition(&self, mut id: NodeId) -> (NodeId, bool) {
         let mut is_negated = false;
         loop {
-            let (operation, is_negation) =
-                (&self.formula.nodes[id].operation, opaque_name(&self.formula.nodes[id]) == Some(".not."));
+            let operation = &self.formula.nodes[id].operation;
+            let is_negation = opaque_name(&self.formula.nodes[id]) == Some(".not.");
             match operation.operands()[..] {
                 [operand] if is_negation || matches!(operation, Operation::Sum(_) | Operation::Named(..)) => {
                     (id, is_negated) = (operand, is_negated != is_negation);

@@ -230,7 +230,8 @@ impl Structure {
         });
 
         for (id, node) in formula.nodes.iter_enumerated().rev() {
-            let (mut usage, role) = (usages[id], self.roles[id]);
+            let mut usage = usages[id];
+            let role = self.roles[id];
             usage.is_differentiated &= role.varies;
             let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
             self.has_sign |= usage.is_differentiated && (is_sum || node.coefficient < Rational::ZERO);
@@ -303,7 +304,8 @@ impl Structure {
         names: &StatedNames<'_>,
         id: NodeId,
     ) -> Option<Obstacle> {
-        let (node, is_stated) = (&formula.nodes[id], |factor: NodeId| self.roles[factor].has_stated_name());
+        let node = &formula.nodes[id];
+        let is_stated = |factor: NodeId| self.roles[factor].has_stated_name();
         let obstacle = |factor: &Node, clause| {
             Some(Obstacle::Factor(base_name(name_in(factor, samples)?).into(), clause, node.span))
         };
@@ -372,7 +374,8 @@ impl Structure {
                     // A factor stays in a derivative if another factor varies, or if it has a power as in `a(i)**2`.
                     let is_cofactor =
                         usage.is_differentiated && (varying_count > usize::from(varies(factor)) || exponent != 1);
-                    let (same, inverse) = (usage.multiplies || is_cofactor, usage.divides);
+                    let same = usage.multiplies || is_cofactor;
+                    let inverse = usage.divides;
                     let (multiplies, divides) = if exponent < 0 { (inverse, same) } else { (same, inverse) };
                     add(
                         factor,

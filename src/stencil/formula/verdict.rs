@@ -83,7 +83,8 @@ impl ArrayWeights<'_> {
             return None;
         }
 
-        let (read, read_sample) = (&self.reads[0], &self.samples[self.reads[0].element]);
+        let read = &self.reads[0];
+        let read_sample = &self.samples[self.reads[0].element];
         let read_dimension = operator.dimension - 1;
         // Several fixed subscripts may have the same origin.
         let mut dimensions = (0..sample.origins.len())
@@ -159,7 +160,8 @@ impl ArrayWeights<'_> {
         readings: &[Reading],
         budget: &mut Budget,
     ) -> Result<Option<Disagreement>, Obstacle> {
-        let (mut disagreements, mut obstacles) = (BTreeMap::new(), BTreeMap::new());
+        let mut disagreements = BTreeMap::new();
+        let mut obstacles = BTreeMap::new();
         for (index, reading) in self.likeliest_first(readings) {
             match self.disagreement_in(comparison, reading, budget) {
                 Ok(None) => return Ok(None),

@@ -122,7 +122,8 @@ impl<'f> ArrayWeights<'f> {
         'f: 'g,
     {
         let (reads, names, structure) = (self.reads.clone(), self.names.clone(), self.structure.clone());
-        let (is_listed, uniform_values) = (self.is_listed.clone(), OnceCell::new());
+        let is_listed = self.is_listed.clone();
+        let uniform_values = OnceCell::new();
         ArrayWeights { formula, samples: self.samples, reads, names, structure, is_listed, uniform_values }
     }
 
@@ -230,7 +231,8 @@ impl<'f> ArrayWeights<'f> {
         occurrences: Vec<Occurrence>,
         merged: WeightGroup,
     ) -> Result<WrittenGroup, Obstacle> {
-        let (mut fields, mut has_gradient) = (Vec::new(), false);
+        let mut fields = Vec::new();
+        let mut has_gradient = false;
         for variable in monomial.variables().chain(monomial.infinitesimal) {
             match factors[variable as usize] {
                 Factor::Slope(field, _) if self.is_field_of_array(field) => return Err(Obstacle::OwnGradient),

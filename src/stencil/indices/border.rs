@@ -4,7 +4,7 @@
 //! Such an index has both values. The second is a *boundary value* only if the range of the loop shows that it applies
 //! near an end.
 
-use camfort_semantics::flow::FlowPosition;
+use camfort_semantics::flow::{FlowPosition, InductionVariable, LoopId};
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
 use camfort_syntax::{Argument, ArgumentList, Expression};
@@ -79,6 +79,7 @@ impl Evaluator<'_, '_> {
         if !self.has_counter(&dividend) || !self.values.is_invariant(self.position, &modulus) {
             return None;
         }
+
         let interior = without_multiples(dividend, &modulus.form)?;
         let last = modulus.form.checked_add_constant(-1)?;
         let below = self.overshoot(&interior.form, &IndexSum::constant(0), End::Lower)?;
@@ -94,10 +95,12 @@ impl Evaluator<'_, '_> {
         let is_neighbour = |value: &Index| value.derivation.source.is_some() && value.offset() != 0;
         let mut values = arguments.swap_remove(find(&|value| self.has_counter(value)).or_else(|| find(&is_neighbour))?);
         let moving_value = values.iter().find(|value| self.has_counter(value) || is_neighbour(value))?.clone();
+
         let are_certain = arguments.iter().all(|values| values.len() == 1);
         for mut limit in arguments.into_iter().flatten() {
-            if let (Some(distance), [_], true) =
-                (limit.form.distance_from(&values[0].form), values.as_slice(), are_certain)
+            if are_certain
+                && values.len() == 1
+                && let Some(distance) = limit.form.distance_from(&values[0].form)
             {
                 // Both move, but one of them is always the smaller.
                 if (distance < 0) == (end == End::Upper) {
@@ -105,6 +108,7 @@ impl Evaluator<'_, '_> {
                 }
                 continue;
             }
+
             let width = self.overshoot(&moving_value.form, &limit.form, end);
             // Without proof, a clamp is plausible only if it opposes the offset and the limit is not at the other end.
             let opposes_offset =
@@ -158,24 +162,7 @@ impl ValueContext<'_> {
             self.counters(position).find(|(_, counter)| alternatives.len() > 1 && moves_index(counter.symbol));
         let mut values = Vec::new();
         for (number, alternative) in alternatives.iter().enumerate() {
-            let width = counter.and_then(|(id, counter)| {
-                // A boundary value replaces a neighbour at the end that the neighbour would pass.
-                let others = alternatives
-                    .iter()
-                    .enumerate()
-                    .filter(|(other, _)| *other != number)
-                    .flat_map(|(_, values)| values);
-                let counter_value = IndexSum::atom(IndexAtom::Variable(counter.symbol));
-                let offsets: Vec<i64> = others.filter_map(|value| value.form.distance_from(&counter_value)).collect();
-                let is_at = |sign: i64| offsets.is_empty() || offsets.iter().any(|offset| offset.signum() != -sign);
-                let is_within = |&width: &u64| {
-                    let [lower, upper] = [-1, 1].map(|sign| if is_at(sign) { width.cast_signed() } else { 0 });
-                    is_excluded(&Iterations::all(self, id, &[]).interior(counter, lower, upper), number)
-                };
-                // One search shows that most values are interior, but a short loop has no room for a wide boundary.
-                let widest = [MAX_BOUNDARY_WIDTH, 2, 1].into_iter().find(is_within)?;
-                Some((1..widest).find(is_within).unwrap_or(widest))
-            });
+            let width = counter.and_then(|counter| self.boundary_width(counter, &alternatives, number, &is_excluded));
             for mut value in alternative.iter().cloned() {
                 value.derivation.boundary_width = value.derivation.boundary_width.into_iter().chain(width).min();
                 if !values.contains(&value) {
@@ -184,6 +171,31 @@ impl ValueContext<'_> {
             }
         }
         values
+    }
+
+    /// Returns the number of iterations at an end of a loop to which one alternative is confined, if that is small.
+    /// It is 1 for the value in `if (i == n) ip = 1`.
+    fn boundary_width(
+        &self,
+        (id, counter): (LoopId, InductionVariable),
+        alternatives: &[Vec<Index>],
+        number: usize,
+        is_excluded: &impl Fn(&Iterations<'_, '_>, usize) -> bool,
+    ) -> Option<u64> {
+        // A boundary value replaces a neighbour at the end that the neighbour would pass.
+        let others =
+            alternatives.iter().enumerate().filter(|(other, _)| *other != number).flat_map(|(_, values)| values);
+        let counter_value = IndexSum::atom(IndexAtom::Variable(counter.symbol));
+        let offsets: Vec<i64> = others.filter_map(|value| value.form.distance_from(&counter_value)).collect();
+        let is_at = |sign: i64| offsets.is_empty() || offsets.iter().any(|offset| offset.signum() != -sign);
+        let is_within = |&width: &u64| {
+            let [lower, upper] = [-1, 1].map(|sign| if is_at(sign) { width.cast_signed() } else { 0 });
+            is_excluded(&Iterations::all(self, id, &[]).interior(counter, lower, upper), number)
+        };
+
+        // One search shows that most values are interior, but a short loop has no room for a wide boundary.
+        let widest = [MAX_BOUNDARY_WIDTH, 2, 1].into_iter().find(is_within)?;
+        Some((1..widest).find(is_within).unwrap_or(widest))
     }
 }
 

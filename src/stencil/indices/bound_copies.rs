@@ -50,8 +50,10 @@ impl BoundCopies {
         for (id, statement) in tree.statements.iter_enumerated() {
             walk_references(&tree.names, &statement.kind, &mut |reference, access| {
                 let is_change = !matches!(access, Access::Read | Access::Output | Access::Called | Access::Declared);
-                let first = reference.parts.first().filter(|_| is_change);
-                let symbol = first.and_then(|first| resolved.symbol_at(id, first.name.name));
+                if !is_change {
+                    return;
+                }
+                let symbol = reference.parts.first().and_then(|first| resolved.symbol_at(id, first.name.name));
                 if let Some(changes) = symbol.and_then(|symbol| self.definition_counts.get_mut(&symbol)) {
                     changes.0 += 1;
                 }

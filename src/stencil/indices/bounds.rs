@@ -167,6 +167,7 @@ impl<'t> LowerBounds<'t> {
         let Some(bound_lists) = allocations.or_else(|| self.assigned.get(&array.key)) else {
             return symbolic_bound(true);
         };
+
         let mut common_bound: Option<LowerBound> = None;
         for bounds in bound_lists {
             let bound = match bounds.get(dimension) {
@@ -184,10 +185,12 @@ impl<'t> LowerBounds<'t> {
                 }
                 Some(AssignedBound::SameAs(..)) | None => return symbolic_bound(false),
             };
-            if common_bound.get_or_insert_with(|| bound.clone()) != &bound {
+            let first_bound = common_bound.get_or_insert_with(|| bound.clone());
+            if *first_bound != bound {
                 return symbolic_bound(false);
             }
         }
+
         match common_bound {
             Some(bound) if bound == LowerBound::Known(1) || !self.with_unknown_bounds.contains(&array.key) => bound,
             _ => symbolic_bound(false),
@@ -288,6 +291,8 @@ fn target_bounds(context: ExpressionContext<'_>, target: &Expression) -> Option<
 fn allocatable_target(context: ExpressionContext<'_>, target: &Reference) -> Option<TrackedArrayKey> {
     let symbol = context.resolved.symbol_at(context.statement, target.as_name()?.name)?;
     let variable = context.resolved.symbol(symbol);
-    (variable.is_allocatable && !variable.is_dummy && !variable.use_associated)
-        .then(|| TrackedArrayKey::new(context, target))?
+    if !variable.is_allocatable || variable.is_dummy || variable.use_associated {
+        return None;
+    }
+    TrackedArrayKey::new(context, target)
 }

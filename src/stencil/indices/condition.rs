@@ -113,8 +113,11 @@ impl ValueContext<'_> {
     /// Returns the facts that hold whenever the statement at a position is executed. If `is_action` is set, that means
     /// the action of a one-line IF.
     pub(super) fn facts_at(&self, position: FlowPosition, is_action: bool) -> Vec<Fact> {
-        let (statement, mut facts) = (self.flow.statements[position], Vec::new());
-        if let Some(condition) = self.condition_at(position).filter(|_| is_action) {
+        let statement = self.flow.statements[position];
+        let mut facts = Vec::new();
+        if let Some(condition) = self.condition_at(position)
+            && is_action
+        {
             condition.add_facts(true, &mut facts);
         }
         for construct in self.tree.constructs_around(statement) {
@@ -122,11 +125,16 @@ impl ValueContext<'_> {
             let headers: Vec<FlowPosition> = headers.iter().filter_map(|&id| self.flow.position(id)).collect();
             let (Some(&first), Some(&last)) = (headers.first(), headers.last()) else { continue };
             if let StatementKind::SelectCase(selector) = &self.tree.statements[self.flow.statements[first]].kind {
-                let value = || Evaluator::new(self, first).exact(selector);
-                facts.extend((first != last).then(|| Fact { value: value(), outcome: Outcome::Case(first, last) }));
+                if first != last {
+                    let value = Evaluator::new(self, first).exact(selector);
+                    facts.push(Fact { value, outcome: Outcome::Case(first, last) });
+                }
             } else if construct.kind == ConstructKind::If {
                 for &header in headers.iter().filter(|&&header| header != position) {
-                    self.condition_at(header).inspect(|condition| condition.add_facts(header == last, &mut facts));
+                    // In an ELSE IF or ELSE branch, the earlier conditions are false.
+                    if let Some(condition) = self.condition_at(header) {
+                        condition.add_facts(header == last, &mut facts);
+                    }
                 }
             }
         }

@@ -38,18 +38,16 @@ pub struct ValueContext<'t> {
 impl<'t> ValueContext<'t> {
     /// Creates the context in which `infer` and `check` evaluate a unit that has no internal procedures.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved, flow: &'t UnitFlow, lower_bounds: &'t LowerBounds<'t>) -> Self {
-        let (paper_mode, is_summarising, is_comparing, memo) = Default::default();
-        let changed_by_internal = const { &BTreeSet::new() };
         ValueContext {
             tree,
             resolved,
             flow,
-            paper_mode,
-            changed_by_internal,
+            paper_mode: false,
+            changed_by_internal: const { &BTreeSet::new() },
             lower_bounds,
-            is_summarising,
-            is_comparing,
-            memo,
+            is_summarising: false,
+            is_comparing: false,
+            memo: ScalarMemo::default(),
         }
     }
 

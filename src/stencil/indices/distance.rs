@@ -34,17 +34,20 @@ impl ValueContext<'_> {
     /// executions are history, and do not count. But a value that enters the variable from elsewhere in the loop can
     /// then have any age.
     pub fn age_of_reads(&self, index: usize, reaching: ReachingDefinition) -> Option<Distance> {
-        let (flow, usage) = (self.flow, self.flow.effects.uses[index]);
+        let flow = self.flow;
+        let usage = self.flow.effects.uses[index];
         let position = flow.effects.definitions[reaching.definition].position;
         let mut common_loops = flow.loops.self_and_ancestors(self.common_loop(usage.position, position));
         let accumulation = common_loops.find_map(|id| Some((id, self.resets_of_accumulator(id, usage.variable)?)));
         let Some((id, resets)) = accumulation else { return self.distance(index, reaching, false) };
+
         let header = flow.loops.loops[id].first_position;
         let gets_earlier_value = |target: FlowPosition| {
             Iterations::all(self, id, &self.facts_at(target, true)).after_first(false).connects(header, target, &resets)
         };
         let is_accumulated = self.is_update(position, usage.variable) && gets_earlier_value(position);
         let mut distance = self.distance(index, reaching, is_accumulated)?;
+
         let later = Iterations::all(self, id, &[]).after_first(false);
         let may_enter = || later.is_executed(position) != Some(false) && later.connects(header, position, &[]);
         if !is_accumulated
@@ -60,7 +63,8 @@ impl ValueContext<'_> {
 
     /// Returns the next statement in the loops around a use that reads the same variable and does not update it.
     pub fn next_consumer(&self, index: usize) -> Option<FlowPosition> {
-        let (uses, Use { position, variable, .. }) = (&self.flow.effects.uses, self.flow.effects.uses[index]);
+        let uses = &self.flow.effects.uses;
+        let Use { position, variable, .. } = self.flow.effects.uses[index];
         let outermost_loop = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position)).last()?;
         let in_loop =
             uses[index..].iter().take_while(|usage| self.flow.positions_of(outermost_loop).contains(&usage.position));
@@ -102,12 +106,14 @@ impl ValueContext<'_> {
         reaching: ReachingDefinition,
         is_accumulated: bool,
     ) -> Option<Distance> {
-        let (flow, usage) = (self.flow, self.flow.effects.uses[index]);
+        let flow = self.flow;
+        let usage = self.flow.effects.uses[index];
         let value = flow.values.value_by_use[index].map(|value| flow.values.all[value]);
         if self.paper_mode || matches!(value, Some(SsaValue::Defined(_))) {
             return Some(Distance::new());
         }
         let position = flow.effects.definitions[reaching.definition].position;
+
         let is_sequential = |id: &LoopId| flow.loops.loops[*id].is_sequential;
         let common_loops = || flow.loops.self_and_ancestors(self.common_loop(usage.position, position));
         // The loop whose back edge the control-flow graph takes, if the value cannot arrive within one iteration.
@@ -118,6 +124,7 @@ impl ValueContext<'_> {
         if nearest_carrier.is_none() && (candidates.is_empty() || is_accumulated) {
             return Some(Distance::new());
         }
+
         // A condition that does not change in the loops has the same value as when the definition was executed.
         let mut invariant_facts = self.facts_at(position, true);
         invariant_facts.retain(|fact| self.is_invariant(position, &fact.value));
@@ -129,6 +136,7 @@ impl ValueContext<'_> {
         let mut carriers =
             if candidates.is_empty() { Vec::new() } else { self.carrying_loops(index, &facts, Some(position)) };
         carriers.retain(|id| is_sequential(id) && common_loops().any(|common| common == *id) && leaves_iteration(*id));
+
         let Some(nearest_carrier) = nearest_carrier else {
             return Some(carriers.into_iter().rev().map(|id| (id, None)).collect());
         };
@@ -136,8 +144,11 @@ impl ValueContext<'_> {
             // A jump may leave the loops and enter them again.
             return (!leaves_iteration(nearest_carrier)).then(|| common_loops().map(|id| (id, None)).collect());
         };
+
+        // After `left = a(i)` the value is one iteration old. After `if (wet(i)) left = a(i)` it may have any age.
         let skipped = Iterations::all(self, carrier, &invariant_facts).after_first(true);
-        let (header, overwrites) = (skipped.header(), skipped.overwrites(usage.variable, Some(position)));
+        let header = skipped.header();
+        let overwrites = skipped.overwrites(usage.variable, Some(position));
         let iterations = (is_accumulated || !skipped.connects(header, header, &overwrites)).then_some(1);
         // The inner loops are left and entered again.
         let mut distance: Distance = common_loops().take_while(|&id| id != carrier).map(|id| (id, None)).collect();
@@ -155,7 +166,8 @@ impl ValueContext<'_> {
         repeated: Option<FlowPosition>,
     ) -> Vec<LoopId> {
         let usage = self.flow.effects.uses[index];
-        let (mut loops, mut target) = (Vec::new(), usage.position);
+        let mut loops = Vec::new();
+        let mut target = usage.position;
         for id in self.flow.loops.self_and_ancestors(self.flow.loops.innermost(usage.position)) {
             let reaches_use = |iterations: Iterations<'_, '_>| {
                 iterations.connects(iterations.header(), target, &iterations.overwrites(usage.variable, repeated))

@@ -200,6 +200,7 @@ impl<'a, 't> Evaluator<'a, 't> {
                 self.record_reference(reference, &mut dependencies, &mut replaced_symbols);
             }
         });
+
         // The same text is a different index if its variables have different values.
         let version = dependencies.version;
         let mut replaced_values = Vec::new();
@@ -229,10 +230,12 @@ impl<'a, 't> Evaluator<'a, 't> {
         let symbol = self.canonical_symbol(symbol);
         let ExpressionContext { tree, resolved, statement } = self.context;
         let version = || {
-            let scalar = scalar_variable(tree, resolved, statement, reference).filter(|_| !self.values.paper_mode);
+            let scalar =
+                if self.values.paper_mode { None } else { scalar_variable(tree, resolved, statement, reference) };
             let variable = scalar.and_then(|(symbol, path)| self.values.flow.effects.variables.get(symbol, path));
             self.values.version(self.position, symbol, variable)
         };
+
         for class in resolved.classify(tree, statement, reference) {
             let has_arguments = || reference.parts.iter().any(|part| !part.lists.is_empty());
             match class {

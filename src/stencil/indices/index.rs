@@ -133,8 +133,8 @@ impl Index {
             boundary_width: left.boundary_width.into_iter().chain(right.boundary_width).min(),
             source: match (self.form.as_constant(), other.form.as_constant()) {
                 (_, Some(_)) => left.source,
-                (Some(_), None) => right.source.filter(|_| factor == 1),
-                (None, None) => None,
+                (Some(_), None) if factor == 1 => right.source,
+                (_, None) => None,
             },
             origin: left.origin.or(right.origin),
         };

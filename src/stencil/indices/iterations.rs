@@ -48,7 +48,8 @@ impl<'a, 't> Iterations<'a, 't> {
     /// Keeps the iterations after the first, and omits the last one too if `omits_last` is set.
     pub(super) fn after_first(self, omits_last: bool) -> Self {
         let counter = self.values.flow.loops.loops[self.id].variables.first().and_then(|&counter| {
-            let (step, last) = (counter.step?, i64::from(omits_last));
+            let step = counter.step?;
+            let last = i64::from(omits_last);
             let (lower, upper) = if step > 0 { (step, last) } else { (last, step.checked_neg()?) };
             Some((counter.symbol, self.values.range(self.id, counter).narrowed(lower, upper)))
         });
@@ -84,7 +85,8 @@ impl<'a, 't> Iterations<'a, 't> {
                 truth.or_else(|| {
                     let (difference, accepts) = comparison.as_ref()?;
                     let mut truths = self.signs(position, difference).map(accepts);
-                    truths.next().filter(|&first| truths.all(|truth| truth == first))
+                    let first = truths.next()?;
+                    truths.all(|truth| truth == first).then_some(first)
                 })
             }
         }
@@ -124,6 +126,7 @@ impl<'a, 't> Iterations<'a, 't> {
         if !self.try_count(whole_definitions.len() / DEFINITIONS_PER_BLOCK) {
             return Vec::new();
         }
+
         let is_executed = |&position: &FlowPosition| self.is_executed(position) == Some(true);
         let certain =
             whole_definitions.iter().filter(|definition| definition.kills || is_executed(&definition.position));
@@ -137,7 +140,8 @@ impl<'a, 't> Iterations<'a, 't> {
     /// Returns whether the value that a variable gets at `definition` can reach `target` in one of these iterations.
     /// The definition is in the same iteration, or before the loop, in which case the first iteration does not count.
     pub(super) fn passes_value(&self, variable: VariableId, definition: FlowPosition, target: FlowPosition) -> bool {
-        let (header, overwrites) = (self.header(), self.overwrites(variable, None));
+        let header = self.header();
+        let overwrites = self.overwrites(variable, None);
         if definition < header {
             return self.connects(header, target, &overwrites) && !self.values.is_overwritten_in(self.id, definition);
         }
@@ -149,14 +153,18 @@ impl<'a, 't> Iterations<'a, 't> {
     /// Returns whether a path within one of these iterations leads from `from` to `to` and avoids all `barriers`, which
     /// are sorted. If `to` is the loop's header, it stands for the start of the next iteration.
     pub(super) fn connects(&self, from: FlowPosition, to: FlowPosition, barriers: &[FlowPosition]) -> bool {
-        let (control, positions) = (&self.values.flow.control, self.values.flow.positions_of(self.id));
+        let control = &self.values.flow.control;
+        let positions = self.values.flow.positions_of(self.id);
         let is_free = |start: FlowPosition, end: FlowPosition| {
             barriers.get(barriers.partition_point(|&barrier| barrier < start)).is_none_or(|&barrier| barrier >= end)
         };
-        let (first, last, header) = (control.block_of[from], control.block_of[to], control.block_of[self.header()]);
+        let first = control.block_of[from];
+        let last = control.block_of[to];
+        let header = control.block_of[self.header()];
         if first == last && from < to {
             return is_free(from + 1, to);
         }
+
         let mut visited = FixedBitSet::new();
         let mut pending = Vec::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
         while let Some(block) = pending.pop() {
@@ -192,6 +200,7 @@ impl<'a, 't> Iterations<'a, 't> {
         let position = control.blocks[block].last;
         let is_open = successors.len() < 2 || self.counter.is_none() && self.facts.is_empty();
         let choice = if is_open { None } else { values.flow.branch(values.tree, position, &successors) };
+
         let is_possible: SmallVec<[bool; 2]> = match choice {
             None => return successors,
             Some(BranchChoice::Test { outcomes, .. }) => {

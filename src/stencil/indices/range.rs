@@ -97,7 +97,8 @@ impl ValueContext<'_> {
         end: End,
         assumed: Option<(SymbolId, &Range)>,
     ) -> Option<i64> {
-        let (mut sums, mut substitution_count) = (vec![sum.clone()], 0);
+        let mut sums = vec![sum.clone()];
+        let mut substitution_count = 0;
         for (id, counter) in self.counters(position) {
             let atom = IndexAtom::Variable(counter.symbol);
             if sums.iter().all(|sum| sum.coefficient(&atom) == 0) {

@@ -42,21 +42,25 @@ impl<'t> ValueContext<'t> {
         if self.resolved.symbol(symbol).shape.is_some() || selector.is_none() && !self.is_integer(symbol) {
             return Some(atom());
         }
+
         let query_count = self.memo.query_count.get() + 1;
         self.memo.query_count.set(query_count);
         if limits::exceeds!(query_count, QUESTIONS) || limits::exceeds!(self.memo.in_progress.borrow().len(), DEPTH) {
             self.memo.abandoned_queries.borrow_mut().extend(self.memo.in_progress.borrow().iter());
             return Some(atom());
         }
-        if !self.memo.in_progress.borrow_mut().insert(key) {
+        let is_new_query = self.memo.in_progress.borrow_mut().insert(key);
+        if !is_new_query {
             // The variable depends on itself.
             return Some(atom());
         }
+
         let evaluator = Evaluator { is_exact, ..Evaluator::new(self, position) };
         let values = match selector {
+            Some(_) if self.flow.effects.changes_anywhere(symbol) => None,
             // The selector is evaluated at the start of the construct.
             Some((statement, selector)) => {
-                let start = self.flow.position(statement).filter(|_| !self.flow.effects.changes_anywhere(symbol));
+                let start = self.flow.position(statement);
                 start.and_then(|start| evaluator.assigned_values(symbol, start, selector))
             }
             None => match self.only_assignment(position, symbol) {
@@ -67,6 +71,7 @@ impl<'t> ValueContext<'t> {
         };
         self.memo.in_progress.borrow_mut().remove(&key);
         let values = values.map_or_else(atom, Rc::from);
+
         // Cache incomplete results too, or a forking chain would use the whole budget. They are valid only for the
         // current query, because a direct query may get further.
         let mut cache = self.memo.values.borrow_mut();
@@ -98,7 +103,8 @@ impl<'t> ValueContext<'t> {
         let SsaValue::Defined(definition) = self.flow.values.all[value] else { return None };
         let definition = self.flow.effects.definitions[definition];
         let is_current = self.hidden_version(position, symbol) < Some(definition.position);
-        Some(definition.position).zip(self.right_side(definition).filter(|_| is_current))
+        let right_side = self.right_side(definition)?;
+        is_current.then_some((definition.position, right_side))
     }
 
     /// Returns the use of a scalar at a position, unless the condition of a one-line IF may change it before the
@@ -111,7 +117,7 @@ impl<'t> ValueContext<'t> {
         };
         let has_action = self.tree.statements[self.flow.statements[position]].kind.action().is_some();
         let is_unclear = has_action && self.flow.effects.definitions_at(position).iter().any(is_changed);
-        self.use_index(position, variable).filter(|_| !is_unclear)
+        if is_unclear { None } else { self.use_index(position, variable) }
     }
 
     fn right_side(&self, definition: Definition) -> Option<&'t Expression> {
@@ -130,7 +136,7 @@ impl<'t> ValueContext<'t> {
         };
         let (symbol, components) = scalar_variable(self.tree, self.resolved, statement, target)?;
         let has_substring = target.parts.iter().any(|part| !part.lists.is_empty());
-        self.flow.effects.variables.get(symbol, components).filter(|_| !has_substring)
+        if has_substring { None } else { self.flow.effects.variables.get(symbol, components) }
     }
 
     /// Returns the values of a scalar that several assignments may reach, if they describe it better than an atom does.
@@ -143,17 +149,23 @@ impl<'t> ValueContext<'t> {
         if self.has_value_on_entry(symbol) && self.flow.may_read_entry_value(use_index) {
             return None;
         }
-        let (mut definitions, mut alternatives) = (Vec::new(), Vec::new());
+
+        let mut definitions = Vec::new();
+        let mut alternatives = Vec::new();
         let reaching_definitions = self.flow.reaching_at_most(use_index, VALUES)?;
         for &reaching in &reaching_definitions {
             let definition = self.flow.effects.definitions[reaching.definition];
             let Some(distance) = self.distance(use_index, reaching, false) else { continue };
             let is_carried = !distance.is_empty() || definition.position >= position;
-            let may_be_overwritten = match outermost_loop.filter(|_| is_carried) {
-                Some(id) => self.begins_in(id, hidden_version),
-                None => hidden_version >= Some(definition.position),
+            let may_be_overwritten = match outermost_loop {
+                Some(id) if is_carried => self.begins_in(id, hidden_version),
+                _ => hidden_version >= Some(definition.position),
             };
-            let right_side = self.right_side(definition).filter(|_| !may_be_overwritten)?;
+            if may_be_overwritten {
+                return None;
+            }
+
+            let right_side = self.right_side(definition)?;
             let mut values = Vec::new();
             for value in evaluator.assigned_values(symbol, definition.position, right_side)? {
                 let is_of_unknown_age = |version| self.is_in_jump_loop(version, definition.position, position);
@@ -169,6 +181,8 @@ impl<'t> ValueContext<'t> {
             definitions.push((definition.position, is_carried));
             alternatives.push(values);
         }
+
+        // Several values describe `if (u > 0) k = i - 1`, or a choice between fixed indices in a loop.
         let is_neighbour = |value: &Index| {
             evaluator.has_counter(value)
                 || value.derivation.source.is_some_and(|(source, _)| source != symbol) && value.offset() != 0
@@ -179,11 +193,15 @@ impl<'t> ValueContext<'t> {
         let is_useful = alternatives.len() == 1
             || alternatives.iter().flatten().any(is_neighbour)
             || is_chosen_in_loop && alternatives.iter().flatten().all(is_fixed);
+        if !is_useful {
+            return None;
+        }
+
         let is_excluded = |iterations: &Iterations<'_, '_>, number: usize| {
             let (definition, is_carried) = definitions[number];
             !is_carried && !iterations.passes_value(usage.variable, definition, position)
         };
-        let values = is_useful.then(|| self.join_alternatives(position, alternatives, is_excluded))?;
+        let values = self.join_alternatives(position, alternatives, is_excluded);
         (1..=VALUES).contains(&values.len()).then_some(values)
     }
 

@@ -51,6 +51,7 @@ impl ValueContext<'_> {
         if variable.is_volatile {
             return Some(position);
         }
+
         // Any procedure can change COMMON and module variables, and internal procedures can change their host's.
         let is_shared = variable.in_common || variable.use_associated || variable.is_doubtful;
         let is_input = variable.intent == Some(Intent::In);
@@ -94,7 +95,8 @@ impl ValueContext<'_> {
     }
 
     fn last_definition(&self, scalar: VariableId, limit: FlowPosition, must_assign: bool) -> Option<FlowPosition> {
-        let (ids, definitions) = (self.flow.values.definitions.items(scalar), &self.flow.effects.definitions);
+        let ids = self.flow.values.definitions.items(scalar);
+        let definitions = &self.flow.effects.definitions;
         let earlier = ids[..ids.partition_point(|&id| definitions[id].position <= limit)].iter();
         let last = earlier
             .map(|&id| definitions[id])
@@ -145,7 +147,8 @@ impl ValueContext<'_> {
 
     /// Returns whether a missing include file may assign the value that a use reads.
     pub fn may_be_set_by_missing_include(&self, use_index: usize) -> bool {
-        let (usage, includes) = (self.flow.effects.uses[use_index], self.missing_includes());
+        let usage = self.flow.effects.uses[use_index];
+        let includes = self.missing_includes();
         let Some(version) = self.version_from(usage.position, &|limit| last_up_to(includes, limit)) else {
             return false;
         };
@@ -153,6 +156,7 @@ impl ValueContext<'_> {
             Some(SsaValue::Defined(definition)) => Some(self.flow.effects.definitions[definition].position),
             Some(SsaValue::MaybeDefined(..) | SsaValue::Phi(..)) | None => None,
         };
+
         // Like any other statement, a file outside the loops around the use contributes no reads.
         let outermost = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(usage.position)).last();
         let is_near = outermost.map_or(includes[0] < usage.position, |id| self.begins_in(id, Some(version)));
@@ -188,12 +192,14 @@ impl ValueContext<'_> {
             if source.missing_includes.is_empty() || self.paper_mode {
                 return positions;
             }
+
             let lines = lines_with_missing_code(source);
             // For each source text, the end of its last statement so far.
             let mut ends: FxHashMap<u32, u32> = FxHashMap::default();
             let mut is_executing = false;
             for (position, &id) in self.flow.statements.iter_enumerated() {
-                let (kind, span) = (&self.tree.statements[id].kind, self.tree.statements[id].span);
+                let kind = &self.tree.statements[id].kind;
+                let span = self.tree.statements[id].span;
                 let base = source.texts.text_at(span.start).base;
                 let gap = ends.insert(base, span.end).unwrap_or(base)..span.start;
                 if is_executing && lines.iter().any(|line| gap.contains(line)) {
@@ -218,14 +224,17 @@ fn last_up_to(positions: &[FlowPosition], limit: FlowPosition) -> Option<FlowPos
 /// Returns the offsets of the include lines whose files are missing, and of those that lead to such lines.
 fn lines_with_missing_code(source: &Prescanned) -> Vec<u32> {
     let mut lines: Vec<u32> = source.missing_includes.iter().map(|(line, _)| line.start).collect();
-    let (mut next, mut visited_names) = (0, FxHashSet::default());
+    let mut next = 0;
+    let mut visited_names = FxHashSet::default();
     while let Some(&line) = lines.get(next) {
         next += 1;
         let included = source.texts.text_at(line);
-        let Some(name) = included.path.file_name().filter(|&name| included.base > 0 && visited_names.insert(name))
-        else {
+        let Some(name) = included.path.file_name() else { continue };
+        if included.base == 0 || visited_names.contains(name) {
             continue;
-        };
+        }
+        visited_names.insert(name);
+
         for text in source.texts.all() {
             let mentions = memchr::memmem::find_iter(&text.bytes, name.as_encoded_bytes()).map(|index| index as u32);
             let is_include = |&index: &u32| {

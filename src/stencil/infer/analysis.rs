@@ -158,7 +158,9 @@ impl Infer {
 
     /// Returns the specifications that the level selects, and those of the requested arrays.
     fn selected(&self, view: &FileView<'_>, inference: Inference, checked_file: &CheckedFile) -> Inference {
-        let (tree, texts, requested_arrays) = (view.tree(), view.texts(), &self.options.requested_arrays);
+        let tree = view.tree();
+        let texts = view.texts();
+        let requested_arrays = &self.options.requested_arrays;
         let requests = |path: &Path| requested_arrays.get(&path.canonicalize().unwrap_or_else(|_| path.into()));
         let requests = if requested_arrays.is_empty() {
             Vec::new()

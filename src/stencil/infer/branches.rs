@@ -136,8 +136,10 @@ fn withdraw_disputed(
     outcomes: &mut [&mut InferOutcome],
     analyse: &dyn Fn(&FileView<'_>) -> InferOutcome,
 ) {
-    let (primary, paper_mode) = (&views[0], outcomes[0].is_paper);
-    let (mut votes, mut statements) = (Vec::new(), BTreeSet::new());
+    let primary = &views[0];
+    let paper_mode = outcomes[0].is_paper;
+    let mut votes = Vec::new();
+    let mut statements = BTreeSet::new();
     for (view, outcome) in views.iter().zip(&*outcomes) {
         votes.push((view, proposals(view, &outcome.inference)));
         statements.extend(annotated_spans(primary, view, &outcome.inference));

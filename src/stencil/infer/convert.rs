@@ -112,7 +112,8 @@ impl ReadPattern {
         let expression = expressions.into_iter().flatten().min_by_key(|expression| expression.to_string().len())?;
         let text =
             Specification { kind, read_once, approximation, region: expression, variables: Vec::new() }.to_string();
-        let (variables, constant_names) = (Vec::new(), constant_names.clone());
+        let variables = Vec::new();
+        let constant_names = constant_names.clone();
         Some(InferredSpecification {
             text,
             variables,

@@ -93,7 +93,9 @@ impl CommentStyle {
 
     /// Returns the number of the line on which a statement starts, and the prefix of a comment above it.
     pub(crate) fn insertion_point(self, tree: &Tree, statement: StatementId) -> (u32, Vec<u8>) {
-        let (marker, texts, span) = (self.marker, &tree.source.texts, tree.statements[statement].span);
+        let marker = self.marker;
+        let texts = &tree.source.texts;
+        let span = tree.statements[statement].span;
         let text = texts.text_at(span.start);
         let number = text.line_at(span.start - text.base);
         let prefix = match tree.source.form {

@@ -125,7 +125,8 @@ impl InferredComputation {
         is_selected: impl Fn(&str) -> bool,
         replace: impl Fn(Alternatives) -> InferredSpecification,
     ) {
-        let (mut lines, mut replacements) = (std::mem::take(&mut self.specifications), Vec::new());
+        let mut lines = std::mem::take(&mut self.specifications);
+        let mut replacements = Vec::new();
         for line in &mut lines {
             let Some(operator) = &mut line.operator else { continue };
             let selected = operator.alternatives.extract_if(.., |alternatives| is_selected(alternatives.array()));
@@ -140,7 +141,8 @@ impl InferredComputation {
 
     /// Removes the specifications of some arrays, and records these arrays as unspecified for the given reason.
     fn withdraw(&mut self, reason: Reason, is_withdrawn: impl Fn(&str) -> bool) {
-        let (span, names) = (self.span, self.remove_specifications(is_withdrawn));
+        let span = self.span;
+        let names = self.remove_specifications(is_withdrawn);
         self.unspecified.extend(names.into_iter().map(|variable| UnspecifiedArray { variable, reason, span }));
     }
 

@@ -159,7 +159,8 @@ pub(super) fn with_factors_of(
         let counterpart = stated.terms.iter().find(|stated_term| derivatives(stated_term) == derivatives(term));
         term.names = counterpart.or(stated.terms.first())?.names.clone();
     }
-    let (formula, access) = (computation.formula_for(index).ok()?, computation.arrays[index].as_ref().ok()?);
+    let formula = computation.formula_for(index).ok()?;
+    let access = computation.arrays[index].as_ref().ok()?;
     (formula.verdict(access, &sum, &mut Budget::new(MAX_WEIGHT_STEPS)) == Ok(None)).then_some(sum)
 }
 

@@ -47,7 +47,9 @@ enum IndexTest {
 
 /// Returns the findings for one configuration of a file, each with the text of its statement.
 pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
-    let (tree, resolved, mut slips) = (view.tree(), view.names(), Vec::new());
+    let tree = view.tree();
+    let resolved = view.names();
+    let mut slips = Vec::new();
     for computation in
         computations(tree, resolved, &BTreeSet::new(), Request { selection: Selection::Stencils, ..Request::ALL })
     {
@@ -65,12 +67,14 @@ pub fn slip_finding(tree: &Tree, computation: &Computation, index: usize) -> Opt
     let stencil = Stencil { tree, computation, formula: computation.formula_for(index).ok()?, access };
     let budget = &mut Budget::new(MAX_SEARCH_STEPS);
     let weights = stencil.formula.weights(access, StatedNames::default()).ok()?;
+
     // Without their values, the constants of a high-order stencil separate its terms. With them, they may join terms
     // that do not belong together.
     let has_other_group = |groups: &Vec<WrittenGroup>| !groups.iter().all(near_operator::is_operator);
     let suspect_groups = |reading| weights.groups(reading, budget).filter(has_other_group);
     let readings: Vec<Vec<WrittenGroup>> =
         weights.extreme_readings().into_iter().map(suspect_groups).collect::<Option<_>>()?;
+
     // The weights of a product of masks say little about its terms.
     let is_linear =
         |group: &WrittenGroup| !group.fields.contains(&stencil.formula.samples[group.occurrences[0].element].field);
@@ -110,7 +114,8 @@ impl Stencil<'_> {
         let (tree, statement) = (self.tree, self.computation.statement);
         // Returns each name in a statement, and again each name in its subscripts.
         let names_in = |statement: StatementId| {
-            let (mut names, mut indices) = (Vec::new(), Vec::new());
+            let mut names = Vec::new();
+            let mut indices = Vec::new();
             walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
                 names.extend(reference.as_name().map(|name| name.name));
                 walk_indices(reference, &mut |index| {
@@ -119,6 +124,7 @@ impl Stencil<'_> {
             });
             (names, indices)
         };
+
         let (_, statement_indices) = names_in(statement);
         let test = |(names, indices): (Vec<Name>, Vec<Name>)| {
             let count = |names: &[Name]| names.iter().filter(|name| statement_indices.contains(name)).count();

@@ -46,7 +46,8 @@ impl Stencil<'_> {
                 Weights::sum(changed.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)))?;
             let [dimension] = weights.shifted_dimensions()[..] else { return None };
             let term = Term::from_line(&weights, dimension)?;
-            let (derivative, order) = (term.operators[0].derivative, term.operators[0].accuracy()?);
+            let derivative = term.operators[0].derivative;
+            let order = term.operators[0].accuracy()?;
             let is_gain = derivative + order > old_count + free_numbers + MIN_GAIN && (free_numbers == 0 || order > 2);
             // An odd factor, or a repair by which reads cancel, is a sign of chance.
             let is_plain = [1, 2, 4].contains(term.factor.denom()) && weights.len() >= group.merged.weights.len();

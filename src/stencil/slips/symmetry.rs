@@ -38,6 +38,7 @@ impl Stencil<'_> {
         {
             return None;
         }
+
         let repairs = |&(index, dimension, offset): &(usize, usize, i64)| {
             let mut changed = occurrences.clone();
             changed[index].offsets[dimension] = offset;
@@ -45,6 +46,7 @@ impl Stencil<'_> {
         };
         let repairs: Vec<(usize, usize, i64)> = self.moves(group).into_iter().filter(repairs).collect();
         let &(index, dimension, offset) = repairs.last()?;
+
         let message = format!("The reads of '{}' are one subscript away from being symmetric", self.access.spelling);
         let mut finding = self.finding(&rules::BROKEN_SYMMETRY, message);
         self.blame_offset(
@@ -76,9 +78,9 @@ fn is_symmetric(occurrences: &[Occurrence]) -> bool {
     let image = |mirror: Option<usize>, sign: i128| {
         let reflect = |occurrence: &Occurrence| {
             let mut offsets = occurrence.offsets.clone();
-            mirror
-                .into_iter()
-                .for_each(|dimension| offsets[dimension] = twice_middle(occurrences, dimension) - offsets[dimension]);
+            if let Some(dimension) = mirror {
+                offsets[dimension] = twice_middle(occurrences, dimension) - offsets[dimension];
+            }
             (offsets, occurrence.weight * sign)
         };
         let mut terms: Vec<(Point, Rational)> = occurrences.iter().map(reflect).collect();

@@ -91,9 +91,11 @@ impl JoinedComment {
     /// Returns the range of each specification in the comment, and its text with the keyword.
     fn specifications(&self) -> impl Iterator<Item = (Range<usize>, Vec<u8>)> {
         let keyword = &self.text[..self.text.iter().take_while(|byte| byte.is_ascii_alphabetic()).count()];
-        let (may_split, mut next) = (!is_declaration(keyword), 0);
+        let may_split = !is_declaration(keyword);
+        let mut next = 0;
         self.text.splitn(MAX_SPECIFICATIONS, move |&byte| may_split && byte == b';').map(move |part| {
-            let (is_first, end) = (next == 0, next + part.len());
+            let is_first = next == 0;
+            let end = next + part.len();
             next = end + 1;
             let part = if is_first { part } else { part.trim_ascii_start() };
             (end - part.len()..end, if is_first { part.to_vec() } else { [keyword, b" ", part].concat() })
@@ -139,9 +141,11 @@ pub fn specification_texts(comments: &[CommentText<'_>]) -> Vec<SpecificationTex
             continue;
         }
         next = end;
-        let (whole, has_own_line) = (Arc::new(whole), comments[first].has_own_line);
+        let whole = Arc::new(whole);
+        let has_own_line = comments[first].has_own_line;
         for (position, (range_in_whole, text)) in whole.specifications().enumerate() {
-            let (comments, whole) = (first..end, Arc::clone(&whole));
+            let comments = first..end;
+            let whole = Arc::clone(&whole);
             specifications.push(SpecificationText {
                 text,
                 marker,

@@ -93,7 +93,7 @@ impl RegionEnvironment<'_> {
     fn without_redundant_along(&self, interval: &Interval, dimension: usize) -> Interval {
         let usual_direction = self.default_dimensions.get(dimension).copied().flatten().map(Direction::Along);
         let is_usual = usual_direction.is_some() && interval.direction() == usual_direction;
-        interval.with_direction(Direction::Usual).filter(|_| is_usual).unwrap_or(*interval)
+        if is_usual { interval.with_direction(Direction::Usual).unwrap_or(*interval) } else { *interval }
     }
 }
 
@@ -180,7 +180,8 @@ pub fn denote_declaration(
             restrict(denotation, rank, name, environment)
         }
         Region::Sum(operands) => {
-            let (mut sum, mut schemes) = (Denotation::new(UnionNormalForm::empty(rank), 0), Vec::new());
+            let mut sum = Denotation::new(UnionNormalForm::empty(rank), 0);
+            let mut schemes = Vec::new();
             let mut seen = BTreeSet::new();
             for operand in operands {
                 let denotation = denote_declaration(operand, rank, environment, budget)?;
@@ -260,10 +261,13 @@ fn distinct_products(mut products: Vec<IntervalScheme>) -> Result<Vec<IntervalSc
 /// Returns the shortest region expression that denotes the same set as `denotation`. Returns `None` if the original
 /// expression, once expanded to a sum of products, is already minimal, or if the set is empty.
 pub fn shorter_region(denotation: &Denotation) -> Option<Region> {
-    let cover = shortest_cover(Some(&denotation.union).filter(|_| denotation.product_count > 1)?)?;
+    if denotation.product_count <= 1 {
+        return None;
+    }
+    let cover = shortest_cover(&denotation.union)?;
     let is_shorter = (cover.schemes().len() as u64) < denotation.product_count;
     let index_name = |dimension, code| denotation.names.get(&(dimension, code)).cloned();
-    is_shorter.then(|| union_to_region(&cover, &index_name)).flatten()
+    if is_shorter { union_to_region(&cover, &index_name) } else { None }
 }
 
 fn denote_constant(

@@ -83,7 +83,10 @@ pub fn merged_specifications<'t>(texts: impl IntoIterator<Item = &'t str>) -> Ve
 
 /// Returns the text of a specification with another list of arrays, or `None` if that list is empty.
 pub fn with_variables(text: &str, variables: &[&SpelledName]) -> Option<String> {
-    let (head, _) = text.rsplit_once("::").filter(|_| !variables.is_empty())?;
+    if variables.is_empty() {
+        return None;
+    }
+    let (head, _) = text.rsplit_once("::")?;
     Some(format!("{head}:: {}", Vec::from_iter(variables.iter().map(|name| name.text.as_str())).join(", ")))
 }
 
@@ -95,7 +98,8 @@ pub fn is_plain_pointed(head: &str) -> bool {
 /// Breaks a comment into lines of at most `width` characters, where possible. `&` ends each continued line and starts
 /// the next one.
 fn wrapped(mut rest: &str, width: usize) -> Vec<String> {
-    let (mut lines, mut start) = (Vec::new(), "");
+    let mut lines = Vec::new();
+    let mut start = "";
     while start.len() + rest.len() > width {
         let Some(position) = break_position(rest, width.saturating_sub(start.len() + " &".len())) else { break };
         lines.push(format!("{start}{} &", rest[..position].trim_end()));

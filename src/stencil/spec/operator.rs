@@ -121,8 +121,10 @@ impl<'a> SumParser<'a> {
             if depth == 0 && products.iter().any(|product| !product.has_array) {
                 return fail(blanks(rest)?.0, "'*' and 'value', 'interp' or 'diff' (each term needs one)");
             }
-            for product in products.iter_mut().filter(|_| is_negative == Some(true)) {
-                product.term.factor = -product.term.factor;
+            if is_negative == Some(true) {
+                for product in &mut products {
+                    product.term.factor = -product.term.factor;
+                }
             }
             sum.append(&mut products);
             input = rest;
@@ -171,7 +173,9 @@ impl<'a> SumParser<'a> {
         if input.first().is_some_and(u8::is_ascii_digit) {
             let (rest, factor) = decimal(input)?;
             return Ok((rest, vec![Product::scalar(factor, NamedFactors::default())]));
-        } else if let Some(rest) = input.strip_prefix(b"(").filter(|_| depth < MAX_DEPTH) {
+        } else if let Some(rest) = input.strip_prefix(b"(")
+            && depth < MAX_DEPTH
+        {
             let (rest, sum) = self.sum(rest, depth + 1)?;
             return Ok((expect(sign(")"), "'+', '-', '*', '/' or ')'", rest)?.0, sum));
         }

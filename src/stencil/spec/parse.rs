@@ -438,7 +438,8 @@ pub(super) fn is_reserved(word: &[u8]) -> bool {
 /// Parses the modifiers `readOnce`, `atMost` and `atLeast`. Each may occur once, and `atMost` and `atLeast` exclude
 /// each other.
 fn modifiers(mut input: Remaining<'_>) -> Parse<'_, (bool, Approximation)> {
-    let (mut read_once, mut approximation) = (false, Approximation::Exact);
+    let mut read_once = false;
+    let mut approximation = Approximation::Exact;
     loop {
         let (start, ()) = blanks(input)?;
         let (rest, modifier) = opt(word).parse(start)?;

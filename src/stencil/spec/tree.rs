@@ -218,7 +218,10 @@ pub fn union_to_short_region(
             return None;
         }
     }
-    let mut common = terms.first().filter(|_| saves)?.clone();
+    if !saves {
+        return None;
+    }
+    let mut common = terms.first()?.clone();
     for (dimension, component) in common.components.iter_mut().enumerate() {
         if terms.iter().all(|term| term.components[dimension] == *component) {
             terms.iter_mut().for_each(|term| term.components[dimension] = Component::Unconstrained);

@@ -57,9 +57,11 @@ fn named_bases(statement: &CheckedStatement<'_>) -> BTreeSet<BasedIndex> {
 
 /// Returns the change that gives some subscripts new values. Each edit has a dimension, a base and an offset.
 fn rebased(texts: &[String], mistake: Mistake, edits: &[(usize, &BasedIndex, i64)]) -> Option<NewSubscript> {
-    let (mut texts, mut indices) = (texts.to_vec(), Vec::new());
+    let mut texts = texts.to_vec();
+    let mut indices = Vec::new();
     for &(dimension, base, offset) in edits {
-        let (index, shift) = (base.with_offset(offset)?, offset.checked_sub(base.offset)?);
+        let index = base.with_offset(offset)?;
+        let shift = offset.checked_sub(base.offset)?;
         texts[dimension] =
             if mistake == Mistake::Variable { index.text()? } else { shifted_bound(&texts[dimension], shift) };
         indices.push((dimension, index));

@@ -56,7 +56,8 @@ impl<'t> SectionText<'t> {
             depth += i32::from(byte == b'(') - i32::from(byte == b')');
             (byte == b':' && depth == 0).then_some(index)
         });
-        let (first, second) = (colons.next()?, colons.next().unwrap_or(text.len()));
+        let first = colons.next()?;
+        let second = colons.next().unwrap_or(text.len());
         Some(SectionText { lower: &text[..first], upper: &text[first + 1..second], stride: &text[second..] })
     }
 

@@ -209,7 +209,8 @@ pub(super) fn left_side_changes(input: CheckInput<'_>, statement: &CheckedStatem
         let Some(replacement) = replacement else { continue };
         let changed_computation = ChangedComputation { left: Some(new_left), ..ChangedComputation::default() };
         let subscripts = [texts.clone(), new.texts];
-        let (site, span) = (ChangeSite::LeftSide, pattern.span);
+        let site = ChangeSite::LeftSide;
+        let span = pattern.span;
         changes.push(Change {
             mistake: new.mistake,
             site,
@@ -388,7 +389,8 @@ fn subscript_swaps(
     // Returns the coordinate and the text of the subscript in `dimension`, with the constant term of the one in
     // `source`.
     let with_constant_of = |dimension: usize, source: usize| {
-        let (subscript, constant) = (&subscripts[dimension], subscripts[source].constant);
+        let subscript = &subscripts[dimension];
+        let constant = subscripts[source].constant;
         let Coordinate::Relative(axis, offset) = coordinates[dimension] else { return None };
         if subscript.form != WrittenForm::Direct || subscript.constant == constant {
             return None;

@@ -225,8 +225,8 @@ fn relative_reads(
     budget: &mut Budget,
 ) -> Option<ArrayAccess> {
     budget.spend(cost_of(reads) * claims.len()).ok()?;
-    let (array, rank) =
-        (ArrayKey { symbol: SymbolId::new(0), components: Vec::new() }, reads.first()?.coordinates.len());
+    let array = ArrayKey { symbol: SymbolId::new(0), components: Vec::new() };
+    let rank = reads.first()?.coordinates.len();
     if input.paper {
         return relate_as_in_paper(&array, "", left, reads).ok();
     }
