@@ -43,6 +43,24 @@ pub(crate) const NO_COMPUTATION: &str = "The next statement contains no array co
 
 const NOT_PARSED: &str = "The specification cannot be checked, because the next statement could not be parsed";
 
+/// The reason why a specification cannot be attached to the next statement.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum AttachmentError {
+    NoStatement,
+    NotParsed,
+    NoComputation,
+}
+
+impl AttachmentError {
+    fn message(self) -> &'static str {
+        match self {
+            AttachmentError::NoStatement => "No statement follows this specification",
+            AttachmentError::NotParsed => NOT_PARSED,
+            AttachmentError::NoComputation => NO_COMPUTATION,
+        }
+    }
+}
+
 /// A specification with the statement that follows it.
 #[derive(Clone, Debug)]
 pub struct AttachedSpecification {
@@ -192,26 +210,28 @@ fn read_comment(
                 result.attached.push(attachment);
             }
             Err(reason) => {
-                let message =
-                    stranded_message(tree, resolved, next, &specification).unwrap_or_else(|| reason.to_owned());
+                let message = stranded_message(tree, resolved, next, &specification)
+                    .unwrap_or_else(|| reason.message().to_owned());
                 result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
-                result.orphans.extend((reason != NOT_PARSED).then(|| (result.findings.len() - 1, text)));
+                if reason != AttachmentError::NotParsed {
+                    result.orphans.push((result.findings.len() - 1, text));
+                }
             }
         },
     }
 }
 
 /// Checks that a specification can be attached to the line that a statement begins. Returns the last statement of the
-/// DO, FORALL or WHERE construct that it opens, if any, or else an error message.
-fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, &'static str> {
-    let Some(statement) = tree.statements.get(next) else { return Err("No statement follows this specification") };
+/// DO, FORALL or WHERE construct that it opens, if any.
+fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, AttachmentError> {
+    let Some(statement) = tree.statements.get(next) else { return Err(AttachmentError::NoStatement) };
     if let StatementKind::Unparsed(_) = statement.kind {
-        return Err(NOT_PARSED);
+        return Err(AttachmentError::NotParsed);
     }
     let may_read =
         |statement: &Statement| assignment_of(&statement.kind).is_some() || has_specifiable_operands(&statement.kind);
     let is_attached = tree.statements[next..statements_on_line(tree, next).end].iter().any(may_read);
-    is_attached.then(|| construct_end(tree, next)).ok_or(NO_COMPUTATION)
+    if is_attached { Ok(construct_end(tree, next)) } else { Err(AttachmentError::NoComputation) }
 }
 
 /// Returns the last statement of the construct that `opening` begins, or `None` unless a specification above that

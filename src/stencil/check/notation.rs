@@ -59,7 +59,7 @@ fn named_index_text(names: &ConstantNames, dimension: usize, code: i64) -> Strin
 }
 
 /// Formats a set of indices as `(-1..1, 0) and (0, -1..1)`, with `any` for an unconstrained dimension.
-pub(super) fn union_text(union: &UnionNormalForm<IntegerSet>, names: &ConstantNames) -> String {
+fn union_text(union: &UnionNormalForm<IntegerSet>, names: &ConstantNames) -> String {
     let boxes: Vec<String> = union.schemes().iter().take(MAX_BOXES).map(|scheme| box_text(scheme, names)).collect();
     let omitted_count = union.schemes().len() - boxes.len();
     match (boxes.len(), omitted_count) {

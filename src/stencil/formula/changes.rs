@@ -28,8 +28,8 @@ pub struct TokenEdit {
     pub span: Span,
     /// The text that replaces the span, unless there is no simple one.
     pub replacement: Option<String>,
-    /// The label of the span: `should be '-'`.
-    pub label: String,
+    /// The correction as the words after "should": `be '-'`.
+    pub correction: String,
     /// The change as a clause: `'6' is changed to '8'`.
     pub clause: String,
     /// Whether the edit negates a whole term, and does not change a written sign, number or name.
@@ -153,10 +153,10 @@ impl Formula {
 
         let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
         let is_written = |sign: u8, origin: u32| source.texts.bytes(Span::new(origin, origin + 1)) == [sign];
-        let sign_edit = |origin: u32, replacement: String, label, clause| TokenEdit {
+        let sign_edit = |origin: u32, replacement: String, correction, clause| TokenEdit {
             span: Span::new(origin, origin + 1),
             replacement: Some(replacement),
-            label,
+            correction,
             clause,
             negates_term: false,
         };
@@ -164,12 +164,12 @@ impl Formula {
             // A unary minus, as in `b(i) = -a(i)`, is removed and does not become a plus.
             [.., (b'=' | b'(' | b',', _), (b'-', origin)] if !is_sum && is_written(b'-', origin) => {
                 let clause = format!("the '-' before {name} is removed");
-                Some(sign_edit(origin, String::new(), "should not be here".to_owned(), clause))
+                Some(sign_edit(origin, String::new(), "not be here".to_owned(), clause))
             }
             [.., (sign @ (b'+' | b'-'), origin)] if !is_sum && is_written(sign, origin) => {
                 let (old, new) = if sign == b'+' { ('+', '-') } else { ('-', '+') };
                 let clause = format!("the '{old}' before {name} is changed to '{new}'");
-                Some(sign_edit(origin, new.to_string(), format!("should be '{new}'"), clause))
+                Some(sign_edit(origin, new.to_string(), format!("be '{new}'"), clause))
             }
             _ => {
                 let negation = if is_sum { format!("-({text})") } else { format!("-{text}") };
@@ -177,7 +177,7 @@ impl Formula {
                 Some(TokenEdit {
                     span: node.span,
                     replacement,
-                    label: "should be negated".to_owned(),
+                    correction: "be negated".to_owned(),
                     clause: format!("{name} is negated"),
                     negates_term: true,
                 })
@@ -214,7 +214,7 @@ fn name_edit(span: Span, old: &str, name: &str, power: i32) -> Option<TokenEdit>
     Some(TokenEdit {
         span,
         replacement: if lacks_subscripts { None } else { Some(new) },
-        label: format!("should be {shown}"),
+        correction: format!("be {shown}"),
         clause: format!("'{old}' is changed to {shown}"),
         negates_term: false,
     })
@@ -247,7 +247,7 @@ fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
     Some(TokenEdit {
         span,
         replacement,
-        label: format!("should be {new_text}"),
+        correction: format!("be {new_text}"),
         clause: format!("'{text}' is changed to {new_text}"),
         negates_term: false,
     })

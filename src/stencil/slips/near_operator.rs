@@ -36,6 +36,7 @@ impl Stencil<'_> {
         {
             return None;
         }
+
         let old_count = if let [dimension] = shifted_dimensions[..] {
             condition_count(weights, dimension)?
         } else {
@@ -59,6 +60,7 @@ impl Stencil<'_> {
             finding.add_table(weight_table(&[("code", weights), ("operator", repaired)]));
             finding
         };
+
         for (index, dimension, offset) in self.moves(group) {
             // The mirror image of the read may have the same slip.
             let old_offset = occurrences[index].offsets[dimension];
@@ -66,8 +68,13 @@ impl Stencil<'_> {
                 other.offsets[dimension] == -old_offset
                     && [other.weight, -other.weight].contains(&occurrences[index].weight)
             };
-            let image = occurrences.iter().position(is_image).filter(|_| old_offset > 0).map(|image| (image, -offset));
-            for moves in [vec![(index, offset)]].into_iter().chain(image.map(|image| vec![(index, offset), image])) {
+            let mut candidates = vec![vec![(index, offset)]];
+            if old_offset > 0
+                && let Some(image) = occurrences.iter().position(is_image)
+            {
+                candidates.push(vec![(index, offset), (image, -offset)]);
+            }
+            for moves in candidates {
                 let mut changed = occurrences.clone();
                 moves.iter().for_each(|&(index, offset)| changed[index].offsets[dimension] = offset);
                 let Some((operator, repaired)) = improved(&changed, 0) else { continue };
@@ -80,6 +87,7 @@ impl Stencil<'_> {
                 return Some(finding);
             }
         }
+
         rescalings(occurrences, weights).into_iter().find_map(|(changed, is_sign)| {
             let (operator, repaired) = improved(&changed, u32::from(!is_sign))?;
             let mut finding = finding(if is_sign { "sign" } else { "number" }, &operator, &repaired);
@@ -128,7 +136,7 @@ impl Stencil<'_> {
         };
         let (formula, source) = (&self.formula.formula, &self.tree.source);
         let edit = formula.repairs(error).into_iter().find_map(|change| formula.edit(change, source))?;
-        finding.blame(Location::from_span(&source.texts, edit.span), edit.label.replacen("should", "may have to", 1));
+        finding.blame(Location::from_span(&source.texts, edit.span), format!("may have to {}", edit.correction));
         Some(())
     }
 }

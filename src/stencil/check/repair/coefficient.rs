@@ -94,7 +94,7 @@ pub(crate) fn attach_coefficient_hint(input: CheckInput<'_>, edit: &TokenEdit, f
     let location = Location::from_span(&input.scopes.tree.source.texts, edit.span);
     let place =
         if finding.location.encloses(&location) { String::new() } else { format!(" in line {}", location.start.line) };
-    finding.blame(location.clone(), edit.label.clone());
+    finding.blame(location.clone(), format!("should {}", edit.correction));
     finding.suggestions.extend(edit.replacement.clone().map(|replacement| Suggestion { location, replacement }));
     finding.has_other_repairs = true;
     finding.add_remark(format!("The code matches the specification if {}{place}", edit.clause));
