@@ -261,7 +261,7 @@ impl Config {
     fn or(self, other: Config) -> Config {
         let is_overridden = |rule_name: &Located<String>| {
             let rule = RULES.find(&rule_name.value);
-            rule.is_some() && self.rules.keys().any(|own_name| RULES.find(&own_name.value) == rule)
+            rule.is_some() && self.rules.keys().any(|configured_name| RULES.find(&configured_name.value) == rule)
         };
         let mut rules: RuleTable = other.rules.into_iter().filter(|(rule_name, _)| !is_overridden(rule_name)).collect();
         rules.extend(self.rules);

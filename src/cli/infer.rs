@@ -269,7 +269,7 @@ impl InferTask {
         outcome: &mut FileOutcome<InferenceCounts>,
     ) -> anyhow::Result<()> {
         let path = view.path();
-        let mut own_edit = self.edit(view, path, view.bytes(), &result.insertions)?;
+        let mut root_edit = self.edit(view, path, view.bytes(), &result.insertions)?;
         if !result.blocking_rules.is_empty() {
             let codes = result.blocking_rules.join(", ");
             let advice = if self.upkeep.is_none() { "; --update rewrites those that the code contradicts" } else { "" };
@@ -277,9 +277,9 @@ impl InferTask {
                 "'{}' was not modified: its specifications have errors ({codes}){advice}",
                 path.display()
             ));
-            own_edit = FileEdit { new: own_edit.old.clone(), changed_claims: Vec::new(), ..own_edit };
+            root_edit = FileEdit { new: root_edit.old.clone(), changed_claims: Vec::new(), ..root_edit };
         }
-        self.write_or_defer(own_edit, !view.project().includers(path).is_empty(), outcome)?;
+        self.write_or_defer(root_edit, !view.project().includers(path).is_empty(), outcome)?;
         for IncludedInsertions { path, bytes, insertions } in
             result.included.iter().filter(|_| self.mode != InferMode::Filter)
         {

@@ -373,8 +373,9 @@ impl SettingsMerge<'_> {
     ) -> anyhow::Result<Vec<&'static Rule>> {
         let setting = setting.as_ref().filter(|_| key != "select" || flags.is_empty());
         if setting.is_some() || !flags.is_empty() {
-            let texts =
-                setting.map(|own| own.as_ref().map(|list| list.iter().map(|item| item.value.clone()).collect()));
+            let texts = setting.map(|optional_list| {
+                optional_list.as_ref().map(|list| list.iter().map(|item| item.value.clone()).collect())
+            });
             self.list(key, flags.to_vec(), texts, |text| toml_string(text));
         }
         let Some(setting) = setting else { return Ok(Vec::new()) };

@@ -72,10 +72,10 @@ impl NarrowingArguments {
         let read_base = |name| -> anyhow::Result<BaseVersion> {
             let revision = revision::read_base(name, first, current.as_ref())
                 .with_context(|| format!("cannot compare with '{name}'"))?;
-            let own_settings = settings.for_base(&revision, named_paths, flags, config);
+            let base_settings = settings.for_base(&revision, named_paths, flags, config);
             let has_same_settings =
-                own_settings.to_toml() == settings.to_toml() && own_settings.source.build == settings.source.build;
-            Ok(BaseVersion { source: revision.source_options(&own_settings.source), revision, has_same_settings })
+                base_settings.to_toml() == settings.to_toml() && base_settings.source.build == settings.source.build;
+            Ok(BaseVersion { source: revision.source_options(&base_settings.source), revision, has_same_settings })
         };
         let base = self.since.as_deref().or(self.staged.then_some("HEAD")).map(read_base).transpose()?;
         settings.known_findings = Arc::new(KnownFindings { baseline, base, current });

@@ -34,7 +34,9 @@ fn code_block(example: Example) -> String {
 fn correction(rule: &Rule) -> String {
     let change = match (rule.bad_example, rule.good_example) {
         (Example::File(bad), Example::File(good)) => Some(diff(bad, good, 1)),
-        (Example::Versions { before, after: bad }, Example::Versions { before: own, after: good }) if before == own => {
+        (Example::Versions { before, after: bad }, Example::Versions { before: good_before, after: good })
+            if before == good_before =>
+        {
             Some(diff(bad, good, 1))
         }
         _ => None,

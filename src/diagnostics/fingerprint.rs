@@ -69,11 +69,11 @@ pub fn enclosing_unit(finding: &Finding, texts: &SourceTexts) -> Option<String> 
 }
 
 /// Like [`enclosing_unit`], for the item with an index.
-pub fn unit_around(plain: &PlainText, own_index: usize) -> Option<String> {
+pub fn unit_around(plain: &PlainText, item_index: usize) -> Option<String> {
     let mut ended_count = 0;
-    for (index, item) in plain.items[..=own_index].iter().enumerate().rev() {
+    for (index, item) in plain.items[..=item_index].iter().enumerate().rev() {
         match unit_boundary(item) {
-            Some(UnitBoundary::End) if index < own_index => ended_count += 1,
+            Some(UnitBoundary::End) if index < item_index => ended_count += 1,
             Some(UnitBoundary::Start(name)) if ended_count == 0 => return Some(name),
             Some(UnitBoundary::Start(_)) => ended_count -= 1,
             Some(UnitBoundary::End) | None => {}

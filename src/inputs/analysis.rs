@@ -120,7 +120,7 @@ impl Analysis for Inputs {
             context,
             externals: &self.program.externals,
             tree: view.tree(),
-            own_code: &file_code,
+            analysed_code: &file_code,
             by_path: RefCell::default(),
             by_external: RefCell::default(),
         };
@@ -140,15 +140,15 @@ struct ProjectCode<'c> {
     externals: &'c ExternalProcedures,
     /// The file of the main programs.
     tree: &'c Tree,
-    own_code: &'c Arc<FileCode>,
+    analysed_code: &'c Arc<FileCode>,
     by_path: RefCell<FxHashMap<String, Option<Arc<FileCode>>>>,
     by_external: RefCell<FxHashMap<String, Vec<Arc<FileCode>>>>,
 }
 
 impl Sources for ProjectCode<'_> {
     fn code_for_path(&self, path: &str) -> Option<Arc<FileCode>> {
-        if path == self.own_code.path {
-            return Some(Arc::clone(self.own_code));
+        if path == self.analysed_code.path {
+            return Some(Arc::clone(self.analysed_code));
         }
         let find = || self.context.summaries.file_summary(Path::new(path));
         self.by_path.borrow_mut().entry(path.to_owned()).or_insert_with(find).clone()

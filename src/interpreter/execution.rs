@@ -377,7 +377,9 @@ impl<'e> OutputPair<'e> {
         let mut pairs = Vec::from_iter(in_step.map(|(old, new)| OutputPair { old: Some(old), new: Some(new) }));
         let (old, new) = (&old[pairs.len()..], &new[pairs.len()..]);
         let mut unpaired: FxHashMap<u64, &Output> = old.iter().map(|output| (output.element.key, output)).collect();
-        pairs.extend(new.iter().map(|own| OutputPair { old: unpaired.remove(&own.element.key), new: Some(own) }));
+        pairs.extend(
+            new.iter().map(|output| OutputPair { old: unpaired.remove(&output.element.key), new: Some(output) }),
+        );
         let only_old = old.iter().filter(|output| unpaired.contains_key(&output.element.key));
         pairs.extend(only_old.map(|output| OutputPair { old: Some(output), new: None }));
         pairs

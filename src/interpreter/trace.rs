@@ -124,12 +124,16 @@ impl Traces {
 
     /// Returns the origin of a value that depends on reals, but keeps its value when these change a little.
     pub(crate) fn discretise(&mut self, operands: [Trace; 2]) -> Trace {
-        if operands.iter().all(|&own| self.is_constant(own)) { Trace::NONE } else { self.add(Step::Join, operands) }
+        if operands.iter().all(|&operand| self.is_constant(operand)) {
+            Trace::NONE
+        } else {
+            self.add(Step::Join, operands)
+        }
     }
 
     /// Returns the origin of the outcome of a comparison of reals. See [`Step::Comparison`] for `change`.
     pub(crate) fn compare(&mut self, operands: [Trace; 2], change: f64) -> Trace {
-        if operands.iter().all(|&own| self.is_constant(own)) {
+        if operands.iter().all(|&operand| self.is_constant(operand)) {
             Trace::NONE
         } else {
             self.add(Step::Comparison(change), operands)
@@ -149,7 +153,7 @@ impl Traces {
         let (mut depends, mut comparisons) = (vec![false; self.nodes.len()], Vec::new());
         for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1) {
             let count = if step.site().is_some() { 1 } else { 2 };
-            let is_dependent = is_source(step) || operands[..count].iter().any(|own| depends[own.0 as usize]);
+            let is_dependent = is_source(step) || operands[..count].iter().any(|operand| depends[operand.0 as usize]);
             match step {
                 Step::Comparison(_) if is_dependent && comparisons.len() < limit => {
                     comparisons.push(Trace(index as u32))
@@ -171,7 +175,7 @@ impl Traces {
                 (Step::RealStore(..) | Step::Statement(_), [value, _]) => {
                     pending.extend((value != Trace::NONE).then_some(value))
                 }
-                (_, operands) => pending.extend(operands.into_iter().filter(|&own| own != Trace::NONE)),
+                (_, operands) => pending.extend(operands.into_iter().filter(|&operand| operand != Trace::NONE)),
             }
         }
         false

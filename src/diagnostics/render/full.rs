@@ -117,11 +117,12 @@ fn annotation(mark: &MarkedRange) -> Annotation<'_> {
 /// is added as a mark if no mark is in its file or no mark is primary.
 fn excerpts(texts: &SourceTexts, finding: &Finding) -> Vec<Excerpt> {
     let is_primary = !finding.marks.iter().any(|mark| mark.is_primary);
-    let own_mark = Mark { location: finding.location.clone(), label: String::new(), is_primary };
-    let (path, lines) = (&own_mark.location.path, own_mark.location.start.line..=own_mark.location.end.line);
+    let finding_mark = Mark { location: finding.location.clone(), label: String::new(), is_primary };
+    let (path, lines) =
+        (&finding_mark.location.path, finding_mark.location.start.line..=finding_mark.location.end.line);
     let is_at_finding = |mark: &Mark| mark.location.path == *path && lines.contains(&mark.location.start.line);
     let is_shown = finding.marks.iter().any(is_at_finding);
-    let marks: Vec<&Mark> = finding.marks.iter().chain((is_primary || !is_shown).then_some(&own_mark)).collect();
+    let marks: Vec<&Mark> = finding.marks.iter().chain((is_primary || !is_shown).then_some(&finding_mark)).collect();
     // A file that is included twice has two texts.
     let mut seen_paths = HashSet::new();
     let mut texts: Vec<&SourceText> =

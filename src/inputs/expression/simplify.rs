@@ -123,7 +123,7 @@ impl Simplifier<'_> {
             disjuncts.iter().map(|disjunct| self.satisfying_ranges(disjunct)).collect();
         let mut operands: Vec<Option<DataExpression>> = disjuncts.iter().cloned().map(Some).collect();
         for (index, term_ranges) in ranges.iter().enumerate() {
-            let Some((term, own_ranges)) = term_ranges else { continue };
+            let Some((term, these_ranges)) = term_ranges else { continue };
             let has_same_term = |position: usize| match &ranges[position] {
                 Some((other_term, other_ranges)) if other_term == term => Some((position, other_ranges)),
                 _ => None,
@@ -144,9 +144,9 @@ impl Simplifier<'_> {
                 }
             }
             let covers = |other_ranges: &Ranges| {
-                own_ranges
-                    .iter()
-                    .all(|own_range| other_ranges.iter().any(|range| range.0 <= own_range.0 && own_range.1 <= range.1))
+                these_ranges.iter().all(|this_range| {
+                    other_ranges.iter().any(|range| range.0 <= this_range.0 && this_range.1 <= range.1)
+                })
             };
             if siblings
                 .iter()

@@ -126,11 +126,11 @@ impl Connections {
         let mut merged = self.clone();
         if self.units != other.units {
             for &unit in other.units.keys().chain(self.units.keys().filter(|unit| !other.units.contains_key(unit))) {
-                let (own_sources, other_sources) = (self.sources(unit), other.sources(unit));
-                if own_sources != other_sources && !other_sources.is_subset(&own_sources) {
-                    let is_covered = own_sources.is_subset(&other_sources);
+                let (these_sources, other_sources) = (self.sources(unit), other.sources(unit));
+                if these_sources != other_sources && !other_sources.is_subset(&these_sources) {
+                    let is_covered = these_sources.is_subset(&other_sources);
                     let merged_sources =
-                        if is_covered { other_sources } else { Rc::new(&*own_sources | &*other_sources) };
+                        if is_covered { other_sources } else { Rc::new(&*these_sources | &*other_sources) };
                     Rc::make_mut(&mut merged.units).insert(unit, merged_sources);
                 }
             }

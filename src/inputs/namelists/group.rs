@@ -144,7 +144,7 @@ impl GroupMember {
             (self.data_type, self.components) = (None, Vec::new());
         }
         self.data_type =
-            self.data_type.zip(other.data_type).and_then(|(own_type, other_type)| common_type(own_type, other_type));
+            self.data_type.zip(other.data_type).and_then(|(this_type, other_type)| common_type(this_type, other_type));
         for (bounds, other_bounds) in self.bounds.iter_mut().zip(&other.bounds) {
             *bounds = bounds.zip(*other_bounds).map(|(left, right)| (left.0.min(right.0), left.1.max(right.1)));
         }

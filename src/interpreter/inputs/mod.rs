@@ -209,7 +209,7 @@ impl Inputs {
         let text = usize::try_from(value).ok().and_then(|index| known.get(index));
         let count = if self.scenario.stress == Some(Stress::LargeValues) { length as u64 } else { 4 };
         let letters = || (0..count).map(|position| letter(mix(key, position))).collect();
-        let mut text: Vec<u8> = text.map_or_else(letters, |own| own.to_vec());
+        let mut text: Vec<u8> = text.map_or_else(letters, |string| string.to_vec());
         if self.scenario.reals == Reals::Signed && !mix(self.scenario.real_seed, key).is_multiple_of(3) {
             text.insert(0, b' ');
         }

@@ -46,8 +46,8 @@ impl Adjustments {
     }
 
     pub(crate) fn apply(&self, variable: u64, position: i32, number: Number) -> Number {
-        self.0.get(&variable).map_or(number, |own| {
-            Number::from_float(own.factor * number.float + own.shift + own.slope * f64::from(position))
+        self.0.get(&variable).map_or(number, |repair| {
+            Number::from_float(repair.factor * number.float + repair.shift + repair.slope * f64::from(position))
         })
     }
 }
@@ -60,7 +60,7 @@ impl Traces {
             match *self.node(queue[next]) {
                 (Step::Comparison(change), operands) => repairs.extend(self.newton_steps(operands, change)),
                 (Step::Join | Step::Selection, operands) => {
-                    queue.extend(operands.into_iter().filter(|&own| own != Trace::NONE))
+                    queue.extend(operands.into_iter().filter(|&operand| operand != Trace::NONE))
                 }
                 (Step::Statement(_), [value, _]) if value != Trace::NONE => queue.push(value),
                 _ => {}
@@ -103,13 +103,15 @@ impl Traces {
 fn newton_step(samples: &[(Sample, f64)], change: f64) -> Option<(f64, Repair)> {
     /// The merit of a scalar over an array. A scalar beside an array is usually a limit.
     const SCALAR_MERIT: f64 = 4.0;
-    let sum = |term: &dyn Fn(&Sample, f64) -> f64| samples.iter().map(|(sample, own)| term(sample, *own)).sum::<f64>();
+    let sum = |term: &dyn Fn(&Sample, f64) -> f64| {
+        samples.iter().map(|(sample, derivative)| term(sample, *derivative)).sum::<f64>()
+    };
     let &(sample, largest) = samples.iter().max_by(|one, other| one.1.abs().total_cmp(&other.1.abs()))?;
     let (total, unchanged) =
-        (sum(&|_, own| own), Repair { variable: sample.variable, factor: 1.0, shift: 0.0, slope: 0.0 });
+        (sum(&|_, derivative| derivative), Repair { variable: sample.variable, factor: 1.0, shift: 0.0, slope: 0.0 });
     let repair = if total.abs() < 0.1 * largest.abs() {
         // The comparison is one of neighbours, so the array must ascend or descend everywhere.
-        let slope = change / sum(&|sample, own| own * f64::from(sample.position));
+        let slope = change / sum(&|sample, derivative| derivative * f64::from(sample.position));
         Repair { slope: slope + sample.value.abs().clamp(1.0, 4.0).copysign(slope), ..unchanged }
     } else {
         // A value that only has to be small keeps its sign.

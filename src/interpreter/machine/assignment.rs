@@ -75,8 +75,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             W::observe(self, Event::WholeAssignment(id));
             let shape = self.shape(view);
             // An invented array is meant to conform, unless the statement changes its size on purpose.
-            let mut conforms = |(&own, &other)| {
-                let difference = self.forms.difference(own, other);
+            let mut conforms = |(&extent, &other)| {
+                let difference = self.forms.difference(extent, other);
                 difference.value == 0 || !slot.is_reassociated && difference.form.has_terms() && other.form.has_terms()
             };
             if view.type_ == type_ && shape.iter().zip(value.shape()).all(&mut conforms) {

@@ -98,7 +98,8 @@ impl<'p> Callee<'p> {
                 name: entity.name(),
                 intent: symbol.intent,
                 is_array: symbol.shape.is_some(),
-                is_used: effects.is_none_or(|own| own.is_incomplete || own.used_locals.contains(&entity.id)),
+                is_used: effects
+                    .is_none_or(|effects| effects.is_incomplete || effects.used_locals.contains(&entity.id)),
                 may_change,
                 may_be_allocated,
             }
@@ -153,7 +154,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 .map(|part| self.file.text(part.name.name));
             let is_undeclared = matches!(&actual.referent, Referent::Value(value) if value.type_() == Type::Unknown);
             let undeclared_part =
-                argument.reference().map(|own| &own.parts[..]).filter(|_| is_variable && is_undeclared);
+                argument.reference().map(|reference| &reference.parts[..]).filter(|_| is_variable && is_undeclared);
             actuals.push(Actual {
                 keyword,
                 name,
@@ -329,9 +330,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 self.describe(&actual.referent).is_some_and(|(_, rank)| rank > 0) && self.is_present(&actual.referent);
             let view = is_array.then(|| self.view_of(&actual.referent)).transpose()?;
             if let Some(view) = &view {
-                let own_shape = self.shape(view);
-                self.require_conformance(&shape, &own_shape)?;
-                (shape, length) = (own_shape, view.length());
+                let argument_shape = self.shape(view);
+                self.require_conformance(&shape, &argument_shape)?;
+                (shape, length) = (argument_shape, view.length());
             }
             views.push(view);
         }
@@ -406,8 +407,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if signature.key() != body.key() {
             let mut frame = Frame { unit: Some(body.id), ..Frame::without_unit(body.file) };
             for declared in dummies.into_iter().chain(signature.result()) {
-                if let Some(own) = body.declared(declared.name()) {
-                    frame.slots.insert(own.id, self.slot_of(declared.id)?);
+                if let Some(in_body) = body.declared(declared.name()) {
+                    frame.slots.insert(in_body.id, self.slot_of(declared.id)?);
                 }
             }
             self.enter(frame);
@@ -476,8 +477,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let default = self.component(fresh, position)?;
             for index in 0..view.length() {
                 let slot = self.component_of_element(view, index, position)?;
-                let Slot { storage, declared_type, view: own_view, .. } = self.memory.slots[slot].clone();
-                match (storage, declared_type, own_view) {
+                let Slot { storage, declared_type, view: component_view, .. } = self.memory.slots[slot].clone();
+                match (storage, declared_type, component_view) {
                     // The standard makes such a pointer undefined, but compilers keep it and programs rely on that.
                     (Storage::Pointer, ..) if !component.declaration.is_nullified => {}
                     (Storage::Allocatable | Storage::Pointer, ..) => {
@@ -486,8 +487,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     _ if component.declaration.is_initialised() => {
                         self.assign_referent(Referent::Whole(slot), Referent::Whole(default))?
                     }
-                    (_, Type::Derived(inner), Some(own_view)) => {
-                        self.nested(|machine| machine.reset_objects(&own_view, inner))?
+                    (_, Type::Derived(inner), Some(component_view)) => {
+                        self.nested(|machine| machine.reset_objects(&component_view, inner))?
                     }
                     _ => {}
                 }
@@ -562,8 +563,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             } else {
                 vec![(needed, size)]
             };
-            for (own, given) in sizes {
-                self.require_order(own, given, || {
+            for (required, given) in sizes {
+                self.require_order(required, given, || {
                     format!("'{}' needs {} elements, but its argument has {}", dummy.name(), needed.value, size.value)
                 })?;
             }

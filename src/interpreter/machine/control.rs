@@ -131,8 +131,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         while let Some(mut construct) = open.pop_if(|construct| construct.last == finished) {
             (self.statement, self.control) = (construct.first, construct.controls[1]);
             self.selectors.clear();
-            let iteration =
-                construct.iteration.as_mut().filter(|own| !W::ends_loop(self, construct.iterations, own.length()));
+            let iteration = construct
+                .iteration
+                .as_mut()
+                .filter(|iteration| !W::ends_loop(self, construct.iterations, iteration.length()));
             if iteration.map_or(Ok(false), |iteration| self.next_iteration(iteration))? {
                 construct.iterations = construct.iterations.saturating_add(1);
                 let body = construct.first + 1;
@@ -379,9 +381,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             best = best.into_iter().chain(distance.map(|distance| (distance, header))).min();
         }
         let Some((_, header)) = best else { return Ok(Flow::Jump(construct.last)) };
-        let own_name =
+        let selector_name =
             if let ExpressionKind::Reference(reference) = &selector.selector.kind { reference.as_name() } else { None };
-        if let Some(name) = selector.name.or(own_name) {
+        if let Some(name) = selector.name.or(selector_name) {
             self.associate_name(header, name.name, &referent)?;
         }
         self.begin_statement(header).map(|()| Flow::After(header))
@@ -407,7 +409,7 @@ pub(crate) fn leaving_flow(tree: &Tree, id: StatementId) -> Option<Flow> {
     let kind = tree.statements[id].kind.executed_statement();
     let (StatementKind::Cycle(name) | StatementKind::Exit(name)) = kind else { return None };
     let is_meant = |construct: &&Construct| match name {
-        Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|own| own.name == name.name),
+        Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|label| label.name == name.name),
         None => construct.kind == ConstructKind::Do,
     };
     Some(Flow::Leave(tree.constructs_around(id).find(is_meant)?.headers[0], matches!(kind, StatementKind::Cycle(_))))

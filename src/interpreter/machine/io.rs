@@ -61,7 +61,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 _ => None,
             }
         });
-        let own_groups = groups.flatten().filter(|group| group.name.is_some_and(|name| name.name == symbol.name));
-        matches!(symbol.kind, SymbolKind::Namelist).then(|| own_groups.flat_map(|group| &group.entities).collect())
+        let named_groups = groups.flatten().filter(|group| group.name.is_some_and(|name| name.name == symbol.name));
+        matches!(symbol.kind, SymbolKind::Namelist).then(|| named_groups.flat_map(|group| &group.entities).collect())
     }
 }

@@ -173,7 +173,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let Some(indices) = remaining.next() else { return Ok(false) };
                 self.set_indices(&indices);
                 for (symbol, is_initialised) in self.private_variables(header) {
-                    let Some(&(_, Some(outer))) = hidden.iter().rfind(|(own, _)| *own == symbol) else { continue };
+                    let Some(&(_, Some(outer))) = hidden.iter().rfind(|(candidate, _)| *candidate == symbol) else {
+                        continue;
+                    };
                     let outer = self.view_of(&Referent::Whole(outer))?;
                     let view = self.new_view(outer.type_, &outer.bounds())?;
                     if is_initialised {

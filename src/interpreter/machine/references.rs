@@ -80,7 +80,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         (1..=parts.len()).rev().find_map(|count| {
             self.refer_up_to(&parts[..count], true)
                 .ok()
-                .filter(|own| matches!(own, Referent::Whole(_) | Referent::Part(_)))
+                .filter(|referent| matches!(referent, Referent::Whole(_) | Referent::Part(_)))
         })
     }
 

@@ -33,8 +33,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.not_modelled(format!("the use of '{}' outside its procedure", entity.name()));
             };
             self.nested(|machine| {
-                let is_own = std::mem::replace(&mut machine.frame, frame) == frame;
-                if is_own { machine.local_slot(entity) } else { machine.slot_of(id) }
+                let is_local = std::mem::replace(&mut machine.frame, frame) == frame;
+                if is_local { machine.local_slot(entity) } else { machine.slot_of(id) }
             })?
         };
         self.frames[self.frame].slots.insert(id, slot);
@@ -154,8 +154,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             StatementKind::Common(groups) => Some(groups),
             _ => None,
         });
-        let own_groups = groups.flatten().filter(|group| group.name.map_or("", |name| file.text(name.name)) == block);
-        for member in own_groups.flat_map(|group| &group.entities) {
+        let block_groups = groups.flatten().filter(|group| group.name.map_or("", |name| file.text(name.name)) == block);
+        for member in block_groups.flat_map(|group| &group.entities) {
             let symbol = file.names.find(entity.symbol().scope, member.name.name).map(|id| file.names.symbol(id));
             let Some(size) = symbol.and_then(Symbol::byte_size) else {
                 return self.not_modelled(format!("the size of '{}' in COMMON", file.text(member.name.name)));
@@ -249,7 +249,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let derived = self.program.derived_type(self.file, self.scope(), self.file.text(name.name));
                 return derived.map_or_else(
                     || W::missing_type(self, self.file.text(name.name)),
-                    |own| Ok(Type::Derived(own.key())),
+                    |definition| Ok(Type::Derived(definition.key())),
                 );
             }
             TypeSpecKind::ClassStar | TypeSpecKind::TypeStar => return Ok(Type::Unknown),
@@ -383,9 +383,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                         return machine.not_modelled("a substring in DATA");
                     }
                     let applies = W::takes_initial_value(machine, view.address(0));
-                    let own_values = Vec::from_iter(values.by_ref().take(view.length()));
+                    let object_values = Vec::from_iter(values.by_ref().take(view.length()));
                     if applies {
-                        machine.initialise_all(&view, &Operand::vector(own_values, view.type_))
+                        machine.initialise_all(&view, &Operand::vector(object_values, view.type_))
                     } else {
                         Ok(())
                     }
@@ -441,26 +441,30 @@ fn equivalence_owner(entity: Entity<'_>) -> Option<Entity<'_>> {
     let unit = symbol.is_equivalenced.then(|| entity.owner())??;
     let mut sets: Vec<(StatementId, &[Reference])> = Vec::new();
     for &id in unit.statements() {
-        if let StatementKind::Equivalence(own) = &file.tree.statements[id].kind {
-            sets.extend(own.iter().map(|set| (id, &set[..])));
+        if let StatementKind::Equivalence(listed) = &file.tree.statements[id].kind {
+            sets.extend(listed.iter().map(|set| (id, &set[..])));
         }
     }
     let has = |objects: &[Reference], name: Name| objects.iter().any(|object| object.parts[0].name.name == name);
     let &(id, objects) = sets.iter().find(|(_, objects)| has(objects, symbol.name))?;
     let member = |object: &Reference| {
         let member = Entity { file, id: file.names.symbol_at(id, object.parts[0].name.name)? };
-        let (own, bounds) = (member.symbol(), member.symbol().shape.iter().flat_map(|shape| &shape.bounds));
+        let (declared, bounds) = (member.symbol(), member.symbol().shape.iter().flat_map(|shape| &shape.bounds));
         let subscripts = object.arguments().map(|item| file.names.integer_constant(&file.tree, id, item.expression()?));
         let starts = object.arguments().next().is_none() || subscripts.eq(bounds.map(|bounds| bounds.lower));
-        let is_alone = sets.iter().filter(|(_, objects)| has(objects, own.name)).count() == 1;
-        let type_ = |symbol: &Symbol| symbol.type_.and_then(|own| Some((own.intrinsic()?.category, own.bytes()?)));
-        let is_alike = type_(own) == type_(symbol) && type_(own).is_some_and(|own| own.0 != TypeCategory::Character);
-        (starts && is_alone && is_alike && !member.declaration().is_initialised()).then_some((member, own.byte_size()?))
+        let is_alone = sets.iter().filter(|(_, objects)| has(objects, declared.name)).count() == 1;
+        let type_ = |symbol: &Symbol| {
+            symbol.type_.and_then(|declared| Some((declared.intrinsic()?.category, declared.bytes()?)))
+        };
+        let is_alike = type_(declared) == type_(symbol)
+            && type_(declared).is_some_and(|declared| declared.0 != TypeCategory::Character);
+        (starts && is_alone && is_alike && !member.declaration().is_initialised())
+            .then_some((member, declared.byte_size()?))
     };
     let members = objects.iter().map(member).collect::<Option<Vec<_>>>()?;
     let &(owner, size) =
-        members.iter().max_by_key(|(own, size)| (own.symbol().in_common, own.symbol().is_saved, *size))?;
-    members.iter().all(|(_, own_size)| *own_size <= size).then_some(owner)
+        members.iter().max_by_key(|(member, size)| (member.symbol().in_common, member.symbol().is_saved, *size))?;
+    members.iter().all(|(_, member_size)| *member_size <= size).then_some(owner)
 }
 
 /// Returns whether an array has explicit bounds that are not known to be constant.

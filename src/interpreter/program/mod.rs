@@ -87,7 +87,7 @@ impl<'p> ProgramUnit<'p> {
     pub fn dummies(self) -> Vec<Option<Entity<'p>>> {
         let dummies = self.file.tree.subprogram(self.id).map_or(&[][..], |subprogram| &subprogram.dummies);
         let entity = |dummy: &DummyArgument| match dummy {
-            DummyArgument::Name(name) => self.own(name.name),
+            DummyArgument::Name(name) => self.visible_entity(name.name),
             DummyArgument::Star => None,
         };
         dummies.iter().map(entity).collect()
@@ -96,17 +96,17 @@ impl<'p> ProgramUnit<'p> {
     /// Returns the result variable of a function.
     pub fn result(self) -> Option<Entity<'p>> {
         let StatementKind::Function(function) = self.file.tree.opening(self.id)? else { return None };
-        self.own(function.suffix.result.unwrap_or(function.name).name)
+        self.visible_entity(function.suffix.result.unwrap_or(function.name).name)
     }
 
     /// Returns the entity that this unit itself declares under a lower-case name.
     pub fn declared(self, name: &str) -> Option<Entity<'p>> {
-        let entity = self.own(self.file.tree.names.get(name)?)?;
+        let entity = self.visible_entity(self.file.tree.names.get(name)?)?;
         let is_imported = entity.symbol().use_associated && entity.symbol().declaration_span.is_none();
         (entity.symbol().scope == self.scope() && !is_imported).then_some(entity)
     }
 
-    fn own(self, name: Name) -> Option<Entity<'p>> {
+    fn visible_entity(self, name: Name) -> Option<Entity<'p>> {
         Some(Entity { file: self.file, id: self.file.names.find(self.scope(), name)? })
     }
 }
@@ -259,7 +259,9 @@ impl<'p> Program<'p> {
         let (tree, name) = (&procedure.file.tree, procedure.name());
         let interface_in = |file: &'a File| {
             let units = file.tree.units.indices().map(|id| ProgramUnit { file, id });
-            units.filter(|own| file.tree.units[own.id].kind == UnitKind::InterfaceBody).find(|own| own.name() == name)
+            units
+                .filter(|unit| file.tree.units[unit.id].kind == UnitKind::InterfaceBody)
+                .find(|unit| unit.name() == name)
         };
         let interface = || {
             let host = tree.units[procedure.id]

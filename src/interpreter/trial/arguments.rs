@@ -58,8 +58,8 @@ impl<'p> Machine<'p> {
         let is_explicit = |shape: &ArraySpec| !matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_)));
         if let (Some(view), Some(shape), Storage::Fixed) = (&view, declaration.shape, storage) {
             let shared = |axis: Axis| {
-                let (own, [below, above]) = (view.dimensions[axis.position], axis.margins);
-                (own.lower.value + below, own.length() - below - above)
+                let (dimension, [below, above]) = (view.dimensions[axis.position], axis.margins);
+                (dimension.lower.value + below, dimension.length() - below - above)
             };
             let (lower_bounds, extents) =
                 Layout::axes(source.layout.as_deref(), view.dimensions.len()).map(shared).unzip();

@@ -33,13 +33,13 @@ impl Layout {
 
     /// Returns the axes of an array with this rank. Without a layout, both versions have the same subscripts.
     pub(super) fn axes(layout: Option<&Layout>, rank: usize) -> impl Iterator<Item = Axis> {
-        let own = layout.map(|layout| &layout.axes).filter(|axes| axes.iter().all(|axis| axis.position < rank));
-        let plain = (0..if own.is_some() { 0 } else { rank }).map(|position| Axis {
+        let stated = layout.map(|layout| &layout.axes).filter(|axes| axes.iter().all(|axis| axis.position < rank));
+        let plain = (0..if stated.is_some() { 0 } else { rank }).map(|position| Axis {
             position,
             is_shifted: false,
             margins: [0; 2],
         });
-        own.into_iter().flatten().copied().chain(plain)
+        stated.into_iter().flatten().copied().chain(plain)
     }
 
     /// Returns the elements of an array that both versions have, in the order that both share.

@@ -84,7 +84,7 @@ impl<'p> Machine<'p> {
             self.world.environment.shares_variable(entity),
             self.world.environment.find_move(&entity.qualified_name()),
         );
-        let is_local = !entity.symbol().use_associated && !moved.is_some_and(|own| own.is_input);
+        let is_local = !entity.symbol().use_associated && !moved.is_some_and(|moved| moved.is_input);
         let is_constant = declaration.is_initialised()
             && match entity.owner() {
                 Some(owner) if is_local => !self.program.effects(owner).changed_locals.contains(&entity.id),
@@ -147,7 +147,7 @@ impl<'p> Machine<'p> {
         let slot = self.add_slot(slot)?;
         let is_global = entity.is_global();
         if let Some(salt) =
-            self.world.unknown_change.filter(|change| is_global && source.salt.is_none_or(|own| own.1 < change.1))
+            self.world.unknown_change.filter(|change| is_global && source.salt.is_none_or(|latest| latest.1 < change.1))
         {
             self.change_slot(slot, salt, &source, &mut FxHashSet::default())?;
         }
@@ -182,7 +182,7 @@ impl<'p> Machine<'p> {
         let longer = parent
             .trail
             .as_ref()
-            .map(|own| Trail { path: format!("{}%{}", own.path, component.name), ..Trail::clone(own) });
+            .map(|trail| Trail { path: format!("{}%{}", trail.path, component.name), ..Trail::clone(trail) });
         let longer = longer.filter(|trail| environment.find_move(&trail.path).is_some());
         if let Some(trail) =
             longer.or_else(|| has_moved.then(|| Trail::new(path(), [parent.variable, parent.key], parent.unshared)))

@@ -78,8 +78,11 @@ impl Machine<'_> {
     /// Invented bounds mean that no ALLOCATE statement is known, so an assignment may be the allocation.
     fn learn_whole_assignment(&mut self, slot: SlotId) {
         let slot = &self.memory.slots[slot];
-        let mut terms =
-            slot.view.iter().flat_map(|view| &view.dimensions).flat_map(|own| self.forms.terms(own.upper.form));
+        let mut terms = slot
+            .view
+            .iter()
+            .flat_map(|view| &view.dimensions)
+            .flat_map(|dimension| self.forms.terms(dimension.upper.form));
         if let Some(status) = slot.allocation.input.filter(|_| terms.any(|term| self.world.inputs.is_bound(term.0))) {
             self.world.inputs.observe_whole_assignment(status);
         }
@@ -87,7 +90,7 @@ impl Machine<'_> {
 
     fn learn_order(&mut self, [left, right]: [&Value; 2], promoted: &(Data, Data)) {
         let (inputs, are_constant) =
-            (&mut *self.world.inputs, [left, right].map(|own| self.traces.is_constant(own.trace)));
+            (&mut *self.world.inputs, [left, right].map(|operand| self.traces.is_constant(operand.trace)));
         match (promoted, are_constant) {
             ((Data::Integer(first, _), Data::Integer(second, _)), _)
                 if first.form.has_terms() || second.form.has_terms() =>
@@ -122,7 +125,9 @@ impl Machine<'_> {
             return;
         };
         if !view.dimensions.is_empty() {
-            view.dimensions.iter().for_each(|own| self.world.inputs.keep_constants(self.forms.terms(own.upper.form)));
+            view.dimensions
+                .iter()
+                .for_each(|dimension| self.world.inputs.keep_constants(self.forms.terms(dimension.upper.form)));
             return self.observe_table(entity.name(), &view);
         }
         let address = view.address(0);

@@ -50,7 +50,7 @@ impl Observation {
             self.add(source, Data::Text(callee.name.as_bytes().into()), trace, None);
         }
         let dimensions = slot.view.iter().filter(|_| slot.allocation.holds).flat_map(|view| &view.dimensions);
-        for (position, dimension) in dimensions.enumerate().filter(|own| !source.is_added(own.0)) {
+        for (position, dimension) in dimensions.enumerate().filter(|&(position, _)| !source.is_added(position)) {
             let [below, above] = source.margins(position);
             let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value + below };
             let bounds = format!("{lower}:{}", lower + dimension.length() - below - above - 1);
@@ -66,9 +66,9 @@ impl Machine<'_> {
         for Root { source, slot, .. } in self.world.roots.clone() {
             self.observe_slot(slot, &source, &mut observation)?;
             let region = self.memory.slots[slot].input.map(|(region, _)| region).filter(|_| source.is_undefined);
-            if region.is_some_and(|own| {
-                self.memory.filled_addresses(&self.world.regions[own].view).len()
-                    < self.world.regions[own].view.length()
+            if region.is_some_and(|region| {
+                self.memory.filled_addresses(&self.world.regions[region].view).len()
+                    < self.world.regions[region].view.length()
             }) {
                 self.record_hazard(|| format!("'{}' has become INTENT(OUT), but is only partly assigned", source.name));
             }
@@ -91,7 +91,7 @@ impl Machine<'_> {
     pub(super) fn observe_storage(&mut self, view: &View, source: &Source) {
         let (mut observation, trace) = (Observation::default(), self.statement_trace(Trace::NONE));
         for (position, dimension) in
-            view.dimensions.iter().enumerate().rev().skip(1).filter(|own| !source.is_added(own.0))
+            view.dimensions.iter().enumerate().rev().skip(1).filter(|&(position, _)| !source.is_added(position))
         {
             let extent = Data::integer(dimension.length() - source.margins(position).iter().sum::<i64>());
             observation.add(&source.property("size", Some(position)), extent.clone(), trace, Some(extent));
@@ -121,14 +121,14 @@ impl Machine<'_> {
             return self.observe_input(region, source, observation);
         }
         if slot.is_reassociated {
-            source.counterparts().iter().for_each(|own| observation.add_association(&slot, own));
+            source.counterparts().iter().for_each(|counterpart| observation.add_association(&slot, counterpart));
         }
         let Some(view) = slot.view.filter(|_| slot.allocation.holds) else { return Ok(()) };
         self.observe_view(&view, source, observation)
     }
 
     fn observe_input(&mut self, region: usize, source: &Source, observation: &mut Observation) -> Result<()> {
-        let (view, own_source) = (self.world.regions[region].view.clone(), self.world.regions[region].source.clone());
+        let (view, input_source) = (self.world.regions[region].view.clone(), self.world.regions[region].source.clone());
         for address in self.memory.filled_addresses(&self.world.regions[region].view) {
             let Some(cell) = self.memory.cell(address).cloned() else { continue };
             let index = address - view.offset as usize;
@@ -136,7 +136,7 @@ impl Machine<'_> {
                 self.observe_record(record, &source.object(&source.element(&view, index)), observation)?;
             } else if cell.is_written {
                 self.spend(1)?;
-                let (initial, _) = self.invent_data(&own_source, &own_source.element(&view, index), view.type_);
+                let (initial, _) = self.invent_data(&input_source, &input_source.element(&view, index), view.type_);
                 observation.push(Output {
                     element: source.element(&view, index),
                     value: cell.value,

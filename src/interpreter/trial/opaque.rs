@@ -201,7 +201,8 @@ impl<'p> Machine<'p> {
     fn shared_part(&mut self, actual: &Referent<'p>, dummy: Option<Entity<'p>>) -> Result<Referent<'p>> {
         let is_absent = matches!(actual, Referent::Whole(slot) if !self.memory.slots[*slot].allocation.holds)
             || !self.is_present(actual);
-        let layout = dummy.filter(|own| own.symbol().shape.is_some() && !is_absent).and_then(|own| self.layout_of(own));
+        let layout =
+            dummy.filter(|dummy| dummy.symbol().shape.is_some() && !is_absent).and_then(|dummy| self.layout_of(dummy));
         let Some(layout) = layout else { return Ok(actual.clone()) };
         let view = self.view_of(actual)?;
         Ok(layout.shared_part(&view).map_or_else(|| actual.clone(), |part| Referent::Part(Rc::new(part))))

@@ -26,9 +26,9 @@ impl<'p> Machine<'p> {
     }
 
     /// Returns the step of this run's slip, if the slip is in this case of this operand.
-    fn slip_in(&self, operand: ExpressionId, own_case: bool) -> Option<i64> {
+    fn slip_in(&self, operand: ExpressionId, present_case: bool) -> Option<i64> {
         match self.world.slip? {
-            Slip::Operand { id, case, step } => ((id, case) == (operand, own_case)).then_some(step),
+            Slip::Operand { id, case, step } => ((id, case) == (operand, present_case)).then_some(step),
             Slip::Omission(_) => None,
         }
     }
@@ -57,8 +57,8 @@ impl<'p> Machine<'p> {
         {
             return;
         }
-        walk_subexpressions(operand, &mut |own| {
-            if let ExpressionKind::Reference(reference) = &own.kind {
+        walk_subexpressions(operand, &mut |expression| {
+            if let ExpressionKind::Reference(reference) = &expression.kind {
                 let classes = names.classify(&self.file.tree, self.statement, reference);
                 has_call |= classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::Unknown));
             }
@@ -124,7 +124,7 @@ impl<'p> Machine<'p> {
             Referent::Part(_) => true,
             // An assignment of a whole array can pass on its lower bounds, which a value does not have.
             Referent::Whole(slot) => self.memory.slots[*slot].view.as_ref().is_some_and(|view| {
-                probe.role != OperandRole::Value || view.dimensions.iter().all(|own| own.lower.value == 1)
+                probe.role != OperandRole::Value || view.dimensions.iter().all(|dimension| dimension.lower.value == 1)
             }),
         };
         if is_value {

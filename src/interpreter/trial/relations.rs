@@ -40,8 +40,10 @@ impl<'p> Machine<'p> {
 
     /// Returns whether a variable always has the initial value in its declaration, and a run should use that.
     pub(super) fn keeps_initial_value(&mut self, entity: Entity<'p>) -> bool {
-        let shared = self.shared(entity).filter(|own| !own.is_in_both_versions || self.is_one_sided(own));
-        shared.and_then(|own| self.relation(&own, &[])).is_some_and(|relation| relation.kind == RelationKind::Initial)
+        let shared = self.shared(entity).filter(|shared| !shared.is_in_both_versions || self.is_one_sided(shared));
+        shared
+            .and_then(|shared| self.relation(&shared, &[]))
+            .is_some_and(|relation| relation.kind == RelationKind::Initial)
     }
 
     /// Returns whether some element of a variable may have a relation.
@@ -90,7 +92,8 @@ impl<'p> Machine<'p> {
     pub(super) fn defined_value(&mut self, region: usize, element: &Element) -> Option<Value> {
         let shared = self.world.regions[region].shared.clone()?;
         let (view, source) = (Rc::clone(&self.world.regions[region].view), self.world.regions[region].source.clone());
-        let relation = self.relation(&shared, &element.subscripts).filter(|own| own.kind != RelationKind::Initial)?;
+        let relation =
+            self.relation(&shared, &element.subscripts).filter(|relation| relation.kind != RelationKind::Initial)?;
         let locate_all = |steps: &Vec<(Place, usize)>| {
             steps.iter().map(|(place, loops)| Some((self.program.locate(place)?, *loops))).collect::<Option<Vec<_>>>()
         };
@@ -138,7 +141,8 @@ impl<'p> Machine<'p> {
         let headers = file.tree.constructs_around(id).take(loop_count).map(|construct| construct.headers[0]);
         let mut ranges = Vec::new();
         for (counter, first, last, step) in headers.flat_map(|id| file.tree.statements[id].kind.loop_controls()) {
-            let is_counter = |(own, _): &(&Argument, &i64)| own.expression().and_then(as_name) == Some(counter.name);
+            let is_counter =
+                |(subscript, _): &(&Argument, &i64)| subscript.expression().and_then(as_name) == Some(counter.name);
             let Some((_, &index)) = subscripts.iter().zip(element).find(is_counter) else { return Ok(None) };
             self.bind_value(file.names.symbol_at(id, counter.name), Data::integer(index).into())?;
             let is_descending = step.and_then(|step| file.names.integer_constant(&file.tree, id, step)) == Some(-1);
@@ -172,17 +176,17 @@ impl<'p> Machine<'p> {
     ) -> Result<Option<(usize, Vec<i64>)>> {
         let (mut position, mut shape) = (0, Vec::new());
         for (dimension, (bounds, &index)) in array.dimensions.iter().zip(element).enumerate() {
-            let [lower, upper] = match subscripts.get(dimension).map(|own| &own.value) {
+            let [lower, upper] = match subscripts.get(dimension).map(|subscript| &subscript.value) {
                 None => [None; 2],
                 Some(ArgumentValue::Section(range)) if range.stride.is_none() => {
                     [&range.lower, &range.upper].map(Option::as_deref)
                 }
-                Some(ArgumentValue::Expression(own)) if self.integer(own)?.value == index => continue,
+                Some(ArgumentValue::Expression(subscript)) if self.integer(subscript)?.value == index => continue,
                 Some(ArgumentValue::Expression(_)) => return Ok(None),
                 Some(_) => return self.not_modelled("a definition with a stride"),
             };
-            let lower = lower.map_or(Ok(bounds.lower), |own| self.integer(own))?.value;
-            let upper = upper.map_or(Ok(bounds.upper), |own| self.integer(own))?.value;
+            let lower = lower.map_or(Ok(bounds.lower), |bound| self.integer(bound))?.value;
+            let upper = upper.map_or(Ok(bounds.upper), |bound| self.integer(bound))?.value;
             if !(lower..=upper).contains(&index) {
                 return Ok(None);
             }
@@ -196,11 +200,13 @@ impl<'p> Machine<'p> {
     /// Fills in the bounds with which the program allocates an array, as far as they are known.
     pub(super) fn add_allocated_bounds(&mut self, shared: &Shared, source: &Source, bounds: &mut [DeclaredBounds]) {
         let answer = self.program.definitions.bounds(self.program.project, &shared.variable);
-        let Some(allocation) = self.answered(shared, answer).filter(|own| own.is_known.len() == bounds.len()) else {
+        let Some(allocation) =
+            self.answered(shared, answer).filter(|allocation| allocation.is_known.len() == bounds.len())
+        else {
             return;
         };
         let Some((site, statement)) =
-            allocation.sites.iter().find_map(|own| Some((own, self.program.locate(&own.place)?)))
+            allocation.sites.iter().find_map(|site| Some((site, self.program.locate(&site.place)?)))
         else {
             return;
         };

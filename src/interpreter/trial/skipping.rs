@@ -131,7 +131,7 @@ impl<'p> Machine<'p> {
             let referent = self.modelled_part(mention.parts);
             self.statement = first;
             let is_modelled =
-                referent.as_ref().is_some_and(|own| !matches!(self.describe(own), Some((Type::Unknown, _))));
+                referent.as_ref().is_some_and(|referent| !matches!(self.describe(referent), Some((Type::Unknown, _))));
             has_hidden_state |= !is_modelled;
             let Some(referent) = referent else { continue };
             let is_pointer =
@@ -229,7 +229,7 @@ impl<'p> Machine<'p> {
             let parts = whole_parts(&reference.parts);
             let name = Vec::from_iter(parts.iter().map(|part| file.text(part.name.name))).join("%");
             let is_assigned = access.requires_variable()
-                || access == Access::OutputUnit && symbol.type_.is_some_and(|own| own.is_character());
+                || access == Access::OutputUnit && symbol.type_.is_some_and(|type_| type_.is_character());
             let is_passed = matches!(access, Access::Argument | Access::Selector | Access::Called)
                 || changed_arguments.contains(&reference.span());
             match mentions.iter_mut().find(|known| known.name == name) {

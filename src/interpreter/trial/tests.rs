@@ -216,7 +216,7 @@ fn one_repair_reverses_a_comparison() {
                 let value = &run
                     .outputs
                     .iter()
-                    .find(|own| &*own.element.variable == "is_met")
+                    .find(|output| &*output.element.variable == "is_met")
                     .expect("the run assigns is_met")
                     .value;
                 outcomes.push(matches!(value.data, Data::Logical(true)));
@@ -224,7 +224,7 @@ fn one_repair_reverses_a_comparison() {
                     .repairs(value.trace)
                     .first()
                     .into_iter()
-                    .for_each(|&own| subject.scenario.adjustments.add(own));
+                    .for_each(|&repair| subject.scenario.adjustments.add(repair));
             }
             assert_ne!(outcomes[0], outcomes[1], "{test}");
         });

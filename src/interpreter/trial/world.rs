@@ -57,11 +57,12 @@ impl<'p> World<'p> for Invention<'p> {
     fn stray_subscript(machine: &mut Machine<'p>, subscript: Trace, distance: f64) {
         let is_lenient = machine.world.inputs.is_lenient;
         if let Some(violation) =
-            machine.world.execution.violations.last_mut().filter(|own| is_lenient && !own.remedy.is_general)
+            machine.world.execution.violations.last_mut().filter(|violation| is_lenient && !violation.remedy.is_general)
         {
             violation.remedy.terms.clear();
         }
-        if let Some(violation) = machine.world.execution.violations.last_mut().filter(|own| own.remedy.terms.is_empty())
+        if let Some(violation) =
+            machine.world.execution.violations.last_mut().filter(|violation| violation.remedy.terms.is_empty())
         {
             violation.real_test = machine.traces.compare([subscript, Trace::NONE], distance);
         }
@@ -69,12 +70,13 @@ impl<'p> World<'p> for Invention<'p> {
 
     /// Invents the data, so that the run can show further violations. An element is undefined if no sizes avoid it.
     fn out_of_bounds(machine: &mut Machine<'p>, type_: Type, dimensions: &[Dimension]) -> Result<Rc<View>> {
-        let violation = machine.world.execution.violations.last_mut().filter(|own| own.remedy.terms.is_empty());
+        let violation =
+            machine.world.execution.violations.last_mut().filter(|violation| violation.remedy.terms.is_empty());
         if let Some(violation) = violation.filter(|_| dimensions.is_empty()) {
             violation.is_tolerable = true;
             return machine.new_view(type_, &[]);
         }
-        let bounds = dimensions.iter().map(|own| (Some(Integer::constant(1)), Some(own.upper))).collect();
+        let bounds = dimensions.iter().map(|dimension| (Some(Integer::constant(1)), Some(dimension.upper))).collect();
         let slot = Slot::empty(type_, dimensions.len(), Storage::Fixed);
         let slot = machine.invent_with_bounds(slot, bounds, Source::new("", 0))?;
         slot.view.map_or_else(|| machine.fault("an element is out of bounds"), Ok)

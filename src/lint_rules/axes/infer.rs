@@ -125,12 +125,12 @@ impl AxisPartition {
         self.weights = vec![0; is_width.len()];
         let mut votes = vec![(0_u64, 0_u64); is_width.len()];
         for ((node, group), EvidenceBalance { links, opposition }) in group_balances {
-            let (own_group, (assent, dissent)) = (self.groups.group(node), &mut votes[node]);
-            if group == own_group {
+            let (node_group, (assent, dissent)) = (self.groups.group(node), &mut votes[node]);
+            if group == node_group {
                 self.weights[node] = links;
                 *assent += u64::from(links);
                 *dissent += u64::from(opposition);
-            } else if links > 0 && self.groups.are_opposed(own_group, group) {
+            } else if links > 0 && self.groups.are_opposed(node_group, group) {
                 *assent += u64::from(opposition);
                 *dissent += u64::from(links);
             }

@@ -26,7 +26,7 @@ pub(super) struct CallingFile<'f, 't> {
     pub externals: &'f ExternalProcedures,
     pub signatures: &'f ProgramSignatures,
     /// The signatures of the file's own procedures in this configuration.
-    pub own_signatures: IndexVec<UnitId, OnceCell<Vec<Signature>>>,
+    pub local_signatures: IndexVec<UnitId, OnceCell<Vec<Signature>>>,
     /// The other files whose procedures have been inspected.
     pub opened_files: RefCell<FxHashMap<PathBuf, Option<FileView<'t>>>>,
 }
@@ -56,7 +56,7 @@ impl<'f, 't> CallingFile<'f, 't> {
         match location {
             ProcedureLocation::ThisFile(id) => {
                 let new = || Signature::for_procedure(ProcedureContext { file: self.context, id }, &self.types);
-                Vec::from_iter(self.own_signatures[id].get_or_init(new).first())
+                Vec::from_iter(self.local_signatures[id].get_or_init(new).first())
             }
             ProcedureLocation::OtherFile { file, module, name } => {
                 self.signatures.lookup(module, name).into_iter().filter(|signature| signature.file == file).collect()

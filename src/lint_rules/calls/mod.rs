@@ -61,10 +61,10 @@ impl Calls {
             return Vec::new();
         }
         let sites = FileCalls::new(context.view, &self.program.calls);
-        let own_signatures = context.tree().units.iter().map(|_| OnceCell::new()).collect();
+        let local_signatures = context.tree().units.iter().map(|_| OnceCell::new()).collect();
         let (types, externals, signatures) = (FileTypes::new(context), sites.externals(), &self.signatures);
         let opened_files = Default::default();
-        let file = CallingFile { context, types, externals, signatures, own_signatures, opened_files };
+        let file = CallingFile { context, types, externals, signatures, local_signatures, opened_files };
         let (mut findings, mut swaps) = (Vec::new(), Vec::new());
         for procedure in context.procedures() {
             let call_sites = procedure.statements().iter().flat_map(|&id| sites.sites(id));

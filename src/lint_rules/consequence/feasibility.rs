@@ -86,8 +86,8 @@ impl<'a, 't> Feasibility<'a, 't> {
             is_found
         };
         let constructs = tree.constructs_around(id).filter(|construct| {
-            let own_header = construct.branch_header(id).unwrap_or(id);
-            construct.headers.iter().take_while(|&&header| header < own_header).any(compares_reals)
+            let branch_header = construct.branch_header(id).unwrap_or(id);
+            construct.headers.iter().take_while(|&&header| header < branch_header).any(compares_reals)
         });
         constructs.last()?.headers.first().copied()
     }

@@ -158,21 +158,21 @@ fn wider_twin<'u, 't>(unit: &'u LoopUnit<'_, 't>, do_loop: &CountedLoop<'_>) -> 
             later_mentions.filter(|mention| body.contains(&mention.position) && mention.access == Access::Assigned),
         )
     };
-    let is_copy = |(own_store, other_store): (&&Mention<'_>, &Mention<'_>)| {
-        let key = ArrayKey::new(own_store.symbol, &own_store.reference.parts);
-        let values = plain_value(unit, own_store.position).zip(plain_value(unit, other_store.position));
+    let is_copy = |(this_store, other_store): (&&Mention<'_>, &Mention<'_>)| {
+        let key = ArrayKey::new(this_store.symbol, &this_store.reference.parts);
+        let values = plain_value(unit, this_store.position).zip(plain_value(unit, other_store.position));
         let mut uses = unit.mentions.references_within(&key, unit.all_positions());
-        values.is_some_and(|(own_value, other_value)| is_renamed_formula(own_value, other_value))
-            && uses.all(|mention| mention.is_read() || mention.position == own_store.position)
+        values.is_some_and(|(this_value, other_value)| is_renamed_formula(this_value, other_value))
+            && uses.all(|mention| mention.is_read() || mention.position == this_store.position)
     };
-    let (own_stores, bound, header) =
+    let (these_stores, bound, header) =
         (stores(do_loop), ShiftedExpression::new(do_loop.start), unit.flow.loops.loops[do_loop.id].first_position);
     let window = header.index().saturating_sub(MAX_TWIN_DISTANCE)..header.index() + MAX_TWIN_DISTANCE;
     window.filter_map(|position| unit.loop_at(FlowPosition::new(position))).find(|other_loop| {
         (ShiftedExpression::new(other_loop.start) == bound) != (ShiftedExpression::new(other_loop.limit) == bound)
-            && !own_stores.is_empty()
-            && own_stores.len() == stores(other_loop).len()
-            && own_stores.iter().zip(stores(other_loop)).all(is_copy)
+            && !these_stores.is_empty()
+            && these_stores.len() == stores(other_loop).len()
+            && these_stores.iter().zip(stores(other_loop)).all(is_copy)
     })
 }
 

@@ -53,14 +53,15 @@ pub(super) fn is_thread_aware(file: &ParallelFile<'_>, unit: UnitId) -> bool {
     let (bounds, directives) = (&file.tree.units[unit], &file.directives.all.raw);
     let later_directives =
         directives[directives.partition_point(|directive| directive.next_statement <= bounds.first)..].iter();
-    let mut own_directives = later_directives.take_while(|directive| directive.next_statement <= bounds.last);
+    let mut unit_directives = later_directives.take_while(|directive| directive.next_statement <= bounds.last);
     let has_library_call = |id: StatementId| {
         let text = file.tree.source.statements.get(id.index()).map(|statement| file.tree.source.text(statement));
         text.is_some_and(|text| {
             ["omp_set_", "omp_get_thread"].iter().any(|start| memchr::memmem::find(text, start.as_bytes()).is_some())
         })
     };
-    own_directives.any(|directive| directive.api == DirectiveApi::OpenMp && directive.clause("threadprivate").is_none())
+    unit_directives
+        .any(|directive| directive.api == DirectiveApi::OpenMp && directive.clause("threadprivate").is_none())
         || file.accesses.procedures.statements(unit).iter().copied().any(has_library_call)
 }
 

@@ -163,9 +163,9 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
     }
 
     fn add_counter(&mut self, counter: &LoopCounter, is_parallel: bool, is_reversed: bool) -> Option<()> {
-        let own_variable = self.instance_variable(counter.variable);
+        let instance_variable = self.instance_variable(counter.variable);
         let Some(step) = counter.step else {
-            self.counters.insert(counter.variable, variable_term(own_variable));
+            self.counters.insert(counter.variable, variable_term(instance_variable));
             return Some(());
         };
         let (first, limit) = (self.term(&counter.first)?, self.term(&counter.limit)?);
@@ -182,13 +182,14 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         }
         let is_reversed = is_reversed && matches!(step, 1 | -1);
         let (first, limit, step) = if is_reversed { (limit, first, -step) } else { (first, limit, step) };
-        let value = first.clone().checked_add_multiple(&variable_term(own_variable), step)?;
+        let value = first.clone().checked_add_multiple(&variable_term(instance_variable), step)?;
         let left = difference(&limit, &value)?.checked_mul(step.signum())?;
-        self.ranges
-            .extend([variable_term(own_variable), left].map(|term| Condition::compare(Relation::NotNegative, term)));
+        self.ranges.extend(
+            [variable_term(instance_variable), left].map(|term| Condition::compare(Relation::NotNegative, term)),
+        );
         let length = difference(&limit, &first)?.checked_mul(step.signum())?;
         if any_variable(&length, &mut |variable| !self.unbounded_counts.contains(&variable)) {
-            self.ranges.push(Condition::at_most(&variable_term(own_variable), &constant(MAX_CONFLICT_ITERATION))?);
+            self.ranges.push(Condition::at_most(&variable_term(instance_variable), &constant(MAX_CONFLICT_ITERATION))?);
             // A length such as `min(n, 4)` cannot be large.
             if is_parallel && length.atoms().all(|atom| matches!(atom, Atom::SymbolicVariable(_))) {
                 let long_length = constant(LONG_LOOP_ITERATIONS.checked_mul(step.checked_abs()?)?);
@@ -197,10 +198,10 @@ impl<'a, 'f, 't> AccessInstance<'a, 'f, 't> {
         }
         // A limit that each iteration computes may be the size of a block, so at most two iterations are assumed.
         if !is_parallel && self.has_varying_value(&limit) {
-            self.ranges.push(Condition::at_most(&variable_term(own_variable), &constant(1))?);
+            self.ranges.push(Condition::at_most(&variable_term(instance_variable), &constant(1))?);
         }
         if self.is_extensible(&first, &limit) {
-            self.unbounded_counts.push(own_variable);
+            self.unbounded_counts.push(instance_variable);
         }
         self.counters.insert(counter.variable, value);
         Some(())

@@ -102,15 +102,15 @@ impl<'f, 't> ConstructNest<'f, 't> {
         let regions = count_before(tree.units[id].first)..count_before(tree.units[id].last + 1);
         let mut nests = Vec::new();
         for api in DirectiveApi::ALL {
-            let own_regions = regions.clone().filter(|&index| {
+            let nest_regions = regions.clone().filter(|&index| {
                 let region = &directives.regions[index];
                 directives.all[region.directive].api == api && tree.unit_of[region.statements.start] == Some(id)
             });
-            let own_regions: Vec<usize> = own_regions.collect();
-            if !own_regions.is_empty() {
+            let nest_regions: Vec<usize> = nest_regions.collect();
+            if !nest_regions.is_empty() {
                 let mut nest = ConstructNest::empty(file, id, Some(api));
-                for region in own_regions.iter().map(|&index| &directives.regions[index]) {
-                    nest.add_region(region, region.parent.and_then(|parent| own_regions.binary_search(&parent).ok()));
+                for region in nest_regions.iter().map(|&index| &directives.regions[index]) {
+                    nest.add_region(region, region.parent.and_then(|parent| nest_regions.binary_search(&parent).ok()));
                 }
                 nests.push(nest);
             }

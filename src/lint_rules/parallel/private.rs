@@ -148,18 +148,18 @@ pub(super) fn read_after<'f>(
 ) -> Option<&'f DataAccess> {
     let (nest, construct) = (effects.nest, &effects.nest.constructs[index]);
     let rest = construct.statements.end..nest.file.tree.units[nest.unit_id].last + 1;
-    let own_constructs = |access: &DataAccess| {
+    let inner_constructs = |access: &DataAccess| {
         nest.ancestors(nest.innermost_construct(access.statement)).take_while(|&inner| inner > index)
     };
     let mut later_accesses = nest.accesses_in(&rest).iter().filter(|access| {
         access.variable.symbol == symbol
             && access.kind != AccessKind::Inquire
-            && !own_constructs(access).any(|inner| has_own_copy(nest, inner, symbol))
+            && !inner_constructs(access).any(|inner| has_own_copy(nest, inner, symbol))
     });
     let read = later_accesses.next().filter(|access| access.kind == AccessKind::Read)?;
     let entry = nest.unit.points(construct.statements.start).first()?;
     let is_certain = read.guard.evidently_implies(&entry.guard)
-        && own_constructs(read).all(|inner| nest.constructs[inner].is_analysable)
+        && inner_constructs(read).all(|inner| nest.constructs[inner].is_analysable)
         && !later_accesses.any(|write| write.kind.may_write() && may_precede(nest, write, read, &rest))
         && !nest.file.accesses.hidden.may_hide(nest.file.resolved.symbol(symbol).name, rest.start, read.statement);
     is_certain.then_some(read)
@@ -205,8 +205,8 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     fn unused_definition(&self) -> Option<&'f DataAccess> {
         let earlier_accesses =
             self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.unit_id].first..self.statements().start));
-        let mut own_accesses = earlier_accesses.iter().filter(|access| access.variable.symbol == self.symbol);
-        let last = own_accesses.rfind(|access| access.kind != AccessKind::Inquire)?;
+        let mut symbol_accesses = earlier_accesses.iter().filter(|access| access.variable.symbol == self.symbol);
+        let last = symbol_accesses.rfind(|access| access.kind != AccessKind::Inquire)?;
         let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|ancestor| {
             !self.nest.constructs[ancestor].statements.contains(&self.statements().start)
                 && self.nest.privatises(ancestor, self.symbol)

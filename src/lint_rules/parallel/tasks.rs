@@ -155,11 +155,11 @@ impl<'a, 'n, 'f, 't> DeferredTask<'a, 'n, 'f, 't> {
         }
         let is_separate = |access: &CertainAccess<'_>, other_access: &CertainAccess<'_>| {
             let constructs = nest.ancestors(nest.innermost_construct(access.data.statement));
-            let mut own_constructs = constructs.take_while(|&index| {
+            let mut inner_constructs = constructs.take_while(|&index| {
                 index >= self.construct_index
                     || !nest.constructs[index].statements.contains(&other_access.data.statement)
             });
-            own_constructs.any(|index| {
+            inner_constructs.any(|index| {
                 let construct = &nest.constructs[index];
                 !construct.is_analysable
                     || nest.privatises(index, symbol)

@@ -16,13 +16,13 @@ type ThreadprivateNames = Option<FxHashSet<String>>;
 /// Answers whether a variable may be THREADPRIVATE. The file of a module is read when it is first needed.
 pub(super) struct Threadprivate<'t> {
     view: &'t FileView<'t>,
-    own_names: ThreadprivateNames,
+    local_names: ThreadprivateNames,
     other_files: RefCell<FxHashMap<PathBuf, ThreadprivateNames>>,
 }
 
 impl<'t> Threadprivate<'t> {
     pub(super) fn new(view: &'t FileView<'t>, directives: &Directives) -> Self {
-        Threadprivate { view, own_names: declared_names(view.tree(), directives), other_files: RefCell::default() }
+        Threadprivate { view, local_names: declared_names(view.tree(), directives), other_files: RefCell::default() }
     }
 
     /// Tests whether each thread may have a copy of a variable.
@@ -45,7 +45,7 @@ impl<'t> Threadprivate<'t> {
             }
             None => {
                 let original_name = resolved.origin(tree, id).map(|origin| origin.name);
-                may_contain(&self.own_names, original_name.unwrap_or(tree.names.text(symbol.name)))
+                may_contain(&self.local_names, original_name.unwrap_or(tree.names.text(symbol.name)))
             }
         }
     }

@@ -229,11 +229,11 @@ impl<'v> ResolvedStatement<'v> {
         };
         let has_more_variables = count_variables(self) > count_variables(original);
         let old_names: Vec<&str> = original.references().iter().map(|(name, _)| original.name(name)).collect();
-        let own_scope = self.resolved.scope_of(self.id);
+        let statement_scope = self.resolved.scope_of(self.id);
         self.references().into_iter().find_map(|(reference, _)| {
             let (name, symbol) = (self.name(reference), self.symbol(reference)?);
             let is_input = symbol.is_dummy && !symbol.is_optional && symbol.intent != Some(Intent::Out)
-                || symbol.scope != own_scope
+                || symbol.scope != statement_scope
                 || symbol.use_associated
                 || symbol.in_common;
             let is_later = symbol.declaration_span.is_some_and(|declaration| {

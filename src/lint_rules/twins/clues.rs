@@ -127,9 +127,9 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let (context, keys) = (self.context, [self.model.key, self.suspect.key]);
         let (mut by_site, mut by_part) = (0, 0);
         for (cause, outcomes) in context.precedents.outcomes(self.comparison, self.suspicion.position, keys) {
-            let own_outcome = outcomes.iter().find(|outcome| outcome.key == self.suspect.key);
+            let suspect_outcome = outcomes.iter().find(|outcome| outcome.key == self.suspect.key);
             // The copy's outcome is missing only if there are too many different ones.
-            let counterexamples = own_outcome.map_or(2, |outcome| outcome.count as usize - 1);
+            let counterexamples = suspect_outcome.map_or(2, |outcome| outcome.count as usize - 1);
             let maximum = if matches!(cause, SubstitutionCause::Site(_)) { &mut by_site } else { &mut by_part };
             *maximum = counterexamples.max(*maximum);
         }
@@ -156,9 +156,9 @@ impl<'c, 't> ClueFinder<'c, 't> {
         clues.set_count(Clue::UnrelatedRenamings, substitution.unrelated_count);
         clues.set_count(Clue::DissimilarRenamings, substitution.dissimilar_count);
         clues.set_count(Clue::MirroredReferences, substitution.mirrored_count);
-        let own_faults = usize::from(self.suspicion.support.is_direct());
+        let suspect_faults = usize::from(self.suspicion.support.is_direct());
         let fault_count = self.suspicions.fault_counts[self.suspicion.comparison];
-        clues.set_count(Clue::OtherFaults, fault_count.saturating_sub(own_faults));
+        clues.set_count(Clue::OtherFaults, fault_count.saturating_sub(suspect_faults));
         clues.set_flag(Clue::SignsDiffer, model.negations != copy.negations);
         clues.set_count(Clue::Distance, comparison.distance);
         let constructs = &context.tree.construct_of;

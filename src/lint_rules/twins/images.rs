@@ -56,7 +56,7 @@ impl References {
 /// An assignment with its own references and those of its image.
 struct MirroredAssignment<'a> {
     assignment: &'a Assignment,
-    own: References,
+    original: References,
     image: References,
 }
 
@@ -148,7 +148,7 @@ fn mirrored_assignments<'a>(
     let reads_neighbour = |assignment: &&Assignment| assignment.shifted_variables().any(|name| axes.contains(&name));
     let mirrored = |assignment| MirroredAssignment {
         assignment,
-        own: References::new(assignment, &|name| name),
+        original: References::new(assignment, &|name| name),
         image: References::new(assignment, &|name| counterparts.get(&name).copied().unwrap_or(name)),
     };
     assignments.iter().filter(reads_neighbour).map(mirrored).collect()
@@ -162,20 +162,20 @@ fn operand_values(keys: &[OperandKey]) -> Vec<Value> {
 fn differing_twins<'a>(assignments: &[MirroredAssignment<'a>]) -> Vec<[&'a Assignment; 2]> {
     let mut by_signature: FxHashMap<u64, Vec<&MirroredAssignment<'a>>> = FxHashMap::default();
     for mirrored in assignments {
-        by_signature.entry(mirrored.own.signature).or_default().push(mirrored);
+        by_signature.entry(mirrored.original.signature).or_default().push(mirrored);
     }
     let (mut has_exact_twins, mut unexplained, mut pairs) = (false, FxHashSet::default(), Vec::new());
-    for &MirroredAssignment { assignment, ref own, ref image } in assignments {
+    for &MirroredAssignment { assignment, ref original, ref image } in assignments {
         let twins = by_signature.get(&image.signature).filter(|twins| !limits::exceeds!(twins.len(), MAX_TWINS));
         let Some(twins) = twins else { continue };
         let values: Vec<Value> =
-            twins.iter().map(|twin| twin.assignment.formula.value(&operand_values(&twin.own.operands))).collect();
+            twins.iter().map(|twin| twin.assignment.formula.value(&operand_values(&twin.original.operands))).collect();
         let image_value = assignment.formula.value(&operand_values(&image.operands));
-        let moved = || own.operands.iter().zip(&image.operands).filter(|(own, image)| own != image);
+        let moved = || original.operands.iter().zip(&image.operands).filter(|(original, image)| original != image);
         // A difference across the four corners of a cell reads the same elements for either direction, so a statement
         // is its own twin only if it also has names for both.
         let is_mirrored = moved().count() >= 2
-            && (own.signature != image.signature || moved().any(|([own, _], [image, _])| own != image));
+            && (original.signature != image.signature || moved().any(|([original, _], [image, _])| original != image));
         let is_explained = |&value: &Value| may_differ_on_purpose(&assignment.formula, &image.operands, value);
         if values.iter().any(|&value| (value - image_value).is_zero()) {
             has_exact_twins = true;

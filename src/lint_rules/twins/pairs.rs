@@ -40,7 +40,7 @@ pub(super) struct TwinComparison<'p, 't> {
     pub model: FragmentId,
     pub copy: FragmentId,
     /// The changes from the model to the copy. Its sites may belong to other fragments with the same contents; see
-    /// [`TwinComparison::own_sites`].
+    /// [`TwinComparison::shifted_sites`].
     pub substitution: &'p TwinSubstitution<'t>,
     /// The number of the comparison's *pattern*. Comparisons have the same pattern if their fragments, and those of
     /// their blocks, have the same contents. Patterns are numbered from 0 in the order of their first comparisons.
@@ -62,11 +62,11 @@ impl TwinComparison<'_, '_> {
     pub(super) fn sites(&self) -> impl ExactSizeIterator<Item = SitePair> {
         let is_forward = self.model < self.copy;
         let pairs = self.sites.iter().map(move |&[left, right]| if is_forward { [left, right] } else { [right, left] });
-        pairs.map(|pair| self.own_sites(pair))
+        pairs.map(|pair| self.shifted_sites(pair))
     }
 
     /// Returns the sites of the model and the copy that correspond to a pair of sites in the substitution.
-    pub(super) fn own_sites(&self, [model, copy]: SitePair) -> SitePair {
+    pub(super) fn shifted_sites(&self, [model, copy]: SitePair) -> SitePair {
         let shift_site = |site: SiteId, shift| SiteId::from_raw(site.raw().wrapping_add(shift));
         [shift_site(model, self.shifts[0]), shift_site(copy, self.shifts[1])]
     }

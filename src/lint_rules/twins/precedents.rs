@@ -101,9 +101,9 @@ impl TwinPrecedents {
         keys: [u64; 2],
     ) -> impl Iterator<Item = (SubstitutionCause, &[PrecedentOutcome])> {
         let PatternPrecedents { causes, outcomes } = &self.patterns[comparison.pattern];
-        let own_cause = (keys[0] != keys[1]).then(|| SubstitutionCause::Site(key_of(keys)));
+        let site_cause = (keys[0] != keys[1]).then(|| SubstitutionCause::Site(key_of(keys)));
         let entries = causes.iter().zip(&outcomes[position * causes.len()..]);
-        let other_causes = entries.filter(move |(cause, _)| Some(**cause) != own_cause);
+        let other_causes = entries.filter(move |(cause, _)| Some(**cause) != site_cause);
         other_causes.map(|(&cause, &index)| (cause, self.outcomes[index as usize].as_slice()))
     }
 }

@@ -227,7 +227,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
         {
             return predictions;
         }
-        let own_changes = LazyCell::new(|| match (old.name(), new.name()) {
+        let site_changes = LazyCell::new(|| match (old.name(), new.name()) {
             (Some(old), Some(new)) if old != new => NameChange::between(names.text(old), names.text(new)),
             (None, None) if old != new => NameChange::from_digits(old.offset, new.offset).into_iter().collect(),
             _ => SmallVec::new(),
@@ -261,7 +261,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
                 if old.base == IndexBase::Zero
                     && let Some(constant) = change.apply_to_constant(old.offset)
                 {
-                    add(OffsetIndex::constant(constant), source, count, own_changes.contains(&change));
+                    add(OffsetIndex::constant(constant), source, count, site_changes.contains(&change));
                 }
                 let Some((name, text)) = name.filter(|(_, text)| change.may_apply(text)) else { continue };
                 let results = self.renamings.entry((change, name)).or_insert_with(|| {
@@ -271,7 +271,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
                 });
                 for &result in results.iter() {
                     let renamed_index = OffsetIndex { base: IndexBase::Word(result), ..old };
-                    add(renamed_index, source, count, own_changes.contains(&change));
+                    add(renamed_index, source, count, site_changes.contains(&change));
                 }
             }
         }

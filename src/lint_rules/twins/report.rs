@@ -126,7 +126,7 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
         return vec![format!("Exchanging '{first}' and '{second}' explains the offsets of {references}")];
     }
     let comparison = &context.comparisons[suspicion.comparison];
-    let changes = comparison.substitution.sites.iter().map(|(change, _)| comparison.own_sites(change.sites));
+    let changes = comparison.substitution.sites.iter().map(|(change, _)| comparison.shifted_sites(change.sites));
     let describe = |sites: [SiteId; 2]| {
         let [old, new] = sites.map(|site| quoted_text(context, suspicion, site));
         // A number may be the value of a macro such as `__LINE__`, which is the same in the source.

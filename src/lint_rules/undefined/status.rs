@@ -57,7 +57,7 @@ pub(super) fn effects<'a>(
         match level {
             _ if has_alias => StatusEffect::Unknown,
             Ordering::Less => callee_effect(tracker, variable, access, depth).unwrap_or(StatusEffect::Unknown),
-            Ordering::Equal => own_effect(tracker, variable, access, depth),
+            Ordering::Equal => direct_effect(tracker, variable, access, depth),
             // The shape of a component may be constant.
             Ordering::Greater if access.kind == AccessKind::Inquire => StatusEffect::Ignores,
             Ordering::Greater => StatusEffect::Uses,
@@ -66,7 +66,7 @@ pub(super) fn effects<'a>(
     variable.accesses.iter().map(effect).collect()
 }
 
-fn own_effect<'a>(
+fn direct_effect<'a>(
     tracker: &Tracker<'a, '_>,
     variable: &TrackedVariable<'a>,
     access: &'a DataAccess,

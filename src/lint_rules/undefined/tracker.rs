@@ -97,14 +97,16 @@ impl<'a, 't> Tracker<'a, 't> {
 
     /// Tests whether a unit without a host in this file may have one in another file.
     pub(super) fn may_lack_host(&self, id: UnitId) -> bool {
-        let unset_symbols =
-            self.own_accesses(id).iter().filter(|(_, accesses)| !accesses.iter().any(|access| access.kind.may_write()));
+        let unset_symbols = self
+            .direct_accesses(id)
+            .iter()
+            .filter(|(_, accesses)| !accesses.iter().any(|access| access.kind.may_write()));
         let mut unknown_symbols =
             unset_symbols.filter(|&(&symbol, _)| self.view.names().symbol(symbol).declaration_span.is_none());
         unknown_symbols.nth(MAX_UNKNOWN_NAMES).is_some() || self.is_included()
     }
 
-    fn own_accesses(&self, id: UnitId) -> &BTreeMap<SymbolId, Vec<&'a DataAccess>> {
+    fn direct_accesses(&self, id: UnitId) -> &BTreeMap<SymbolId, Vec<&'a DataAccess>> {
         self.accesses_by_unit[id].get_or_init(|| {
             let (file, unit, bounds) = (self.file, self.file.unit(id), &self.view.tree().units[id]);
             let mut accesses_by_symbol: BTreeMap<SymbolId, Vec<&DataAccess>> = BTreeMap::new();
@@ -131,7 +133,7 @@ impl<'a, 't> Tracker<'a, 't> {
     /// its callees allocate.
     pub(super) fn variables(&self, id: UnitId) -> Vec<TrackedVariable<'a>> {
         let mut keys = BTreeSet::new();
-        for (&symbol, accesses) in self.own_accesses(id) {
+        for (&symbol, accesses) in self.direct_accesses(id) {
             keys.insert(ArrayKey { symbol, components: Vec::new() });
             let root = self.view.names().symbol(symbol);
             if root.type_.is_none_or(|type_| type_.derived().is_none()) || root.intent == Some(Intent::In) {
@@ -142,7 +144,7 @@ impl<'a, 't> Tracker<'a, 't> {
             for (callee, dummy) in
                 BTreeSet::from_iter(arguments.filter_map(|argument| receiving_dummy(self.file, argument)))
             {
-                let callee_accesses = self.own_accesses(callee).get(&dummy).into_iter().flatten();
+                let callee_accesses = self.direct_accesses(callee).get(&dummy).into_iter().flatten();
                 let allocations = callee_accesses.filter(|access| access.kind == AccessKind::Allocate);
                 keys.extend(allocations.map(|allocation| ArrayKey { symbol, ..allocation.variable.clone() }));
             }
@@ -153,7 +155,7 @@ impl<'a, 't> Tracker<'a, 't> {
     /// Returns a variable or component with its accesses in a unit, if the rules can check it.
     pub(super) fn track(&self, id: UnitId, key: &ArrayKey) -> Option<TrackedVariable<'a>> {
         let (accesses, mut variable) =
-            (self.own_accesses(id).get(&key.symbol)?, TrackedVariable::new(self.file, id, key));
+            (self.direct_accesses(id).get(&key.symbol)?, TrackedVariable::new(self.file, id, key));
         let symbol = &mut variable.symbol;
         for &name in &key.components {
             let name = variable.tree.names.text(name);

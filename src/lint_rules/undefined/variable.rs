@@ -117,9 +117,9 @@ impl<'a> TrackedVariable<'a> {
             let StatementKind::Allocate { objects, .. } = self.tree.statements[id].kind.executed_statement() else {
                 return false;
             };
-            let own_objects = objects.iter().filter(|object| object.parts[0].name.name == self.symbol.name);
+            let matching_objects = objects.iter().filter(|object| object.parts[0].name.name == self.symbol.name);
             let mut extents =
-                own_objects.flat_map(|object| object.arguments()).filter_map(|extent| extent.expression());
+                matching_objects.flat_map(|object| object.arguments()).filter_map(|extent| extent.expression());
             extents.any(|extent| self.resolved.integer_constant(self.tree, id, extent) == Some(0))
         };
         let mut allocations = self.accesses.iter().filter(|access| access.kind == AccessKind::Allocate).peekable();

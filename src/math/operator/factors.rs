@@ -19,7 +19,7 @@ impl NamedFactors {
 
     /// Returns the power of a name, which is 0 if the name does not occur.
     pub fn power(&self, name: &str) -> i32 {
-        self.powers().find(|(own, _)| own.eq_ignore_ascii_case(name)).map_or(0, |(_, power)| power)
+        self.powers().find(|(factor, _)| factor.eq_ignore_ascii_case(name)).map_or(0, |(_, power)| power)
     }
 
     /// Returns the powers of some distinct names, in their spelling.
@@ -51,7 +51,7 @@ impl<'n> FromIterator<(&'n str, i32)> for NamedFactors {
     fn from_iter<I: IntoIterator<Item = (&'n str, i32)>>(powers: I) -> Self {
         let mut product: Vec<(Box<str>, i32)> = Vec::new();
         for (name, power) in powers {
-            match product.iter_mut().find(|(own, _)| own.eq_ignore_ascii_case(name)) {
+            match product.iter_mut().find(|(factor, _)| factor.eq_ignore_ascii_case(name)) {
                 Some((_, total)) => *total = total.saturating_add(power),
                 None => product.push((name.into(), power)),
             }

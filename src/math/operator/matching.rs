@@ -100,7 +100,7 @@ impl<'o> PartialSums<'o> {
 
     /// Returns the sum of some terms on this trial grid, whatever their names.
     pub fn weights_of<'t>(&self, terms: impl Iterator<Item = &'t Term>) -> Option<Weights> {
-        let indices = terms.filter_map(|term| self.terms.iter().position(|own| own == term));
+        let indices = terms.filter_map(|term| self.terms.iter().position(|candidate| candidate == term));
         Weights::sum(indices.flat_map(|index| &self.sums[1 << index]).flat_map(Weights::entries))
     }
 

@@ -49,16 +49,17 @@ impl Monomial {
         let is_within = |&(variable, exponent): &(Variable, i32)| {
             other.exponent(variable).signum() == exponent.signum() && other.exponent(variable).abs() >= exponent.abs()
         };
-        self.infinitesimal.is_none_or(|own| other.infinitesimal == Some(own)) && self.powers.iter().all(is_within)
+        self.infinitesimal.is_none_or(|infinitesimal| other.infinitesimal == Some(infinitesimal))
+            && self.powers.iter().all(is_within)
     }
 
     /// Returns the exponent of a variable, which is 0 if the variable does not occur.
     pub fn exponent(&self, variable: Variable) -> i32 {
-        self.powers.iter().find(|(own, _)| *own == variable).map_or(0, |&(_, exponent)| exponent)
+        self.powers.iter().find(|(candidate, _)| *candidate == variable).map_or(0, |&(_, exponent)| exponent)
     }
 
     fn times_power(mut self, (variable, exponent): (Variable, i32)) -> Option<Monomial> {
-        match self.powers.binary_search_by_key(&variable, |&(own, _)| own) {
+        match self.powers.binary_search_by_key(&variable, |&(candidate, _)| candidate) {
             Ok(index) if self.powers[index].1 == -exponent => drop(self.powers.remove(index)),
             Ok(index) if limits::exceeds!((self.powers[index].1 + exponent).unsigned_abs(), MAX_EXPONENT) => {
                 return None;

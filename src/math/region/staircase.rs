@@ -253,13 +253,13 @@ fn exact_tails(tails: &[&[Component<DecodedIndex>]], budget: &mut Budget) -> Res
     }
     let any_fixed = tails_by_index.get(&DecodedIndex::UnknownFixed).cloned().unwrap_or_default();
     let section = |index: DecodedIndex, budget: &mut Budget| match tails_by_index.get(&index) {
-        Some(own_tails) => {
+        Some(direct_tails) => {
             let inherited_tails = if matches!(index, DecodedIndex::Fixed(_) | DecodedIndex::Named(_)) {
                 any_fixed.as_slice()
             } else {
                 &[]
             };
-            exact_tails(&[own_tails, inherited_tails, &unconstrained_tails].concat(), budget).map(Some)
+            exact_tails(&[direct_tails, inherited_tails, &unconstrained_tails].concat(), budget).map(Some)
         }
         // Only products that were entered through a larger component get here.
         None => Ok(None),

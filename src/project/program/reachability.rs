@@ -149,8 +149,8 @@ impl Reachability {
             drivers
                 .extend(nodes(files, Callers::is_public).into_iter().filter(|&node| words.contains(graph.name(node))));
             // A main program that hands control to a missing library may be called back by name.
-            let own_programs = nodes(files, |kind| kind == Callers::System);
-            if own_programs.iter().flat_map(|&node| graph.missing_callees(node)).any(|name| !words.contains(name)) {
+            let system_entries = nodes(files, |kind| kind == Callers::System);
+            if system_entries.iter().flat_map(|&node| graph.missing_callees(node)).any(|name| !words.contains(name)) {
                 callbacks.extend(nodes(files, |kind| kind == Callers::Public { is_external: true }));
             }
         }

@@ -90,12 +90,12 @@ impl Program {
             }
             files
         };
-        let (own_files, other_files) = (non_fortran_files(self), non_fortran_files(other));
+        let (these_files, other_files) = (non_fortran_files(self), non_fortran_files(other));
         let read = |path: Option<&PathBuf>| path.and_then(|path| files::read(path).ok());
         let is_changed =
-            |relative_path: &&PathBuf| read(own_files.get(*relative_path)) != read(other_files.get(*relative_path));
-        let changed_paths = own_files.keys().chain(other_files.keys()).filter(is_changed);
-        changed_paths.filter_map(|path| other_files.get(path).or(own_files.get(path))).cloned().collect()
+            |relative_path: &&PathBuf| read(these_files.get(*relative_path)) != read(other_files.get(*relative_path));
+        let changed_paths = these_files.keys().chain(other_files.keys()).filter(is_changed);
+        changed_paths.filter_map(|path| other_files.get(path).or(these_files.get(path))).cloned().collect()
     }
 }
 

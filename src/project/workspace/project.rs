@@ -139,12 +139,12 @@ impl Project {
         self.cache.as_ref()
     }
 
-    /// Keeps only the included files that `is_own` accepts as part of the project.
+    /// Keeps only the included files that `is_in_project` accepts as part of the project.
     #[must_use]
-    pub fn retain_included(mut self, is_own: impl Fn(&Path) -> bool) -> Project {
+    pub fn retain_included(mut self, is_in_project: impl Fn(&Path) -> bool) -> Project {
         let mut cache: HashMap<PathBuf, bool> = HashMap::new();
         for (_, included_paths) in &mut self.inclusions {
-            included_paths.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_own(path)));
+            included_paths.retain(|path| *cache.entry(path.clone()).or_insert_with(|| is_in_project(path)));
         }
         self
     }
@@ -209,12 +209,12 @@ impl Project {
             varying_files_key().record();
             self.varying_files.iter().flat_map(|file| self.tested_macros(file).0.clone()).collect()
         };
-        let (own_switches, in_modules) =
+        let (file_switches, in_modules) =
             (self.tested_macros(file), self.module_macros.get_or_init(collect_module_macros));
         configuration
             .overrides
             .iter()
-            .any(|setting| own_switches.0.contains(&setting.name) || in_modules.contains(&setting.name))
+            .any(|setting| file_switches.0.contains(&setting.name) || in_modules.contains(&setting.name))
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.

@@ -251,10 +251,10 @@ impl<'s, S> SummaryLookup<'s, S> {
                 self.explore(dependencies_of, file, None);
                 Pass::Final
             }
-            Some(own_position) if self.summaries.order.position(file)?.component != own_position.component => {
+            Some(this_position) if self.summaries.order.position(file)?.component != this_position.component => {
                 Pass::Final
             }
-            Some(own_position) if own_position.earlier_dependencies.iter().any(|dependency| dependency == file) => {
+            Some(this_position) if this_position.earlier_dependencies.iter().any(|dependency| dependency == file) => {
                 self.pass
             }
             Some(_) if self.pass == Pass::Final => Pass::Draft,
@@ -270,11 +270,11 @@ impl<'s, S> SummaryLookup<'s, S> {
             let lookup = self.nested_lookup(None, Pass::Final).in_configuration(view.configuration());
             return Arc::new((self.summarise)(view, &lookup));
         }
-        let own_digest = view.text_digest();
+        let view_digest = view.text_digest();
         if let Some(dependencies_of) = self.dependencies {
             self.explore(dependencies_of, view.path(), Some(view));
             if let Some((digest, summary)) = self.ordered_summary(view.path(), Pass::Final, Some(view))
-                && digest == own_digest
+                && digest == view_digest
             {
                 return summary;
             }

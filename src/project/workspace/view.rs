@@ -184,9 +184,9 @@ impl<'p> FileView<'p> {
         let equivalent = |other| primary.in_configuration(primary.branch_model().equivalent_configuration(other));
         let mut views = Vec::from_iter([primary.clone()].into_iter().chain(others.iter().map(equivalent)));
         if !suffices(&views) {
-            let mut own_views = primary.further_views(BranchScope::Code);
-            own_views.retain(|own| views.iter().all(|view| view.configuration() != own.configuration()));
-            views.extend(own_views);
+            let mut further_views = primary.further_views(BranchScope::Code);
+            further_views.retain(|further| views.iter().all(|view| view.configuration() != further.configuration()));
+            views.extend(further_views);
         }
         primary.data.further_configurations.get_or_init(|| views.drain(1..).map(|view| view.data).collect());
         primary
@@ -378,8 +378,9 @@ impl<'p> FileView<'p> {
         let hash = |view: &FileView<'_>, configuration: &Configuration| {
             view.project.fingerprint(&view.tree().source, configuration, view.path(), view.bytes(), Some(0))
         };
-        let is_same =
-            |own: &Configuration| hash(self, own) == hash(other, &other.branch_model().equivalent_configuration(own));
+        let is_same = |configuration: &Configuration| {
+            hash(self, configuration) == hash(other, &other.branch_model().equivalent_configuration(configuration))
+        };
         hash(self, self.configuration()) == hash(other, other.configuration())
             && self.configurations()[1..].iter().map(FileView::configuration).all(is_same)
             && (!self.depends_on_openmp() && !other.depends_on_openmp()

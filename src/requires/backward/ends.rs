@@ -20,10 +20,10 @@ pub(super) fn normal_ends(unit: &BackwardUnit<'_>, failures: &Failures) -> Vec<N
         let is_in_action = matches!(kind, StatementKind::If { .. });
         // The callee ends the program wherever it does not fail.
         let continues_if = || {
-            let own_failure = failures.all.iter().find(|failure| {
+            let matching_failure = failures.all.iter().find(|failure| {
                 failure.position == position && failure.is_in_action == is_in_action && failure.call_chain.is_empty()
             });
-            own_failure.map_or(build::logical(false), |failure| not(&failure.condition))
+            matching_failure.map_or(build::logical(false), |failure| not(&failure.condition))
         };
         let mut add = |is_in_action, continues_if: Formula, no_return_if| {
             if !continues_if.is_logical(true) {

@@ -267,10 +267,10 @@ impl SsaBuilder<'_> {
         let number = self.dominators.preorder(block);
         let count = self.nearest_sites.partition_point(|&(first, _)| first <= number);
         let mut nearest_site = count.checked_sub(1).and_then(|last| self.nearest_sites[last].1);
-        if let Some(own_site) = nearest_site.filter(|&site_index| self.sites[site_index as usize].block == block) {
-            let site = &self.sites[own_site as usize];
+        if let Some(site_in_block) = nearest_site.filter(|&site_index| self.sites[site_index as usize].block == block) {
+            let site = &self.sites[site_in_block as usize];
             if site.has_phi {
-                return Some(LocalValue::Phi(own_site));
+                return Some(LocalValue::Phi(site_in_block));
             }
             nearest_site = site.dominating_site;
         }

@@ -193,13 +193,13 @@ fn keep_common_part(merged: &mut Declared<String>, variant: &Declared<String>) -
         _ => return false,
     }
     // An object whose storage differs between the branches may have any of these attributes.
-    let with_storage_of = |own: Properties, other: Properties| Properties {
-        protected: own.protected || other.protected,
-        allocatable: own.allocatable || other.allocatable,
-        pointer: own.pointer || other.pointer,
-        target: own.target || other.target,
-        saved: own.saved || other.saved,
-        ..own
+    let with_storage_of = |base: Properties, other: Properties| Properties {
+        protected: base.protected || other.protected,
+        allocatable: base.allocatable || other.allocatable,
+        pointer: base.pointer || other.pointer,
+        target: base.target || other.target,
+        saved: base.saved || other.saved,
+        ..base
     };
     merged.attributes = with_storage_of(merged.attributes, variant.attributes);
     merged.attributes == with_storage_of(variant.attributes, merged.attributes)

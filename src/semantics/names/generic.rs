@@ -61,8 +61,8 @@ impl Resolved {
                 UnseenCode::Anything => false,
                 UnseenCode::Library(library) => !library.may_declare(text),
             });
-            let own_symbol = name.and_then(|name| self.own_symbol(scope, name)).map(|symbol| self.symbol(symbol));
-            if let Some(generic) = own_symbol.filter(|symbol| symbol.declaration_span.is_some())
+            let local_symbol = name.and_then(|name| self.local_symbol(scope, name)).map(|symbol| self.symbol(symbol));
+            if let Some(generic) = local_symbol.filter(|symbol| symbol.declaration_span.is_some())
                 && let SymbolKind::Generic { specifics, .. } = &generic.kind
             {
                 specifics.iter().for_each(|specific| result.add(self.procedure_in_scope(tree, scope, specific)));
@@ -116,9 +116,9 @@ impl Resolved {
             match source {
                 NameSource::Missing(_) => result.is_complete = false,
                 NameSource::External(library, remote, _) => result.is_complete &= !library.may_declare(remote),
-                NameSource::Module { id, own_symbol, is_incomplete } => {
+                NameSource::Module { id, local_symbol, is_incomplete } => {
                     result.is_complete &= !is_incomplete;
-                    let symbol = own_symbol.and_then(|symbol| self.index.own_symbol(id, &symbol.name));
+                    let symbol = local_symbol.and_then(|symbol| self.index.local_symbol(id, &symbol.name));
                     if let Some(SymbolKind::Generic { specifics, .. }) = symbol.map(|symbol| &symbol.properties.kind) {
                         for specific in specifics.iter() {
                             result.add(self.procedure_from_lookup(self.index.find(id, specific, true)));

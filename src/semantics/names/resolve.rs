@@ -46,8 +46,8 @@ pub(super) struct Resolution<'t> {
 
 pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
     let declarations = declare(tree);
-    let own_summaries = module_summaries(tree, &declarations);
-    let index = index.for_file(&tree.source.texts.root().path, own_summaries);
+    let file_summaries = module_summaries(tree, &declarations);
+    let index = index.for_file(&tree.source.texts.root().path, file_summaries);
     let count = declarations.scopes.all.len();
     let placeholder_types = PlaceholderTypes::starting_at(index.type_count() + declarations.types.len() as u32);
     let resolved = Resolved {
@@ -80,7 +80,7 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
 
 /// Returns the names in the [`NameNote::ModuleNotFound`] notes of a file, without resolving it.
 pub fn missing_modules(tree: &Tree, index: &ModuleIndex) -> BTreeSet<String> {
-    let (own_modules, hosts): (Vec<_>, Vec<_>) =
+    let (file_modules, hosts): (Vec<_>, Vec<_>) =
         tree.units.iter().filter_map(|unit| summary_name(tree, unit.opening)).unzip();
     let used_modules = tree.statements.iter().filter_map(|statement| {
         let StatementKind::Use { module, .. } = &statement.kind else { return None };
@@ -90,7 +90,7 @@ pub fn missing_modules(tree: &Tree, index: &ModuleIndex) -> BTreeSet<String> {
     let is_missing = |name: &String| index.use_target(name) == UseTarget::Missing;
     let missing_hosts =
         hosts.into_iter().flatten().filter(|host| !matches!(index.use_target(host), UseTarget::Module(_)));
-    used_modules.filter(is_missing).chain(missing_hosts).filter(|name| !own_modules.contains(name)).collect()
+    used_modules.filter(is_missing).chain(missing_hosts).filter(|name| !file_modules.contains(name)).collect()
 }
 
 impl Resolution<'_> {
@@ -443,7 +443,7 @@ impl Resolution<'_> {
 
     /// Returns the record of a name's uses in a scope. An undeclared name is declared implicitly.
     fn evidence_mut(&mut self, scope: ScopeId, name: Name) -> &mut NameEvidence {
-        let id = match self.resolved.own_symbol(scope, name).map_or_else(|| self.lookup(scope, name), Ok) {
+        let id = match self.resolved.local_symbol(scope, name).map_or_else(|| self.lookup(scope, name), Ok) {
             Ok(id) => id,
             Err(is_doubtful) => {
                 let unit = self.resolved.scopes.unit_scope(scope);

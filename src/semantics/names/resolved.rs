@@ -80,10 +80,10 @@ impl Resolved {
     /// Returns a copy in which the integer constants that come from other files have no known value if that value is 0
     /// or 1. Returns `None` if there are no such constants.
     pub fn without_degenerate_imports(&self, tree: &Tree) -> Option<Resolved> {
-        let own_file = &tree.source.texts.root().path;
+        let this_file = &tree.source.texts.root().path;
         let is_degenerate = |&id: &SymbolId| {
             matches!(self.symbols[id].kind, SymbolKind::Parameter(Some(0 | 1)))
-                && self.origin(tree, id).is_some_and(|origin| origin.file != own_file)
+                && self.origin(tree, id).is_some_and(|origin| origin.file != this_file)
         };
         let constants: Vec<SymbolId> = self.symbols.indices().filter(is_degenerate).collect();
         let mut copy = (!constants.is_empty()).then(|| self.clone())?;
@@ -138,12 +138,12 @@ impl Resolved {
     /// Returns the symbol of a name in a scope.
     #[inline]
     pub fn find(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
-        self.own_symbol(scope, name).or_else(|| self.find_outward(scope, name))
+        self.local_symbol(scope, name).or_else(|| self.find_outward(scope, name))
     }
 
     /// Returns the symbol that the scope itself owns for a name, ignoring enclosing scopes.
     #[inline]
-    pub(super) fn own_symbol(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
+    pub(super) fn local_symbol(&self, scope: ScopeId, name: Name) -> Option<SymbolId> {
         self.symbols_by_scope.get(scope)?.get(&name).copied()
     }
 
@@ -165,7 +165,7 @@ impl Resolved {
         if self.symbols_by_scope.get(scope).is_none() {
             return Err(None);
         }
-        self.scope_index.find(&self.scopes, scope, name, |scope| self.own_symbol(scope, name)).map_err(Some)
+        self.scope_index.find(&self.scopes, scope, name, |scope| self.local_symbol(scope, name)).map_err(Some)
     }
 
     /// Returns the host scope in which to continue the search for a name, or `None` if the host's entity of that name

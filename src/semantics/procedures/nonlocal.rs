@@ -17,7 +17,7 @@ impl FileProcedures<'_> {
     /// Returns the non-local arrays that the given procedures and their callees in this file read. Only arrays that are
     /// visible under the same names at `statement` are included.
     pub fn nonlocal_arrays(&self, statement: StatementId, procedures: Vec<UnitId>) -> NonlocalArrays {
-        let arrays = self.with_callees(procedures).into_iter().flat_map(|unit| self.own_nonlocal_arrays(unit));
+        let arrays = self.with_callees(procedures).into_iter().flat_map(|unit| self.direct_nonlocal_arrays(unit));
         arrays
             .filter_map(|(symbol, path)| Some((self.corresponding_symbol(statement, *symbol)?, path.clone())))
             .collect()
@@ -29,7 +29,7 @@ impl FileProcedures<'_> {
         let mut scalars = NonlocalScalars::default();
         let corresponding = |&symbol: &SymbolId| self.corresponding_symbol(statement, symbol);
         for unit in self.with_callees(procedures) {
-            let NonlocalScalars { defined, used } = self.own_nonlocal_scalars(unit);
+            let NonlocalScalars { defined, used } = self.direct_nonlocal_scalars(unit);
             scalars.defined.extend(defined.iter().filter_map(corresponding));
             scalars.used.extend(used.iter().filter_map(corresponding));
         }
@@ -116,7 +116,7 @@ impl FileProcedures<'_> {
     }
 
     /// Returns the non-local scalars that the statements of a unit name.
-    fn own_nonlocal_scalars(&self, unit: UnitId) -> &NonlocalScalars {
+    fn direct_nonlocal_scalars(&self, unit: UnitId) -> &NonlocalScalars {
         self.nonlocal_scalars[unit].get_or_init(|| {
             let effects = self.explicit_effects(unit);
             let is_nonlocal = |symbol: &SymbolId| self.is_nonlocal(unit, *symbol);
@@ -137,7 +137,7 @@ impl FileProcedures<'_> {
     }
 
     /// Returns the non-local arrays that the statements of a unit read.
-    fn own_nonlocal_arrays(&self, unit: UnitId) -> &NonlocalArrays {
+    fn direct_nonlocal_arrays(&self, unit: UnitId) -> &NonlocalArrays {
         self.nonlocal_arrays[unit].get_or_init(|| {
             let (tree, resolved) = (self.tree, self.resolved);
             let is_array = |class: &PartClass| matches!(class, PartClass::Array { .. });

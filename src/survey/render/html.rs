@@ -53,7 +53,7 @@ pub fn render(study: &Study, heading: &Heading, occurrences: Option<&FirstOccurr
         package_count => study.packages.len(),
         packages => packages,
         wholes => views,
-        own => package_views,
+        package_views,
         pictures => page.pictures,
         places => samples_json,
         version => env!("CARGO_PKG_VERSION"),

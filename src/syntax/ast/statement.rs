@@ -349,7 +349,11 @@ impl StatementKind {
         else {
             return Vec::new();
         };
-        header.controls.iter().map(|own| (own.variable, &own.lower, &own.upper, own.step.as_ref())).collect()
+        header
+            .controls
+            .iter()
+            .map(|control| (control.variable, &control.lower, &control.upper, control.step.as_ref()))
+            .collect()
     }
 
     /// Returns the selectors (R1105) of the construct's associate names, in order.

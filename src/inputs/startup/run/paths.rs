@@ -85,11 +85,11 @@ impl PathState {
                 continue;
             }
             for slot in index * PAGE_SLOTS..(index + 1) * PAGE_SLOTS {
-                let (own_value, other_value) = (self.get(slot), other.get(slot));
-                if own_value != other_value {
-                    let [own_value, other_value] =
-                        [own_value, other_value].map(|value| value.unwrap_or_else(|| values.initial_value(slot)));
-                    self.set(slot, Some(values.builder().choice(selector, own_value, other_value)));
+                let (this_value, other_value) = (self.get(slot), other.get(slot));
+                if this_value != other_value {
+                    let [this_value, other_value] =
+                        [this_value, other_value].map(|value| value.unwrap_or_else(|| values.initial_value(slot)));
+                    self.set(slot, Some(values.builder().choice(selector, this_value, other_value)));
                 }
             }
         }
@@ -98,26 +98,26 @@ impl PathState {
     /// Replaces the tests in which two paths differ by their disjunction. Returns the condition that selects this path.
     fn merge_tests(&mut self, other: &mut PathState, builder: &mut ValueBuilder) -> SymbolicValue {
         let shared_count = self.shared_test_count(other);
-        let (own_tests, other_tests) = (self.path.split_off(shared_count), other.path.split_off(shared_count));
+        let (these_tests, other_tests) = (self.path.split_off(shared_count), other.path.split_off(shared_count));
         let mut conjunction = |tests: &[PathLiteral]| builder.conjunction(tests.iter().map(|test| test.condition));
         let are_complementary = |left: &PathLiteral, right: &PathLiteral| {
             left.sides.len() == 1 && right.sides.len() == 1 && left.is_opposed_by(right)
         };
-        let (selector, disjunction) = match (own_tests.as_slice(), other_tests.as_slice()) {
-            ([first, own_rest @ ..], [second, other_rest @ ..]) if are_complementary(first, second) => {
-                let (own_condition, other_condition) = (conjunction(own_rest), conjunction(other_rest));
-                (first.condition, builder.choice(first.condition, own_condition, other_condition))
+        let (selector, disjunction) = match (these_tests.as_slice(), other_tests.as_slice()) {
+            ([first, this_rest @ ..], [second, other_rest @ ..]) if are_complementary(first, second) => {
+                let (this_condition, other_condition) = (conjunction(this_rest), conjunction(other_rest));
+                (first.condition, builder.choice(first.condition, this_condition, other_condition))
             }
             _ => {
-                let (own_condition, other_condition) = (conjunction(&own_tests), conjunction(&other_tests));
+                let (this_condition, other_condition) = (conjunction(&these_tests), conjunction(&other_tests));
                 (
-                    if own_condition == SymbolicValue::TRUE { builder.not(other_condition) } else { own_condition },
-                    builder.or(own_condition, other_condition),
+                    if this_condition == SymbolicValue::TRUE { builder.not(other_condition) } else { this_condition },
+                    builder.or(this_condition, other_condition),
                 )
             }
         };
         if disjunction != SymbolicValue::TRUE {
-            let tests = || own_tests.iter().chain(&other_tests);
+            let tests = || these_tests.iter().chain(&other_tests);
             let sides = tests().flat_map(|test| test.sides.iter().copied()).collect();
             let depth = tests().map(|test| test.depth).min().unwrap_or(0);
             self.path.push(PathLiteral { condition: disjunction, role: LiteralRole::Test, depth, sides });

@@ -46,7 +46,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let named = |keyword: &str| function.position(keyword).and_then(|position| arguments[position].as_ref());
         if let ("selected_real_kind" | "selected_int_kind", None) = (name, named("radix")) {
             let values = arguments.iter().take(2).map(|argument| {
-                argument.as_ref().map_or(Ok(0), |argument| self.as_integer(&argument.element(0)).map(|own| own.value))
+                argument
+                    .as_ref()
+                    .map_or(Ok(0), |argument| self.as_integer(&argument.element(0)).map(|integer| integer.value))
             });
             let values = values.collect::<Result<Vec<_>>>()?;
             return Ok(Data::integer(
@@ -305,7 +307,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let shape = shape
             .elements()
             .iter()
-            .map(|extent| self.as_integer(extent).map(|own| Integer { value: own.value.max(0), ..own }))
+            .map(|extent| self.as_integer(extent).map(|integer| Integer { value: integer.value.max(0), ..integer }))
             .collect::<Result<Vec<_>>>()?;
         let order = match order {
             Some(order) => order

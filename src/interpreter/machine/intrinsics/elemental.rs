@@ -127,9 +127,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     fn numeric_function(&mut self, name: &str, arguments: &[&Data], kind: Option<u8>) -> Result<Option<Data>> {
         let first = arguments[0].clone();
-        let own_kind = if let Type::Complex(kind) = first.type_() { kind } else { 4 };
+        let default_kind = if let Type::Complex(kind) = first.type_() { kind } else { 4 };
         let target = match name {
-            "real" => Type::Real(kind.unwrap_or(own_kind)),
+            "real" => Type::Real(kind.unwrap_or(default_kind)),
             "dble" => Type::Real(8),
             "int" => Type::Integer(kind.unwrap_or(4)),
             "cmplx" if arguments.len() == 1 => Type::Complex(kind.unwrap_or(4)),
@@ -155,9 +155,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             _ => {
                 return Ok(match first {
-                    Data::Integer(_, own_kind) => self.integer_function(name, arguments, own_kind),
-                    Data::Real(_, own_kind) => self.real_intrinsic(name, arguments, own_kind, kind),
-                    Data::Complex(parts, own_kind) => self.complex_function(name, parts, own_kind),
+                    Data::Integer(_, argument_kind) => self.integer_function(name, arguments, argument_kind),
+                    Data::Real(_, argument_kind) => self.real_intrinsic(name, arguments, argument_kind, kind),
+                    Data::Complex(parts, argument_kind) => self.complex_function(name, parts, argument_kind),
                     _ => None,
                 });
             }

@@ -148,12 +148,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             {
                 let is_null = matches!(target, Referent::Whole(target) if !self.memory.slots[target].allocation.holds);
                 let mut status = Status { holds: false, ..slot.allocation };
-                if let Some(own) = slot.view.filter(|_| slot.allocation.holds && !is_null) {
+                if let Some(pointee) = slot.view.filter(|_| slot.allocation.holds && !is_null) {
                     let other = self.view_of(&target)?;
-                    self.spend(own.length())?;
-                    status.holds = own.length() == other.length()
-                        && own.length() > 0
-                        && (0..own.length()).all(|index| own.address(index) == other.address(index));
+                    self.spend(pointee.length())?;
+                    status.holds = pointee.length() == other.length()
+                        && pointee.length() > 0
+                        && (0..pointee.length()).all(|index| pointee.address(index) == other.address(index));
                 }
                 Ok(self.query(status))
             }
@@ -187,17 +187,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<Operand> {
         let view = self.view_of(array)?;
         // A condition on a bound that depends on the inputs must not pass for a constant.
-        let mut bounds = view.dimensions.iter().flat_map(|own| [own.lower, own.upper]).chain(view.assumed_size);
+        let mut bounds = view.dimensions.iter().flat_map(|axis| [axis.lower, axis.upper]).chain(view.assumed_size);
         let trace = if bounds.all(|bound| bound.form == Form::CONSTANT) { Trace::NONE } else { self.inquiry_trace() };
         let integer = |integer: Integer| Value { data: Data::Integer(integer, kind), trace };
         let answers = match name {
             "size" if dimension.is_none() => return Ok(Operand::Scalar(integer(self.size(&view)))),
             "size" | "shape" => self.shape(&view),
             _ => {
-                let bound = |own: &super::memory::Dimension| match (name, own.length()) {
+                let bound = |axis: &super::memory::Dimension| match (name, axis.length()) {
                     (_, 0) => Integer::constant((name == "lbound").into()),
-                    ("lbound", _) => own.lower,
-                    _ => own.upper,
+                    ("lbound", _) => axis.lower,
+                    _ => axis.upper,
                 };
                 view.dimensions.iter().map(bound).collect()
             }

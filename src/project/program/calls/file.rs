@@ -214,8 +214,8 @@ impl<'t> FileCalls<'t> {
     /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands
     /// for an unknown procedure.
     fn resolve_external(&self, name: &'t str, is_function: bool) -> Vec<Option<ProcedureLocation<'t>>> {
-        if let Some(own_unit) = self.procedures.external_in_this_file(name) {
-            return vec![own_unit.map(ProcedureLocation::ThisFile)];
+        if let Some(local_unit) = self.procedures.external_in_this_file(name) {
+            return vec![local_unit.map(ProcedureLocation::ThisFile)];
         }
         let definitions = self
             .externals()
@@ -232,8 +232,8 @@ impl<'t> FileCalls<'t> {
 
     /// Returns the external procedure with this name, unless several different procedures have the name.
     fn unique_external(&self, name: &'t str) -> Option<ProcedureLocation<'t>> {
-        if let Some(own_unit) = self.procedures.external_in_this_file(name) {
-            return own_unit.map(ProcedureLocation::ThisFile);
+        if let Some(local_unit) = self.procedures.external_in_this_file(name) {
+            return local_unit.map(ProcedureLocation::ThisFile);
         }
         let externals = Some(self.externals()).filter(|externals| !externals.has_namesakes(name))?;
         let (file, _) =

@@ -113,9 +113,9 @@ impl<'t> CallSite<'t> {
 
     /// Returns whether this call site belongs to `reference`, which may be a copy of the reference in the syntax tree.
     pub fn is_made_by(&self, reference: &Reference) -> bool {
-        self.reference.is_some_and(|own_reference| {
-            std::ptr::eq(own_reference, reference)
-                || own_reference.parts[0].name == reference.parts[0].name && own_reference == reference
+        self.reference.is_some_and(|site_reference| {
+            std::ptr::eq(site_reference, reference)
+                || site_reference.parts[0].name == reference.parts[0].name && site_reference == reference
         })
     }
 

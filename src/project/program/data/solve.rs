@@ -170,11 +170,12 @@ impl<'g, 'f> DataProgram<'g, 'f> {
             return None;
         }
         let (formulas, origin) = self.formulas(definitions)?;
-        let site = |&own: &LocatedDataDefinition<'f>| {
-            let DataChange::Formula(formula) = &own.1.change else { return None };
-            Some(FormulaSite { event: event(own), first_read: &formula.first_read, stores: &formula.stores })
+        let site = |&definition: &LocatedDataDefinition<'f>| {
+            let DataChange::Formula(formula) = &definition.1.change else { return None };
+            Some(FormulaSite { event: event(definition), first_read: &formula.first_read, stores: &formula.stores })
         };
-        let releases = definitions.iter().copied().filter(|(_, own)| own.change == DataChange::Release).map(event);
+        let releases =
+            definitions.iter().copied().filter(|(_, definition)| definition.change == DataChange::Release).map(event);
         let releases = (formulas[0].sums.len() > 1).then(|| releases.collect());
         let sites = FormulaSites::new(&self.procedures.order, definitions.iter().filter_map(site).collect(), releases);
         let mut stability: FxHashMap<&str, bool> = FxHashMap::default();

@@ -50,7 +50,7 @@ struct Allocated {
 
 impl Allocated {
     fn hashes(&self) -> Vec<[Option<u64>; 2]> {
-        self.bounds.iter().map(|bounds| bounds.each_ref().map(|own| Some(own.as_ref()?.hash))).collect()
+        self.bounds.iter().map(|bounds| bounds.each_ref().map(|bound| Some(bound.as_ref()?.hash))).collect()
     }
 }
 
@@ -71,52 +71,63 @@ impl Search<'_> {
         let is_alike = |other: &Variable| {
             let allocations = || self.bounds_history(other).allocations;
             // An assignment to an array that is not allocated may give it lower bounds of 1.
-            let is_from_one = |[lower, _]: &[Option<Formula>; 2]| lower.as_ref().is_some_and(|own| !own.is_written);
+            let is_from_one = |[lower, _]: &[Option<Formula>; 2]| lower.as_ref().is_some_and(|bound| !bound.is_written);
             let is_closed = first.bounds.iter().flatten().all(Option::is_some)
                 && (releases.is_empty() || first.bounds.iter().all(is_from_one));
             other == array
                 || is_closed
-                    && Some(allocations())
-                        .is_some_and(|own| !own.is_empty() && own.iter().all(|own| own.hashes() == first.hashes()))
+                    && Some(allocations()).is_some_and(|others| {
+                        !others.is_empty() && others.iter().all(|allocation| allocation.hashes() == first.hashes())
+                    })
         };
         let is_harmful =
-            |own: &&Found| !matches!(&own.bounds, BoundsChange::Like(arrays) if arrays.iter().any(is_alike));
-        let other_rank = allocations.iter().find(|own| own.bounds.len() != first.bounds.len()).map(|own| &own.change);
+            |change: &&Found| !matches!(&change.bounds, BoundsChange::Like(arrays) if arrays.iter().any(is_alike));
+        let other_rank = allocations
+            .iter()
+            .find(|allocation| allocation.bounds.len() != first.bounds.len())
+            .map(|allocation| &allocation.change);
         if let Some(change) = others.iter().find(is_harmful).or(other_rank) {
             return Err(change.obstacle(reason()));
         }
-        let (copies, releases) = (Vec::from_iter(allocations.iter().map(|own| &own.change)), Vec::from_iter(&releases));
+        let (copies, releases) =
+            (Vec::from_iter(allocations.iter().map(|allocation| &allocation.change)), Vec::from_iter(&releases));
         let mut obstacle = None;
         let mut is_known = |dimension: usize, side: usize| {
             let Some(formula) = &first.bounds[dimension][side] else { return false };
-            let verdict = match allocations.iter().find(|own| own.hashes()[dimension][side] != Some(formula.hash)) {
+            let verdict = match allocations
+                .iter()
+                .find(|allocation| allocation.hashes()[dimension][side] != Some(formula.hash))
+            {
                 Some(other) => Err(other.change.obstacle(reason())),
                 None => self.check_operands(array, formula, &copies, Some(&releases)),
             };
-            verdict.map_err(|own| obstacle = own).is_ok()
+            verdict.map_err(|cause| obstacle = cause).is_ok()
         };
         let is_known =
             Vec::from_iter((0..first.bounds.len()).map(|dimension| [0, 1].map(|side| is_known(dimension, side))));
         if !is_known.as_flattened().contains(&true) {
             return Err(obstacle);
         }
-        Ok(Arc::new(Allocation { sites: allocations.into_iter().map(|own| own.site).collect(), is_known }))
+        Ok(Arc::new(Allocation {
+            sites: allocations.into_iter().map(|allocation| allocation.site).collect(),
+            is_known,
+        }))
     }
 
     fn bounds_history(self, array: &Variable) -> BoundsHistory {
         let mut history = BoundsHistory::default();
         for change in self.changes(array, Mention::Whole) {
-            let is_own = change.is_about(array) && change.procedure.is_some();
+            let is_direct = change.is_about(array) && change.procedure.is_some();
             match &change.bounds {
                 BoundsChange::Kept => {}
                 BoundsChange::Released => history.releases.push(change),
-                BoundsChange::Allocated(object, bounds) if is_own => {
+                BoundsChange::Allocated(object, bounds) if is_direct => {
                     let site = AllocationSite { place: change.place.clone(), object: *object, call: None };
-                    let closed = |own: &Formula| (own.is_closed && own.dummies.is_empty()).then(|| own.clone());
+                    let closed = |bound: &Formula| (bound.is_closed && bound.dummies.is_empty()).then(|| bound.clone());
                     let bounds = bounds.iter().map(|bounds| bounds.each_ref().map(closed)).collect();
                     history.allocations.push(Allocated { change, site, bounds });
                 }
-                BoundsChange::Passed(actuals) => self.add_call(&change, is_own.then_some(actuals), &mut history),
+                BoundsChange::Passed(actuals) => self.add_call(&change, is_direct.then_some(actuals), &mut history),
                 BoundsChange::Allocated(..) | BoundsChange::Like(_) | BoundsChange::Unknown => {
                     history.others.push(change)
                 }
@@ -131,7 +142,7 @@ impl Search<'_> {
         let callee = &change.file.callees[change.place.configuration][argument.callee.index()];
         for procedure in self.callees(callee).unwrap_or_default() {
             for dummy in dummies_for(&procedure, callee, argument).filter(|dummy| dummy.is_reshaped) {
-                for effect in procedure.reshaped_dummies.iter().filter(|own| own.subject.word() == dummy.name) {
+                for effect in procedure.reshaped_dummies.iter().filter(|effect| effect.subject.word() == dummy.name) {
                     match (
                         &effect.bounds,
                         actuals.filter(|actuals| !actuals.is_empty() && callee.form == CalleeForm::Direct),
@@ -171,10 +182,10 @@ fn with_actuals(
     let mut formula = Formula { dummies: Vec::new(), ..bound.is_closed.then_some(bound)?.clone() };
     for name in &bound.dummies {
         let position = procedure.dummies.as_ref()?.iter().position(|dummy| dummy.name == *name)?;
-        let is_own = |(index, (keyword, _)): &(usize, &(Option<String>, Formula))| {
+        let is_for_dummy = |(index, (keyword, _)): &(usize, &(Option<String>, Formula))| {
             keyword.as_ref().map_or(*index == position, |keyword| keyword == name)
         };
-        let (index, (_, actual)) = actuals.iter().enumerate().find(is_own)?;
+        let (index, (_, actual)) = actuals.iter().enumerate().find(is_for_dummy)?;
         let actual = Some(actual).filter(|actual| actual.is_closed && actual.dummies.is_empty())?;
         formula.hash = digest(&(formula.hash, actual.hash)) as u64;
         formula.operands.extend(actual.operands.iter().cloned());

@@ -171,7 +171,7 @@ impl Collector<'_, '_> {
                 && matches!(tree.statements[id].kind, declarative!())
                 && !matches!(kind, StatementKind::Namelist(_) | StatementKind::Equivalence(_));
             let path = &tree.source.texts.text_at(span.start).path;
-            match record.headers.iter_mut().rfind(|(own, _)| own == path) {
+            match record.headers.iter_mut().rfind(|(header_path, _)| header_path == path) {
                 Some((_, only_declares)) => *only_declares &= is_plain,
                 None => record.headers.push((path.clone(), is_plain)),
             }
@@ -214,7 +214,7 @@ impl Collector<'_, '_> {
         let (name, is_doubtful) =
             (scan.tree.names.text(last.name.name), symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown));
         let is_component =
-            reference.parts.len() > 1 && (is_doubtful || symbol.type_.is_none_or(|own| own.intrinsic().is_none()));
+            reference.parts.len() > 1 && (is_doubtful || symbol.type_.is_none_or(|type_| type_.intrinsic().is_none()));
         let (subject, is_reliable) = match components(scan.tree, scan.resolved, symbol.type_, reference).pop() {
             Some(Some((component, is_pointer))) => (Subject::Variable(component), !is_pointer),
             _ if is_component => (Subject::Named(format!("%{name}")), false),
@@ -245,7 +245,8 @@ impl Collector<'_, '_> {
         change.bounds = self.bounds_change(write).filter(|_| header == id).unwrap_or(BoundsChange::Kept);
         match (&write.kind, kind) {
             (WriteKind::Assigned(value), _)
-                if as_name(value).is_some_and(|own| reference.as_name().is_some_and(|target| target.name == own))
+                if as_name(value)
+                    .is_some_and(|source| reference.as_name().is_some_and(|target| target.name == source))
                     && header == id =>
             {
                 return;
@@ -261,7 +262,8 @@ impl Collector<'_, '_> {
                 (change.argument, change.elements) = (Some(argument.clone()), Vec::new());
             }
             (WriteKind::Aliased, StatementKind::Namelist(groups)) => {
-                let has_member = |group: &&NamedGroup| group.entities.iter().any(|own| own.name.name == last.name.name);
+                let has_member =
+                    |group: &&NamedGroup| group.entities.iter().any(|member| member.name.name == last.name.name);
                 for group in groups.iter().filter(has_member).filter_map(|group| group.name) {
                     let value = ValueChange::Listed(scan.tree.names.text(group.name).to_owned());
                     record.changes.push(Change { value, ..Change::untimed(change.subject.clone(), self.place(id)) });
@@ -280,12 +282,12 @@ impl Collector<'_, '_> {
         let (tree, resolved, statement) = (self.scan.tree, self.scan.resolved, write.statement);
         let is_transfer = |value: &Expression| {
             let intrinsic =
-                as_reference(value).and_then(|own| ExpressionContext { tree, resolved, statement }.intrinsic(own));
+                as_reference(value).and_then(|call| ExpressionContext { tree, resolved, statement }.intrinsic(call));
             intrinsic.is_some_and(|(row, _)| row.name == "transfer")
         };
         let argument = if let WriteKind::Passed(argument, _) = &write.kind { Some(argument) } else { None };
         let may_be_missing = |callee: &CalleeName| {
-            callee.form == CalleeForm::Direct && !callee.resolved.iter().any(|own| own.contains("::"))
+            callee.form == CalleeForm::Direct && !callee.resolved.iter().any(|callee_path| callee_path.contains("::"))
         };
         let is_filled = matches!(write.kind, WriteKind::Defined)
             || matches!(write.kind, WriteKind::Assigned(value) if is_transfer(value))

@@ -22,10 +22,11 @@ impl<'t> Collector<'_, 't> {
         let (Subject::Variable(variable), false) = (&change.subject, tree.is_masked(id)) else { return };
         let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
         let constructs = tree.constructs_around(id).filter(|_| tree.statements[id].kind.action().is_none());
-        let loops = Vec::from_iter(constructs.map_while(|own| Some((own, self.counters(own, subscripts)?))));
+        let loops =
+            Vec::from_iter(constructs.map_while(|construct| Some((construct, self.counters(construct, subscripts)?))));
         // Only single elements of a table can be followed through the local variables of a set-up routine.
-        let is_entry =
-            change.elements.iter().all(Option::is_some) || subscripts.iter().all(|own| own.expression().is_none());
+        let is_entry = change.elements.iter().all(Option::is_some)
+            || subscripts.iter().all(|subscript| subscript.expression().is_none());
         let follows_locals = is_entry && !variable.is_component();
         let mut builder = FormulaBuilder::new(self, id, target);
         (builder.target, builder.follows_locals) = (Some(variable), follows_locals);
@@ -57,14 +58,18 @@ impl<'t> Collector<'_, 't> {
             return None;
         }
         let counter = |(variable, first, last, step): (Identifier, _, _, Option<&Expression>)| {
-            subscripts.iter().find(|own| own.expression().and_then(as_name) == Some(variable.name))?;
+            subscripts.iter().find(|subscript| subscript.expression().and_then(as_name) == Some(variable.name))?;
             match step.map_or(Some(1), |step| self.scan.resolved.integer_constant(tree, id, step))? {
                 1 => Some((variable.name, [first, last])),
                 -1 => Some((variable.name, [last, first])),
                 _ => None,
             }
         };
-        kind.loop_controls().into_iter().map(counter).collect::<Option<Vec<_>>>().filter(|own| !own.is_empty())
+        kind.loop_controls()
+            .into_iter()
+            .map(counter)
+            .collect::<Option<Vec<_>>>()
+            .filter(|counters| !counters.is_empty())
     }
 
     /// Lets the assignments that all branches of a construct have in common count as executed with that construct.
@@ -77,8 +82,7 @@ impl<'t> Collector<'_, 't> {
         }
         for mut indices in Vec::from_iter(copies.into_values().filter(|indices| indices.len() > 1)) {
             let first = indices[0];
-            let is_copy =
-                |own: &Change| matches!(&changes[first].subject, Subject::Variable(variable) if own.is_about(variable));
+            let is_copy = |change: &Change| matches!(&changes[first].subject, Subject::Variable(variable) if change.is_about(variable));
             indices.retain(|&index| is_copy(&changes[index]) && changes[index].object == changes[first].object);
             let mut positions = Vec::from_iter(indices.iter().map(|&index| changes[index].position.clone()));
             self.positions.merge_branches(&mut positions);
@@ -110,21 +114,28 @@ impl<'t> Collector<'_, 't> {
         Some(match (&write.kind, subscripts, kind) {
             (WriteKind::Allocated(_), Some(list), StatementKind::Allocate { objects, .. }) => {
                 let bounds = list.items.iter().map(|item| item.allocation_bounds().map(formula));
-                BoundsChange::Allocated(objects.iter().position(|own| std::ptr::eq(own, reference))?, bounds.collect())
+                BoundsChange::Allocated(
+                    objects.iter().position(|object| std::ptr::eq(object, reference))?,
+                    bounds.collect(),
+                )
             }
             (WriteKind::Allocated(_) | WriteKind::Reshaped, ..) => BoundsChange::Unknown,
             (WriteKind::Released, ..) => BoundsChange::Released,
             (WriteKind::Passed(_, true), None, _) if is_deferred() => {
                 let StatementKind::Call { procedure } = kind else { return Some(BoundsChange::Passed(Vec::new())) };
-                let is_own = |own: &Argument| own.reference().is_some_and(|own| std::ptr::eq(own, reference));
-                let actual = |own: &Argument| {
+                let is_written_array =
+                    |argument: &Argument| argument.reference().is_some_and(|passed| std::ptr::eq(passed, reference));
+                let actual = |argument: &Argument| {
                     let is_integer = |value: &&Expression| {
                         context.type_of(value).is_some_and(|type_| type_.category == TypeCategory::Integer)
                     };
-                    let value = own.expression().filter(is_integer).map(|value| formula(Some(value)));
-                    (own.keyword.map(|keyword| tree.names.text(keyword.name).to_owned()), value.unwrap_or_default())
+                    let value = argument.expression().filter(is_integer).map(|value| formula(Some(value)));
+                    (
+                        argument.keyword.map(|keyword| tree.names.text(keyword.name).to_owned()),
+                        value.unwrap_or_default(),
+                    )
                 };
-                let actuals = procedure.arguments().filter(|_| procedure.arguments().any(is_own));
+                let actuals = procedure.arguments().filter(|_| procedure.arguments().any(is_written_array));
                 BoundsChange::Passed(actuals.map(actual).collect())
             }
             (WriteKind::Assigned(value), None, _)
@@ -148,7 +159,9 @@ impl<'t> Collector<'_, 't> {
             ExpressionKind::Parenthesised(inner) | ExpressionKind::Unary(_, inner) => {
                 self.add_whole_arrays(id, inner, arrays)
             }
-            ExpressionKind::Binary(chain) => chain.operands().for_each(|own| self.add_whole_arrays(id, own, arrays)),
+            ExpressionKind::Binary(chain) => {
+                chain.operands().for_each(|operand| self.add_whole_arrays(id, operand, arrays))
+            }
             ExpressionKind::Reference(reference) => {
                 let (context, symbol) =
                     (ExpressionContext { tree, resolved, statement: id }, self.scan.symbol(id, reference));
@@ -159,11 +172,11 @@ impl<'t> Collector<'_, 't> {
                     reference
                         .arguments()
                         .filter_map(Argument::expression)
-                        .for_each(|own| self.add_whole_arrays(id, own, arrays));
+                        .for_each(|operand| self.add_whole_arrays(id, operand, arrays));
                 } else if let Some(symbol) = symbol.filter(|_| reference.parts.iter().all(|part| part.lists.is_empty()))
                 {
                     let component = components(tree, resolved, resolved.symbol(symbol).type_, reference).pop();
-                    arrays.extend(component.map_or_else(|| self.variable(symbol), |own| Some(own?.0)));
+                    arrays.extend(component.map_or_else(|| self.variable(symbol), |found| Some(found?.0)));
                 }
             }
             _ => {}

@@ -100,11 +100,12 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
             ExpressionKind::Reference(reference) => {
                 for part in &reference.parts {
                     // The names of the object and of the counters are the procedure's own choice.
-                    let own_name = self.object.iter().chain(&self.counters).position(|&own| own == part.name.name);
-                    own_name.ok_or(tree.names.text(part.name.name)).hash(&mut self.hasher);
+                    let bound_position =
+                        self.object.iter().chain(&self.counters).position(|&bound_name| bound_name == part.name.name);
+                    bound_position.ok_or(tree.names.text(part.name.name)).hash(&mut self.hasher);
                     for item in part.lists.iter().flat_map(|list| &list.items) {
                         let keyword = item.keyword.map(|keyword| tree.names.text(keyword.name));
-                        (keyword, item.expression().is_some(), subscript_parts(item).map(|own| own.is_some()))
+                        (keyword, item.expression().is_some(), subscript_parts(item).map(|bound| bound.is_some()))
                             .hash(&mut self.hasher);
                     }
                 }
@@ -140,7 +141,8 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
         match symbol.kind {
             _ if self.object == Some(name) && reference.parts.len() > 1 => {}
             SymbolKind::Parameter(value) => {
-                let reals = Vec::from_iter(symbol.real_values.iter().flat_map(|own| own.iter().map(|x| x.to_bits())));
+                let reals =
+                    Vec::from_iter(symbol.real_values.iter().flat_map(|values| values.iter().map(|x| x.to_bits())));
                 let is_known = value.is_some() || !reals.is_empty() || symbol.elements.is_some();
                 let owner = || variable_name(scan.tree, scan.resolved, id).or_else(|| self.unit_path(statement));
                 let owner = (!is_known).then(owner);

@@ -146,14 +146,14 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     }
 
     fn has_untimed_part(&self, node: usize) -> bool {
-        self.program.untimed[node] || self.formulas.iter().any(|own| self.program.untimed[own.event.procedure])
+        self.program.untimed[node] || self.formulas.iter().any(|formula| self.program.untimed[formula.event.procedure])
     }
 
     /// Returns whether a procedure evaluates the formula after a change, but only after a call that may see the value
     /// from another procedure.
     fn is_interrupted_in_library(&self, change: Event<'_>) -> bool {
-        let mut own_formulas = self.formulas.iter().filter(|own| own.event.procedure == change.procedure);
-        own_formulas.any(|own| self.is_seen_too_early(change, own.event.position.index))
+        let mut local_formulas = self.formulas.iter().filter(|formula| formula.event.procedure == change.procedure);
+        local_formulas.any(|formula| self.is_seen_too_early(change, formula.event.position.index))
     }
 
     /// Returns whether a callee may see the old value or array between a change and the statement with the index `end`.
@@ -161,9 +161,9 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         let (node, nodes) = (change.procedure, &self.program.nodes);
         let is_between = |position: &ControlPosition| change.position.index < position.index && position.index < end;
         let has_old_value = || match &self.releases {
-            Some(_) => self.own_releases(change).any(|release| is_between(release.position)),
+            Some(_) => self.local_releases(change).any(|release| is_between(release.position)),
             None => {
-                self.formulas.iter().any(|own| nodes[own.event.procedure].name != nodes[node].name)
+                self.formulas.iter().any(|formula| nodes[formula.event.procedure].name != nodes[node].name)
                     || self.has_untimed_part(node)
                     || self.may_be_evaluated_before(node, change.position)
             }
@@ -171,22 +171,23 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         nodes[node].calls.iter().any(|call| call.is_in_project && is_between(call.position)) && has_old_value()
     }
 
-    fn own_releases(&self, change: Event<'_>) -> impl Iterator<Item = &Event<'f>> {
+    fn local_releases(&self, change: Event<'_>) -> impl Iterator<Item = &Event<'f>> {
         self.releases
             .iter()
             .flatten()
-            .filter(move |own| own.procedure == change.procedure && own.object == change.object)
+            .filter(move |release| release.procedure == change.procedure && release.object == change.object)
     }
 
     /// Returns whether the procedure that changes an operand goes on to evaluate the formula again, or also releases
     /// the array (case 1 in the module comment).
     fn is_repaired(&self, change: Event<'_>) -> bool {
         let position = change.position;
-        let mut own_formulas = self.formulas.iter().filter(|own| own.event.procedure == change.procedure).peekable();
-        if own_formulas.peek().is_none() {
-            return self.own_releases(change).any(|release| !release.position.excludes(position));
+        let mut local_formulas =
+            self.formulas.iter().filter(|formula| formula.event.procedure == change.procedure).peekable();
+        if local_formulas.peek().is_none() {
+            return self.local_releases(change).any(|release| !release.position.excludes(position));
         }
-        own_formulas.any(|FormulaSite { event, first_read, stores }| {
+        local_formulas.any(|FormulaSite { event, first_read, stores }| {
             let is_before =
                 || position.index < first_read.index && !self.is_seen_too_early(change, event.position.index);
             // A module variable is an operand for every object, and a procedure repairs only one of them.
@@ -202,14 +203,15 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
         let is_later = |call: &&TimedCall<'_>| call.is_in_project && change.position.index < call.position.index;
         let is_module_value = self.releases.is_none()
             && change.object.is_empty()
-            && self.formulas.iter().all(|own| own.event.object.is_empty());
+            && self.formulas.iter().all(|formula| formula.event.object.is_empty());
         self.program.nodes[change.procedure].calls.iter().find(is_later).is_some_and(|call| {
             let evaluates_first = |&callee: &usize| {
-                let mut own_formulas = self.formulas.iter().map(|own| own.event).filter(|own| own.procedure == callee);
+                let mut local_formulas =
+                    self.formulas.iter().map(|formula| formula.event).filter(|event| event.procedure == callee);
                 let first_call = self.program.nodes[callee].calls.iter().find(|call| call.is_in_project);
-                own_formulas.any(|own| {
-                    own.position.is_unconditional()
-                        && first_call.is_none_or(|call| own.position.index < call.position.index)
+                local_formulas.any(|evaluation| {
+                    evaluation.position.is_unconditional()
+                        && first_call.is_none_or(|call| evaluation.position.index < call.position.index)
                 })
             };
             is_module_value
@@ -223,7 +225,9 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     pub(super) fn precede(&self, procedure: usize, visited: &mut FxHashSet<usize>) -> bool {
         let node = &self.program.nodes[procedure];
         let is_prepared = |&(caller, call): &(usize, &ControlPosition)| {
-            self.evaluations(caller).any(|own| own.index < call.index && own.accompanies(call) && !own.excludes(call))
+            self.evaluations(caller).any(|evaluation| {
+                evaluation.index < call.index && evaluation.accompanies(call) && !evaluation.excludes(call)
+            })
         };
         let mut unprepared = node.callers.iter().filter(|call| !is_prepared(call));
         !visited.insert(procedure)
@@ -234,7 +238,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
 
     /// Returns the positions of the statements of a procedure that always evaluate the formula, also in a callee.
     fn evaluations(&self, procedure: usize) -> impl Iterator<Item = &ControlPosition> {
-        let events = || self.formulas.iter().map(|own| own.event);
+        let events = || self.formulas.iter().map(|formula| formula.event);
         let evaluators = self.always_evaluating.get_or_init(|| {
             let owners = events().filter(|event| event.position.is_unconditional()).map(|event| event.procedure);
             self.program.callers_of(owners.collect(), &ControlPosition::is_unconditional)
@@ -246,7 +250,7 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
     }
 
     fn may_evaluate(&self, procedure: usize) -> bool {
-        self.formulas.iter().any(|own| self.program.ancestors(own.event.procedure)[procedure])
+        self.formulas.iter().any(|formula| self.program.ancestors(formula.event.procedure)[procedure])
     }
 
     /// Returns whether the formula may already have been evaluated when control reaches `start` in `procedure`.

@@ -25,9 +25,9 @@ pub(crate) struct ControlPosition {
 impl ControlPosition {
     /// Returns whether this statement may be executed before `other` in the same call of their procedure.
     pub(crate) fn may_precede(&self, other: &ControlPosition) -> bool {
-        if let (Some(own_range), Some(other_range)) = (&self.outermost_loop, &other.outermost_loop)
-            && own_range.start < other_range.end
-            && other_range.start < own_range.end
+        if let (Some(this_range), Some(other_range)) = (&self.outermost_loop, &other.outermost_loop)
+            && this_range.start < other_range.end
+            && other_range.start < this_range.end
         {
             return true;
         }
@@ -109,11 +109,14 @@ impl<'t> ControlPositions<'t> {
     pub(super) fn release_position(&self, id: StatementId) -> ControlPosition {
         let tree = self.tree;
         let has_action = tree.statements[id].kind.action().is_some();
-        let header =
-            if has_action { Some(id) } else { tree.constructs_around(id).next().and_then(|own| own.branch_header(id)) };
+        let header = if has_action {
+            Some(id)
+        } else {
+            tree.constructs_around(id).next().and_then(|construct| construct.branch_header(id))
+        };
         let is_status_test = |&header: &StatementId| match &tree.statements[header].kind {
             StatementKind::If { condition, .. } | StatementKind::IfThen(condition) => as_reference(condition)
-                .is_some_and(|own| matches!(tree.names.text(own.parts[0].name.name), "allocated" | "associated")),
+                .is_some_and(|call| matches!(tree.names.text(call.parts[0].name.name), "allocated" | "associated")),
             _ => false,
         };
         let Some(header) = header.filter(is_status_test) else { return self.position_after_jumps(id) };
@@ -144,15 +147,15 @@ impl<'t> ControlPositions<'t> {
                 _ => return jump < id,
             };
             let left = tree.constructs_around(jump).find(|construct| match name {
-                Some(_) => tree.statements[construct.headers[0]].construct_name.map(|own| own.name) == name,
+                Some(_) => tree.statements[construct.headers[0]].construct_name.map(|label| label.name) == name,
                 None => construct.kind == ConstructKind::Do,
             });
             jump < id && left.is_none_or(|construct| id <= construct.last)
         };
         let first = tree.unit_of[id].map_or(id, |unit| tree.units[unit].first);
         let jump = self.jumps_in(first..=id).iter().rfind(may_skip).map(|jump| jump.raw() + 1);
-        let optional = self.optional_texts().iter().filter(|own| own.start > first.raw() && own.contains(&id.raw()));
-        if let Some(start) = optional.map(|own| own.start).chain(jump).max() {
+        let optional = self.optional_texts().iter().filter(|text| text.start > first.raw() && text.contains(&id.raw()));
+        if let Some(start) = optional.map(|text| text.start).chain(jump).max() {
             let block = position.block.get_or_insert(0..u32::MAX);
             block.start = block.start.max(start);
         }
@@ -174,8 +177,8 @@ impl<'t> ControlPositions<'t> {
             spans.sort_unstable();
             let statements = |&lines: &Span| {
                 let [first, end] =
-                    [lines.start, lines.end].map(|offset| spans.partition_point(|own| own.0.start < offset));
-                let inside = spans[first..end].iter().filter(|own| lines.encloses(own.0)).map(|own| own.1);
+                    [lines.start, lines.end].map(|offset| spans.partition_point(|entry| entry.0.start < offset));
+                let inside = spans[first..end].iter().filter(|entry| lines.encloses(entry.0)).map(|entry| entry.1);
                 Some(inside.clone().min().filter(|_| !has_else(lines))?..inside.max()? + 1)
             };
             tree.source.conditionals.iter().filter_map(statements).collect()
@@ -190,7 +193,8 @@ impl<'t> ControlPositions<'t> {
             StatementKind::Case { ranges, .. } => ranges.is_empty(),
             kind => matches!(kind, StatementKind::Else(_)),
         };
-        let around = positions.iter().flat_map(|own| tree.constructs_around(StatementId::from_raw(own.index)));
+        let around =
+            positions.iter().flat_map(|position| tree.constructs_around(StatementId::from_raw(position.index)));
         let mut constructs = Vec::from_iter(around.filter(|construct| construct.headers.iter().any(is_default)));
         // An inner construct ends first.
         constructs.sort_by_key(|construct| construct.last);
@@ -200,7 +204,9 @@ impl<'t> ControlPositions<'t> {
             let is_in = |position: &ControlPosition, header: &StatementId| position.block_start() == Some(header.raw());
             if branches.iter().all(|header| positions.iter().any(|position| is_in(position, header))) {
                 let outer = self.entry_position(construct.headers[0]);
-                for position in positions.iter_mut().filter(|own| branches.iter().any(|header| is_in(own, header))) {
+                for position in
+                    positions.iter_mut().filter(|position| branches.iter().any(|header| is_in(position, header)))
+                {
                     *position = position.in_block_of(&outer);
                 }
             }

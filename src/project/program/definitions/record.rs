@@ -121,12 +121,12 @@ impl Subject {
     /// Returns whether the subject may include a variable that is in these namelist groups.
     pub(super) fn may_include(&self, variable: &Variable, groups: &[String]) -> bool {
         match (self, &variable.owner) {
-            (Subject::Variable(Variable { owner: own @ Owner::Common { block, .. }, name }), other) => {
+            (Subject::Variable(Variable { owner: subject_owner @ Owner::Common { block, .. }, name }), other) => {
                 // Another declaration of the block may give the same storage any name.
                 matches!(other, Owner::Common { block: other, .. } if other == block)
-                    && (own != other || *name == variable.name)
+                    && (subject_owner != other || *name == variable.name)
             }
-            (Subject::Variable(own), _) => own == variable,
+            (Subject::Variable(subject), _) => subject == variable,
             (Subject::Named(name), _) => {
                 self.word() == variable.name && name.starts_with('%') == variable.is_component()
             }
@@ -179,7 +179,7 @@ impl Change {
     }
 
     pub(super) fn may_concern(&self, element: &[i64]) -> bool {
-        self.elements.iter().zip(element).all(|(range, index)| range.as_ref().is_none_or(|own| own.contains(index)))
+        self.elements.iter().zip(element).all(|(range, index)| range.as_ref().is_none_or(|range| range.contains(index)))
     }
 
     pub(super) fn may_concern_all(&self) -> bool {
@@ -187,7 +187,7 @@ impl Change {
     }
 
     pub(super) fn is_about(&self, variable: &Variable) -> bool {
-        matches!(&self.subject, Subject::Variable(own) if own == variable)
+        matches!(&self.subject, Subject::Variable(subject) if subject == variable)
     }
 }
 

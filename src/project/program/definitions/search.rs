@@ -71,9 +71,12 @@ impl Node {
     }
 
     /// Returns the calls that may invoke a procedure of the project.
-    pub(super) fn own_calls(&self) -> impl Iterator<Item = &ControlPosition> {
+    pub(super) fn project_calls(&self) -> impl Iterator<Item = &ControlPosition> {
         let callees = &self.file.callees[self.configuration];
-        self.calls.iter().filter(|(callee, _)| may_be_in_project(&callees[callee.index()])).map(|(_, own)| own)
+        self.calls
+            .iter()
+            .filter(|(callee, _)| may_be_in_project(&callees[callee.index()]))
+            .map(|(_, position)| position)
     }
 }
 
@@ -102,7 +105,7 @@ impl<'s> Search<'s> {
     fn paths(self, word: &str, mention: Mention, matters: &dyn Fn(&Path) -> bool) -> Vec<&'s Path> {
         let only_declares = |header: &Text| {
             let mut records = header.includers.iter().take(3).filter_map(|path| self.record(path));
-            records.find_map(|own| own.headers.iter().find(|(path, _)| *path == header.path).map(|own| own.1))
+            records.find_map(|record| record.headers.iter().find(|(path, _)| *path == header.path).map(|entry| entry.1))
         };
         let mut paths = Vec::new();
         for text in self.index.words(self.project).texts(word, mention) {
@@ -118,7 +121,7 @@ impl<'s> Search<'s> {
     /// Returns the changes of a variable in the files that mention it in one way. It follows new names and namelists.
     pub(super) fn changes(self, variable: &Variable, mention: Mention) -> impl Iterator<Item = Found> {
         let is_other_layout = |header: &Path| match &variable.owner {
-            Owner::Common { layout, .. } => header.file_name().is_some_and(|own| own != &**layout),
+            Owner::Common { layout, .. } => header.file_name().is_some_and(|file_name| file_name != &**layout),
             _ => false,
         };
         let mut paths = VecDeque::from(self.paths(&variable.word(), mention, &|_| false));
@@ -190,7 +193,10 @@ impl<'s> Search<'s> {
                     let (file, configuration) = (&procedure.file, procedure.configuration);
                     dummy.is_changed
                         || visited.insert((procedure.path.clone(), configuration, dummy.name.clone()))
-                            && dummy.passed_as.iter().any(|own| self.may_change(file, configuration, own, visited))
+                            && dummy
+                                .passed_as
+                                .iter()
+                                .any(|passed| self.may_change(file, configuration, passed, visited))
                 })
         })
     }
@@ -248,7 +254,7 @@ impl<'s> Search<'s> {
                     paths.extend(mentioning(alias));
                     names.push(alias.clone());
                 }
-                files.extend((!files.iter().any(|own| Arc::ptr_eq(own, &file))).then_some(file));
+                files.extend((!files.iter().any(|known| Arc::ptr_eq(known, &file))).then_some(file));
             }
             files.iter().for_each(|file| callers.add_calls(file, next, &names));
             next += 1;

@@ -70,11 +70,12 @@ impl Search<'_> {
             }
             // A formula that is not closed cannot agree with one in another procedure.
             let is_rival = |other: &Found| {
-                assignment(other).is_some_and(|own| !own.formula.is_closed && other.may_concern_all())
+                assignment(other).is_some_and(|assigned| !assigned.formula.is_closed && other.may_concern_all())
                     && other.node().zip(change.node()).is_some_and(|(first, second)| first.path != second.path)
             };
             if change.may_concern_all() && (!self.is_definition(variable, &change) || changes.iter().any(is_rival)) {
-                let has_formula = changes.iter().any(|own| assignment(own).is_some_and(|own| own.formula.is_closed));
+                let has_formula =
+                    changes.iter().any(|change| assignment(change).is_some_and(|assigned| assigned.formula.is_closed));
                 return Err(change.obstacle(changed_elsewhere(variable)).filter(|_| has_formula));
             }
             changes.push(change);
@@ -83,7 +84,7 @@ impl Search<'_> {
     }
 
     fn is_definition(self, variable: &Variable, change: &Found) -> bool {
-        let is_usable = |own: &Assignment| own.formula.is_closed || self.index.formulas == Formulas::Any;
+        let is_usable = |assigned: &Assignment| assigned.formula.is_closed || self.index.formulas == Formulas::Any;
         change.is_about(variable) && hash(change).is_some() && assignment(change).is_none_or(is_usable)
     }
 
@@ -97,7 +98,7 @@ impl Search<'_> {
             changes.iter().partition(|change| assignment(change).is_some());
         let sequences =
             agreeing_sequences(variable, if assignments.is_empty() { &initial_values } else { &assignments })?;
-        let formulas = || sequences[0].iter().filter_map(|change| assignment(change)).map(|own| &own.formula);
+        let formulas = || sequences[0].iter().filter_map(|change| assignment(change)).map(|assigned| &assigned.formula);
         let kind = match formulas().any(|formula| !formula.operands.is_empty()) {
             true => RelationKind::Formula,
             // Other objects of the type may have been filled in ways that name no component.
@@ -118,7 +119,7 @@ impl Search<'_> {
             let copies = Vec::from_iter(sequences.iter().map(|sequence| sequence[step]));
             self.check_operands(variable, formula, &copies, None)?;
         }
-        let step = |change: &&Found| (change.place.clone(), assignment(change).map_or(0, |own| own.loops.0));
+        let step = |change: &&Found| (change.place.clone(), assignment(change).map_or(0, |assigned| assigned.loops.0));
         let is_protected = changes.iter().all(|change| change.is_protected);
         let sequences = sequences.iter().map(|sequence| sequence.iter().map(step).collect()).collect();
         Ok(Arc::new(Relation { kind, sequences, is_protected, replacement }))
@@ -156,10 +157,10 @@ impl Search<'_> {
         operands.dedup();
         for operand in operands {
             let reason = || format!("'{}' may change after '{}' is computed from it", operand.name, variable.name);
-            let is_change = |own: &Found| {
+            let is_change = |change: &Found| {
                 // The statements that read a namelist group are among the changes.
-                !matches!(own.value, ValueChange::Listed(_)) && self.changes_value(own)
-                    || matches!(own.bounds, BoundsChange::Allocated(..) | BoundsChange::Unknown)
+                !matches!(change.value, ValueChange::Listed(_)) && self.changes_value(change)
+                    || matches!(change.bounds, BoundsChange::Allocated(..) | BoundsChange::Unknown)
             };
             let changes = Vec::from_iter(self.changes(operand, Mention::Any).filter(is_change));
             let Some(first) = changes.first() else { continue };
@@ -167,8 +168,10 @@ impl Search<'_> {
             let callers = self.callers(all.filter_map(Found::node)).ok_or_else(|| first.obstacle(reason()))?;
             let order = callers.order();
             for change in &changes {
-                let own_releases = releases.map(|own| own.iter().filter(|release| may_go_with(release, change)));
-                let releases = own_releases.map(|own| own.filter_map(|release| callers.event(release)).collect());
+                let related_releases =
+                    releases.map(|releases| releases.iter().filter(|release| may_go_with(release, change)));
+                let releases =
+                    related_releases.map(|releases| releases.filter_map(|release| callers.event(release)).collect());
                 let sites = FormulaSites::new(&order, formula_sites(&callers, copies), releases);
                 let is_harmless = copies.iter().all(|copy| keeps_step_with(change, operand, copy))
                     && callers.event(change).is_some_and(|event| sites.hold_after(event));
@@ -181,7 +184,7 @@ impl Search<'_> {
     /// Returns whether every run of the program executes one of some assignments. Without a main program, a procedure
     /// that nothing calls is taken to be run.
     fn is_always_executed(self, assignments: &[&Found]) -> bool {
-        let Some(callers) = self.callers(assignments.iter().filter_map(|own| own.node())) else { return false };
+        let Some(callers) = self.callers(assignments.iter().filter_map(|change| change.node())) else { return false };
         let events = assignments.iter().filter_map(|change| callers.event(change));
         let owners = events.filter(|event| event.position.is_unconditional()).map(|event| event.procedure);
         let is_library = !self.index.has_main_program(self.project);
@@ -224,7 +227,7 @@ fn still_initial(variable: &Variable) -> String {
 fn may_go_with(release: &Found, change: &Found) -> bool {
     let (start, end) = (release.position.index, change.position.index);
     let has_call_between =
-        release.node().is_some_and(|node| node.own_calls().any(|call| start < call.index && call.index < end));
+        release.node().is_some_and(|node| node.project_calls().any(|call| start < call.index && call.index < end));
     release.position.accompanies(&change.position) && !has_call_between
 }
 
@@ -234,7 +237,7 @@ fn changed_elsewhere(variable: &Variable) -> String {
 
 fn formula_sites<'f>(callers: &Callers, copies: &[&'f Found]) -> Vec<FormulaSite<'f>> {
     let site = |&copy: &&'f Found| {
-        let first_read = assignment(copy).map_or(&copy.position, |own| &own.first_read);
+        let first_read = assignment(copy).map_or(&copy.position, |assigned| &assigned.first_read);
         Some(FormulaSite { event: callers.event(copy)?, first_read, stores: &[] })
     };
     copies.iter().filter_map(site).collect()
@@ -247,7 +250,8 @@ fn keeps_step_with(change: &Found, operand: &Variable, definition: &Found) -> bo
     let is_inside = Arc::ptr_eq(&change.file, &definition.file)
         && change.procedure == definition.procedure
         && statements.contains(&change.position.index);
-    let mut reads = formula.operands.iter().filter(|(own, _)| own == operand).map(|(_, subscripts)| *subscripts);
+    let mut reads =
+        formula.operands.iter().filter(|(variable, _)| variable == operand).map(|(_, subscripts)| *subscripts);
     !is_inside
         || change.argument.is_none()
             && change.subscripts == definition.subscripts
@@ -261,7 +265,7 @@ fn agreeing_sequences<'f>(variable: &Variable, definitions: &[&'f Found]) -> Res
             Arc::as_ptr(&change.file),
             change.place.configuration,
             change.procedure,
-            assignment(change).map(|own| own.block),
+            assignment(change).map(|assigned| assigned.block),
         )
     };
     let mut sequences: Vec<Vec<&Found>> = Vec::new();
@@ -275,12 +279,13 @@ fn agreeing_sequences<'f>(variable: &Variable, definitions: &[&'f Found]) -> Res
     let first = sequences.first().ok_or(None)?;
     for sequence in &sequences {
         let (start, end) = (sequence[0], sequence[sequence.len() - 1]);
-        let is_closed = sequence.iter().all(|change| assignment(change).is_none_or(|own| own.formula.is_closed));
+        let is_closed =
+            sequence.iter().all(|change| assignment(change).is_none_or(|assigned| assigned.formula.is_closed));
         // The local variables of a procedure may have other values in another of its branches.
         let has_local_rival = !is_closed && !std::ptr::eq(sequence, first) && key(start).1 == key(first[0]).1;
         // A callee would see the value of an earlier assignment.
         let is_interrupted = start.node().is_some_and(|node| {
-            node.own_calls().any(|call| start.position.index < call.index && call.index < end.position.index)
+            node.project_calls().any(|call| start.position.index < call.index && call.index < end.position.index)
         });
         let may_be_left = !end.position.accompanies(&start.position);
         let is_uniform = sequence.iter().all(|change| hash(change) == hash(start));

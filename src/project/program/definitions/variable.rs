@@ -39,9 +39,9 @@ impl Variable {
         }
         let has_symbol = |group: &&NamedGroup| group.entities.iter().any(|member| member.name.name == symbol.name);
         let (statement, group) =
-            symbol.in_common.then_some(&tree.statements)?.iter_enumerated().find_map(|(id, own)| {
-                let StatementKind::Common(groups) = &own.kind else { return None };
-                Some((own, groups.iter().find(has_symbol).filter(|_| resolved.scope_of(id) == symbol.scope)?))
+            symbol.in_common.then_some(&tree.statements)?.iter_enumerated().find_map(|(id, statement)| {
+                let StatementKind::Common(groups) = &statement.kind else { return None };
+                Some((statement, groups.iter().find(has_symbol).filter(|_| resolved.scope_of(id) == symbol.scope)?))
             })?;
         let (texts, text) = (&tree.source.texts, |name| tree.names.text(name).to_owned());
         let layout = match texts.text_at(statement.span.start).path.file_name() {

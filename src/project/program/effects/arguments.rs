@@ -40,10 +40,10 @@ pub(crate) struct DummyEffects {
 
 impl DummyEffects {
     /// Computes which dummy arguments each procedure may change, by propagating changes from callees to their callers.
-    pub(super) fn solve(graph: &CallGraph, own_effects: &[&DirectEffects]) -> Self {
+    pub(super) fn solve(graph: &CallGraph, direct_effects: &[&DirectEffects]) -> Self {
         let without_passed =
             |dummy: &DummyEffect| DummyEffect { name: dummy.name.clone(), passed_as: Vec::new(), ..*dummy };
-        let procedures = own_effects.iter().enumerate().map(|(node, procedure_effects)| {
+        let procedures = direct_effects.iter().enumerate().map(|(node, procedure_effects)| {
             let dummies =
                 procedure_effects.dummies.as_ref().map(|dummies| dummies.iter().map(without_passed).collect());
             (graph.name(node).to_owned(), dummies)
@@ -51,10 +51,10 @@ impl DummyEffects {
         let mut effects = DummyEffects { procedures: procedures.collect() };
         // Callees are taken first, so only the procedures of a cycle need more than one visit.
         let mut pending: Vec<usize> = graph.components().iter().rev().flatten().copied().collect();
-        let mut is_pending = vec![true; own_effects.len()];
+        let mut is_pending = vec![true; direct_effects.len()];
         while let Some(node) = pending.pop() {
             is_pending[node] = false;
-            if effects.add_changes_by_callees(graph, node, own_effects[node]) {
+            if effects.add_changes_by_callees(graph, node, direct_effects[node]) {
                 pending.extend(graph.callers(node).filter(|&caller| !std::mem::replace(&mut is_pending[caller], true)));
             }
         }
@@ -62,9 +62,9 @@ impl DummyEffects {
     }
 
     /// Marks the dummy arguments of a procedure that its callees change. Returns whether any was newly marked.
-    fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, own_effects: &DirectEffects) -> bool {
+    fn add_changes_by_callees(&mut self, graph: &CallGraph, node: usize, direct_effects: &DirectEffects) -> bool {
         let mut has_grown = false;
-        for (index, dummy) in own_effects.dummies.iter().flatten().enumerate() {
+        for (index, dummy) in direct_effects.dummies.iter().flatten().enumerate() {
             let is_changed =
                 |argument| self.may_change(LinkedArgument::new(graph, node, argument), !dummy.has_other_type);
             if dummy.passed_as.iter().any(is_changed)

@@ -46,10 +46,10 @@ pub struct ProgramEffects {
 impl ProgramEffects {
     /// Combines the effects of all files, which must be in the same order as in the graph.
     pub(in crate::program) fn solve(graph: CallGraph, files: &[&FileEffects]) -> Self {
-        let own_effects: Vec<&DirectEffects> = files.iter().flat_map(|file| &file.procedures).collect();
-        let dummies = DummyEffects::solve(&graph, &own_effects);
+        let direct_effects: Vec<&DirectEffects> = files.iter().flat_map(|file| &file.procedures).collect();
+        let dummies = DummyEffects::solve(&graph, &direct_effects);
         let mut effects =
-            ProgramEffects { graph, dummies, component_of: vec![0; own_effects.len()], ..Self::default() };
+            ProgramEffects { graph, dummies, component_of: vec![0; direct_effects.len()], ..Self::default() };
         let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         for declaration in files.iter().flat_map(|file| &file.variables) {
             let (index, exposure, is_integer) = (effects.variables.len(), declaration.exposure, declaration.is_integer);
@@ -65,7 +65,7 @@ impl ProgramEffects {
             members.iter().for_each(|&node| effects.component_of[node] = index);
             let mut changes = ComponentChanges::default();
             for &node in members {
-                effects.add_direct_changes(node, own_effects[node], &by_name, &mut changes);
+                effects.add_direct_changes(node, direct_effects[node], &by_name, &mut changes);
                 // The component itself is not in the list yet.
                 let components = effects.graph.callees(node).map(|callee| effects.component_of[callee]);
                 for callee in components.filter_map(|component| effects.components.get(component)) {
@@ -86,12 +86,12 @@ impl ProgramEffects {
     fn add_direct_changes(
         &self,
         node: usize,
-        own_effects: &DirectEffects,
+        direct_effects: &DirectEffects,
         by_name: &FxHashMap<&str, Vec<&str>>,
         changes: &mut ComponentChanges,
     ) {
         changes.leaves_project |= self.graph.leaves_project(node);
-        for change in &own_effects.changes {
+        for change in &direct_effects.changes {
             let argument = change.passed_as.as_ref().map(|argument| LinkedArgument::new(&self.graph, node, argument));
             let names = self.graph.resolve_aliases(&change.variable).into_iter();
             let candidates = names.filter_map(|name| by_name.get(name)).flatten().copied();

@@ -140,7 +140,10 @@ impl<'t> FileScan<'t> {
         while let Some(type_) = pending.pop() {
             let table = self.resolved.derived_type(type_).filter(|table| table.module.is_some() && seen.insert(type_));
             let Some(table) = table else { continue };
-            let inline = table.components.iter().filter(|own| !own.attributes.pointer && !own.attributes.allocatable);
+            let inline = table
+                .components
+                .iter()
+                .filter(|component| !component.attributes.pointer && !component.attributes.allocatable);
             pending.extend(inline.filter_map(|component| component.type_?.derived()).chain(table.parent));
             tables.push(table);
         }

@@ -32,9 +32,9 @@ pub(super) fn parse(directory: &Path, manifest: &str) -> Option<(CompilerOptions
 
 /// Returns the directories of the targets and local dependencies in a part of a manifest.
 fn named_directories(value: &Value) -> Vec<&str> {
-    let own_directories = ["source-dir", "path"].into_iter().filter_map(|key| value.get(key)?.as_str());
+    let direct_directories = ["source-dir", "path"].into_iter().filter_map(|key| value.get(key)?.as_str());
     let children = value.as_table().into_iter().flat_map(Table::values).chain(value.as_array().into_iter().flatten());
-    own_directories.chain(children.flat_map(named_directories)).collect()
+    direct_directories.chain(children.flat_map(named_directories)).collect()
 }
 
 /// Returns the strings in a TOML value that is either one string or an array of strings.

@@ -142,10 +142,11 @@ impl Revision {
         self.add_links(repository, objects(listing, LINK_MODE).filter(is_needed).collect())?;
         let untracked_files = repository.output(GitQuery::Untracked)?;
         let untracked_files = untracked_files.split(|&byte| byte == 0).filter(|path| !path.is_empty());
-        let own_links: HashSet<PathBuf> = objects(listing, LINK_MODE).map(|(path, _)| self.root.join(path)).collect();
+        let revision_links: HashSet<PathBuf> =
+            objects(listing, LINK_MODE).map(|(path, _)| self.root.join(path)).collect();
         let untracked_files = untracked_files.map(|path| self.root.join(path_from_bytes(path)));
         let absent =
-            untracked_files.filter(|path| self.files.binary_search(path).is_err() && !own_links.contains(path));
+            untracked_files.filter(|path| self.files.binary_search(path).is_err() && !revision_links.contains(path));
         Arc::make_mut(&mut self.paths).absent.extend(absent);
         Ok(())
     }

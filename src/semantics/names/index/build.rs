@@ -159,8 +159,8 @@ fn resolve_tie(layer: &mut Layer, position: usize, copies: &mut ModuleCopies) {
 
 /// Returns whether a module exports a variable or named constant with the name and the declaration of `symbol`.
 fn exports_same_data(module: &ModuleEntry, symbol: &ModuleSymbol) -> bool {
-    let own_symbol = module.by_name.get(&symbol.name).map(|&index| &module.symbols[index as usize]);
-    let Some(export) = own_symbol.filter(|candidate| module.access.is_public(&candidate.name)) else { return false };
+    let local_symbol = module.by_name.get(&symbol.name).map(|&index| &module.symbols[index as usize]);
+    let Some(export) = local_symbol.filter(|candidate| module.access.is_public(&candidate.name)) else { return false };
     let (left, right) = (&export.properties, &symbol.properties);
     let is_same_kind = match (&left.kind, &right.kind) {
         (SymbolKind::Parameter(left), SymbolKind::Parameter(right)) => left == right,

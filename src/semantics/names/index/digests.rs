@@ -49,12 +49,12 @@ impl ModuleIndex {
         let identity =
             |id: u32| self.view().module(id).map(|entry| (&entry.name, &entry.file, entry.tied_modules.len()));
         let target = |target: UseTarget| target.module().map(identity);
-        let own_identity =
+        let module_identity =
             (&module.name, &module.file, module.tied_modules.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         // The order of the USE statements counts only among those that may supply the same name.
         let (mut unrestricted_uses, mut suppliers) = (Vec::new(), FxHashMap::<&str, u32>::default());
         for (import, use_target) in &module.uses {
-            let source = (&own_identity, &import.module, target(*use_target), unrestricted_uses.len());
+            let source = (&module_identity, &import.module, target(*use_target), unrestricted_uses.len());
             for (local, remote) in &import.remote_by_local {
                 let rank = *suppliers.entry(local).and_modify(|rank| *rank += 1).or_default();
                 let is_public = module.access.is_public(local);
@@ -67,15 +67,15 @@ impl ModuleIndex {
             }
         }
         let targets = Vec::from_iter(module.uses.iter().map(|(_, use_target)| target(*use_target)));
-        digests.add(uses_key(module), &(&own_identity, targets));
+        digests.add(uses_key(module), &(&module_identity, targets));
         let cycle = (&module.cycle, module.cycle_members.iter().map(|&id| identity(id)).collect::<Vec<_>>());
         let (host, is_private) = (module.host.map(identity), module.access.default_private);
-        digests.add(module.key, &(&own_identity, host, unrestricted_uses, is_private, module.is_incomplete, cycle));
+        digests.add(module.key, &(&module_identity, host, unrestricted_uses, is_private, module.is_incomplete, cycle));
         for (name, is_private) in &module.access.is_private_by_name {
-            digests.add(name_key(name), &(&own_identity, is_private));
+            digests.add(name_key(name), &(&module_identity, is_private));
         }
         for ModuleSymbol { name, properties, attributes } in &module.symbols {
-            digests.add(name_key(name), &(&own_identity, properties, attributes));
+            digests.add(name_key(name), &(&module_identity, properties, attributes));
         }
     }
 }

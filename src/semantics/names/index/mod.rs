@@ -143,7 +143,7 @@ pub(super) enum NameSource<'a> {
     Module {
         id: u32,
         /// The symbol with the requested name that the module itself declares, if any.
-        own_symbol: Option<&'a ModuleSymbol>,
+        local_symbol: Option<&'a ModuleSymbol>,
         /// Whether the module may declare names that were not seen.
         is_incomplete: bool,
     },
@@ -205,8 +205,9 @@ impl<'a> IndexView<'a> {
             if host_view {
                 private_import_key(module_entry, name).record();
             }
-            let own_symbol = module_entry.by_name.get(name).and_then(|&index| module_entry.symbols.get(index as usize));
-            visit(NameSource::Module { id, own_symbol, is_incomplete: module_entry.is_incomplete })?;
+            let local_symbol =
+                module_entry.by_name.get(name).and_then(|&index| module_entry.symbols.get(index as usize));
+            visit(NameSource::Module { id, local_symbol, is_incomplete: module_entry.is_incomplete })?;
             // The last pushed is visited first: a module's USE statements in order, then the host.
             pending.extend(module_entry.host.filter(|_| host_view).map(|host| (host, name, true)));
             for (import, target) in module_entry.uses.iter().rev() {
@@ -231,10 +232,10 @@ impl<'a> IndexView<'a> {
         let mut external_name = None;
         let outcome = self.visit_sources(module, name, host_view, |source| {
             match source {
-                NameSource::Module { id, own_symbol: Some(symbol), .. } => {
+                NameSource::Module { id, local_symbol: Some(symbol), .. } => {
                     return ControlFlow::Break(LookupResult::Symbol(id, symbol));
                 }
-                NameSource::Module { own_symbol: None, is_incomplete, .. } => is_doubtful |= is_incomplete,
+                NameSource::Module { local_symbol: None, is_incomplete, .. } => is_doubtful |= is_incomplete,
                 NameSource::External(library, ..) if library.may_declare_anything() => is_doubtful = true,
                 NameSource::External(library, remote, _) if library.may_declare(remote) => external_name = Some(remote),
                 NameSource::External(..) => {}
@@ -268,7 +269,7 @@ impl ModuleIndex {
     }
 
     /// Returns the symbol that a module itself declares with this name, ignoring imported names.
-    pub(super) fn own_symbol(&self, module: u32, name: &str) -> Option<&ModuleSymbol> {
+    pub(super) fn local_symbol(&self, module: u32, name: &str) -> Option<&ModuleSymbol> {
         let entry = self.view().module(module)?;
         name_key(name).record();
         entry.symbols.get(*entry.by_name.get(name)? as usize)

@@ -129,7 +129,7 @@ impl<'a, 't> ScalarState<'a, 't> {
     pub(super) fn forget(&mut self, changes: &[ChangedStorage]) {
         let first_new = self.versions.len();
         for &storage in changes {
-            let version = self.own_version(storage);
+            let version = self.direct_version(storage);
             if version < first_new && !matches!(self.versions[version].1, KnownValue::Counter(_)) {
                 self.set(storage, KnownValue::Unknown);
             }
@@ -151,14 +151,14 @@ impl<'a, 't> ScalarState<'a, 't> {
         variable.may_have_aliases() || is_associate_name
     }
 
-    fn own_version(&self, storage: ChangedStorage) -> usize {
+    fn direct_version(&self, storage: ChangedStorage) -> usize {
         self.current_versions.get(&storage).copied().unwrap_or(0)
     }
 
     /// Returns the number of the latest change that may have affected a variable, including changes by calls and
     /// through aliases.
     fn version(&self, symbol: SymbolId) -> usize {
-        let (direct_version, variable) = (self.own_version(Some(symbol)), self.procedures.resolved.symbol(symbol));
+        let (direct_version, variable) = (self.direct_version(Some(symbol)), self.procedures.resolved.symbol(symbol));
         let is_shared = !self.procedures.is_local(self.unit, variable)
             || variable.in_common
             || variable.is_volatile
@@ -166,7 +166,7 @@ impl<'a, 't> ScalarState<'a, 't> {
             || self.changed_by_internal.contains(&symbol);
         let is_fixed = matches!(self.versions[direct_version].1, KnownValue::Counter(_))
             || matches!(variable.kind, SymbolKind::Parameter(_));
-        if is_shared && !is_fixed { direct_version.max(self.own_version(None)) } else { direct_version }
+        if is_shared && !is_fixed { direct_version.max(self.direct_version(None)) } else { direct_version }
     }
 
     /// Creates a symbolic variable that may differ in each iteration of the current loop.

@@ -70,8 +70,8 @@ impl BranchModel {
     pub fn equivalent_configuration(&self, other: &Configuration) -> Configuration {
         let mut configuration = other.clone();
         for MacroOverride { name, skipped_options, .. } in &mut configuration.overrides {
-            let own = self.inputs.iter().find(|(_, own)| own.name == *name);
-            *skipped_options = own.map(|(_, own)| own.skipped_options.clone()).unwrap_or_default();
+            let namesake = self.inputs.iter().find(|(_, namesake)| namesake.name == *name);
+            *skipped_options = namesake.map(|(_, namesake)| namesake.skipped_options.clone()).unwrap_or_default();
         }
         configuration
     }

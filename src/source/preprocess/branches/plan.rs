@@ -37,11 +37,11 @@ impl DependentLines<'_> {
             runs_by_file.get(path).into_iter().flatten().filter(overlaps).map(|run| run.is_active).collect()
         };
         let (path, line) = self.statement;
-        let own_conditions = conditions(path, &(line..=line));
+        let line_conditions = conditions(path, &(line..=line));
         let mut goals = Vec::new();
         for other in self.dependencies.iter().flat_map(|(path, lines)| conditions(path, lines)) {
-            if other != Gate::TRUE && !own_conditions.contains(&other) {
-                goals.extend(own_conditions.iter().flat_map(|&own| [[own, other], [own, !other]]));
+            if other != Gate::TRUE && !line_conditions.contains(&other) {
+                goals.extend(line_conditions.iter().flat_map(|&condition| [[condition, other], [condition, !other]]));
             }
         }
         goals
