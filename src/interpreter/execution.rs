@@ -6,7 +6,7 @@ use std::rc::Rc;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
-use crate::inputs::{Constraint, InputId};
+use crate::forms::{Constraint, InputId};
 use crate::probe::{Evaluation, ExpressionId};
 use crate::program::{Site, UnitKey};
 use crate::trace::{Trace, Traces};

@@ -7,8 +7,8 @@ use camfort_math::exact::Exact;
 use camfort_syntax::intrinsics::{ArithmeticOperation, integer_to_real, round_to_kind};
 use oxc_index::define_index_type;
 
+pub use crate::forms::Integer;
 use crate::hash::{hash_text, mix};
-use crate::inputs::Form;
 use crate::program::TypeKey;
 use crate::trace::Trace;
 
@@ -41,25 +41,6 @@ impl Type {
     /// Returns whether the type is real or complex.
     pub fn is_floating(self) -> bool {
         matches!(self, Type::Real(_) | Type::Complex(_))
-    }
-}
-
-/// An integer, with its dependence on the integer inputs.
-#[derive(Clone, Copy, Debug)]
-pub struct Integer {
-    /// The value in this run.
-    pub value: i64,
-    pub(crate) form: Form,
-}
-
-impl Integer {
-    /// Creates an integer that does not depend on the inputs.
-    pub fn constant(value: i64) -> Integer {
-        Integer { value, form: Form::CONSTANT }
-    }
-
-    pub(crate) fn plus(self, offset: i64) -> Integer {
-        Integer { value: self.value.saturating_add(offset), ..self }
     }
 }
 

@@ -10,22 +10,21 @@
 //!   empty. The usual values are adjusted until these hold.
 
 mod assumption;
-mod forms;
 mod repair;
 mod roles;
 mod scenario;
 mod solve;
 
-use oxc_index::{IndexVec, define_index_type};
+use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
 pub use self::assumption::{Assumption, AssumptionError};
-pub(crate) use self::forms::{Form, Forms, Terms};
 pub use self::repair::{Adjustments, Repair};
 use self::roles::Role;
 pub use self::scenario::{Comparisons, Reals, Scenario, Stress};
-pub(crate) use self::solve::Constraint;
 use crate::execution::{Element, Execution, Input, Violation};
+use crate::forms::Constraint;
+pub use crate::forms::InputId;
 use crate::hash::{hash_text, mix};
 use crate::trace::{Step, Trace};
 use crate::value::Number;
@@ -35,11 +34,6 @@ const MAX_CONSTANTS: usize = 24;
 
 /// The factors of the scalars that only feed comparisons, in runs with [`Reals::SmallLimits`].
 const SMALL_LIMITS: [f64; 3] = [1e-2, 1e-4, 1e-7];
-
-define_index_type! {
-    /// Index of an input that is not a real.
-    pub struct InputId = u32;
-}
 
 /// The kinds of inputs that are represented by an integer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

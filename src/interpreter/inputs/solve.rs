@@ -5,7 +5,8 @@
 
 use rustc_hash::FxHashSet;
 
-use super::{InputId, InputKind, Inputs, Terms};
+use super::{InputId, InputKind, Inputs};
+use crate::forms::{Constraint, Terms};
 
 /// The number of passes over the constraints with one order of preference among their inputs.
 const PASSES_PER_ORDER: usize = 12;
@@ -13,18 +14,6 @@ const PASSES_PER_ORDER: usize = 12;
 const ORDERS: usize = 4;
 /// The largest move of a size. A larger one comes from a subscript that is computed from unrelated reals.
 const MAX_MOVE: i64 = 5000;
-
-/// The inequality `sum of the terms >= least`.
-#[derive(Clone, Debug)]
-pub(crate) struct Constraint {
-    /// The inputs and their coefficients, with the input that should preferably move first.
-    pub(crate) terms: Terms,
-    pub(crate) least: i64,
-    /// Whether the constraint also applies to other scenarios.
-    pub(crate) is_general: bool,
-    /// Whether a run is invalid without the constraint. Otherwise it is a preference.
-    pub(crate) is_required: bool,
-}
 
 impl Inputs {
     /// Returns the constraint that a sum of terms must be larger than it is now, by `shortfall`.

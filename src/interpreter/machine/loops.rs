@@ -9,7 +9,7 @@ use super::memory::{Slot, SlotId, View};
 use super::references::Referent;
 use super::world::Event;
 use super::{Machine, Result, World};
-use crate::inputs::Form;
+use crate::forms::Form;
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type, Value};
 

@@ -12,8 +12,7 @@ use super::records::Record;
 use super::world::Event;
 use super::{Machine, Result, World};
 use crate::execution::{HaltKind, Resource};
-
-use crate::inputs::InputId;
+use crate::forms::{Form, InputId};
 use crate::trace::{Step, Trace};
 pub(crate) use crate::value::SlotId;
 use crate::value::{Data, Integer, Number, Operand, RecordId, Type, Value};
@@ -415,7 +414,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 pub(crate) fn to_integer(function: &str, value: f64, kind: u8) -> Data {
     let whole = whole_number(function, value).filter(|whole| whole.is_finite()).map(|whole| whole as i128);
     match whole.filter(|&whole| wrap_to_kind(whole, kind) == whole) {
-        Some(whole) => Data::Integer(Integer { value: whole as i64, form: crate::inputs::Form::UNKNOWN }, kind),
+        Some(whole) => Data::Integer(Integer { value: whole as i64, form: Form::UNKNOWN }, kind),
         None => Data::Undefined(Type::Integer(kind)),
     }
 }

@@ -37,7 +37,7 @@ use self::records::RecordType;
 use self::references::Referent;
 pub(crate) use self::world::{Event, World};
 use crate::execution::{Budget, Halt, HaltKind, Resource};
-use crate::inputs::Forms;
+use crate::forms::Forms;
 use crate::program::{EntityKey, File, FileId, Program, ProgramUnit, Site, TypeKey, UnitKey};
 use crate::trace::{Step, Trace, Traces};
 use crate::value::{Data, Integer};

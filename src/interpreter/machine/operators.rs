@@ -12,8 +12,8 @@ use super::calls::{Actual, Callee};
 use super::references::Referent;
 use super::world::Event;
 use super::{Machine, Result, World};
+use crate::forms::Form;
 use crate::hash::{hash_text, mix};
-use crate::inputs::Form;
 use crate::trace::{Slope, Step, Trace};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
 

@@ -9,6 +9,7 @@ use super::calls::Callee;
 use super::memory::{Dimension, Slot, SlotId, Status, Storage, View, bounds_from_one};
 use super::world::Event;
 use super::{Machine, Result, World};
+use crate::forms::Form;
 use crate::program::Entity;
 use crate::value::{Data, Integer, Operand, Type};
 
@@ -354,10 +355,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         {
             let reach =
                 dimensions.iter().map(|dimension| dimension.stride.saturating_mul(dimension.length() - 1).max(0));
-            let needed = Integer {
-                value: reach.fold(offset - view.offset + 1, i64::saturating_add),
-                form: crate::inputs::Form::UNKNOWN,
-            };
+            let needed =
+                Integer { value: reach.fold(offset - view.offset + 1, i64::saturating_add), form: Form::UNKNOWN };
             is_valid = self.require_order(needed, size, || {
                 format!("element {} of '{name}' is beyond its {} elements", needed.value, size.value)
             })?;

@@ -13,7 +13,7 @@ use super::memory::{Dimension, Slot, SlotId, View};
 use super::references::Referent;
 use super::{Machine, Result};
 use crate::execution::Halt;
-use crate::inputs::InputId;
+use crate::forms::InputId;
 use crate::program::{Declaration, Entity, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Number, Operand, RecordId, Type, Value};

@@ -2,8 +2,8 @@
 
 use super::Machine;
 use crate::execution::Hazard;
+use crate::forms::Form;
 use crate::hash::mix;
-use crate::inputs::Form;
 use crate::machine::Event;
 use crate::machine::memory::SlotId;
 use crate::program::Entity;

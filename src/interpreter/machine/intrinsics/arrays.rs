@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 use camfort_syntax::intrinsics::ArithmeticOperation::{Add, Multiply};
 use camfort_syntax::intrinsics::{Intrinsic, wrap_to_kind};
 
-use crate::inputs::Form;
+use crate::forms::Form;
 use crate::machine::{Machine, Result, World};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Number, Operand, Type, Value};

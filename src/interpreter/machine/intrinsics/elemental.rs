@@ -6,7 +6,7 @@ use camfort_syntax::intrinsics::{
     self, ArithmeticOperation, bit_function, compare_strings, real_function, round_to_kind, whole_number, wrap_to_kind,
 };
 
-use crate::inputs::Form;
+use crate::forms::Form;
 use crate::machine::memory::to_integer;
 use crate::machine::operators::{function_value, proportional_slope};
 use crate::machine::world::Event;

@@ -10,7 +10,7 @@ use super::calls::{Actual, Callee};
 use super::memory::{Slot, Status, Storage};
 use super::references::Referent;
 use super::{Machine, Result, World};
-use crate::inputs::Form;
+use crate::forms::Form;
 use crate::machine::world::Event;
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};

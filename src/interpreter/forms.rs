@@ -1,9 +1,12 @@
 //! The linear dependence of a run's integers on its integer inputs.
 
+use oxc_index::define_index_type;
 use smallvec::{SmallVec, smallvec};
 
-use super::InputId;
-use crate::value::Integer;
+define_index_type! {
+    /// Index of an input that is not a real.
+    pub struct InputId = u32;
+}
 
 /// The maximum number of inputs in a form. A longer sum counts as not linear.
 const MAX_TERMS: usize = 8;
@@ -31,6 +34,37 @@ impl Form {
     pub(crate) fn approximate(self) -> Form {
         Form { is_exact: false, ..self }
     }
+}
+
+/// An integer, with its dependence on the integer inputs.
+#[derive(Clone, Copy, Debug)]
+pub struct Integer {
+    /// The value in this run.
+    pub value: i64,
+    pub(crate) form: Form,
+}
+
+impl Integer {
+    /// Creates an integer that does not depend on the inputs.
+    pub fn constant(value: i64) -> Integer {
+        Integer { value, form: Form::CONSTANT }
+    }
+
+    pub(crate) fn plus(self, offset: i64) -> Integer {
+        Integer { value: self.value.saturating_add(offset), ..self }
+    }
+}
+
+/// The inequality `sum of the terms >= least`.
+#[derive(Clone, Debug)]
+pub(crate) struct Constraint {
+    /// The inputs and their coefficients, with the input that should preferably move first.
+    pub(crate) terms: Terms,
+    pub(crate) least: i64,
+    /// Whether the constraint also applies to other scenarios.
+    pub(crate) is_general: bool,
+    /// Whether a run is invalid without the constraint. Otherwise it is a preference.
+    pub(crate) is_required: bool,
 }
 
 /// The terms of all forms of one run.
