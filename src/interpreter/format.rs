@@ -13,7 +13,10 @@ pub(super) fn list_directed(items: &[Data]) -> Vec<u8> {
     for (index, item) in items.iter().enumerate() {
         let field = match *item {
             Data::Text(ref text) => {
-                record.extend((index == 0 || !matches!(items[index - 1], Data::Text(_))).then_some(b' '));
+                // Adjacent strings have no blank between them, as in `print *, 'a', 'b'`.
+                if index == 0 || !matches!(items[index - 1], Data::Text(_)) {
+                    record.push(b' ');
+                }
                 record.extend(text.iter());
                 continue;
             }
@@ -65,9 +68,10 @@ fn decimal(value: f64, digits: usize) -> (String, i32) {
 /// Formats a number with an exponent, with one digit before the point or else with a zero there.
 fn scientific(value: f64, digits: usize, has_leading_digit: bool, exponent_digits: Option<usize>) -> String {
     let ((mantissa, exponent), sign) = (decimal(value, digits), if value.is_sign_negative() { "-" } else { "" });
-    let (mantissa, exponent) = match has_leading_digit {
-        true => (format!("{}.{}", &mantissa[..1], &mantissa[1..]), exponent),
-        false => (format!("0.{mantissa}"), if value == 0.0 { 0 } else { exponent + 1 }),
+    let (mantissa, exponent) = if has_leading_digit {
+        (format!("{}.{}", &mantissa[..1], &mantissa[1..]), exponent)
+    } else {
+        (format!("0.{mantissa}"), if value == 0.0 { 0 } else { exponent + 1 })
     };
     let letter = if exponent_digits.is_none() && exponent.abs() > 99 { "" } else { "E" };
     format!("{sign}{mantissa}{letter}{exponent:+0width$}", width = exponent_digits.unwrap_or(2) + 1)
@@ -86,8 +90,17 @@ pub(super) fn formatted(format: &FormatSpecification, items: &[Data]) -> Option<
         steps: 0,
     };
     let mut start = 0;
-    while writer.group(&format.items[start..])? && writer.items.len() > 0 {
-        start = Some(format.reversion_index()).filter(|&start| format.has_data_descriptor(start))?;
+    loop {
+        let has_reached_end = writer.group(&format.items[start..])?;
+        if !has_reached_end || writer.items.len() == 0 {
+            break;
+        }
+
+        // Further items reuse the format in a new record, as in `print '(i4)', i, j`.
+        start = format.reversion_index();
+        if !format.has_data_descriptor(start) {
+            return None;
+        }
         writer.next_record();
     }
     Some(writer.text)
@@ -121,8 +134,13 @@ impl Writer {
                 }
                 match edit {
                     EditDescriptor::Data(_) | EditDescriptor::Colon if self.items.len() == 0 => return Some(false),
-                    EditDescriptor::Group(inner) if !self.group(inner)? => return Some(false),
-                    EditDescriptor::Group(_) | EditDescriptor::Colon => {}
+                    EditDescriptor::Group(inner) => {
+                        let has_reached_end = self.group(inner)?;
+                        if !has_reached_end {
+                            return Some(false);
+                        }
+                    }
+                    EditDescriptor::Colon => {}
                     EditDescriptor::Data(edit) => {
                         let field = field(edit, &self.items.next()?)?;
                         self.write(&field);
@@ -138,11 +156,13 @@ impl Writer {
     }
 }
 
+/// Formats one item. Returns `None` if the edit descriptor is not supported for it.
 fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
     let (width, digits) = (edit.width.map(|width| width as usize), edit.digits as usize);
     if width.unwrap_or(0).max(digits).max(edit.exponent_digits.unwrap_or(0) as usize) > 1000 {
         return None;
     }
+
     let text = match (edit.letter, item) {
         (b'a' | b'g', Data::Text(text)) => {
             let width = width.unwrap_or(text.len());
@@ -172,6 +192,7 @@ fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
         }
         _ => return None,
     };
+
     // The zero before the point is optional.
     let is_tight = matches!(item, Data::Real(..))
         && edit.letter != b'z'

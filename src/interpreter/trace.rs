@@ -152,6 +152,7 @@ impl Traces {
     pub fn dependent_comparisons(&self, is_source: &dyn Fn(&Step) -> bool, limit: usize) -> Vec<Trace> {
         let (mut depends, mut comparisons) = (vec![false; self.nodes.len()], Vec::new());
         for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1) {
+            // The second operand of a statement holds its branches and subscripts, and not its value.
             let count = if step.site().is_some() { 1 } else { 2 };
             let is_dependent = is_source(step) || operands[..count].iter().any(|operand| depends[operand.0 as usize]);
             match step {
@@ -173,7 +174,9 @@ impl Traces {
             match *self.node(trace) {
                 (Step::Input(_) | Step::Call(..), _) => return false,
                 (Step::RealStore(..) | Step::Statement(_), [value, _]) => {
-                    pending.extend((value != Trace::NONE).then_some(value))
+                    if value != Trace::NONE {
+                        pending.push(value);
+                    }
                 }
                 (_, operands) => pending.extend(operands.into_iter().filter(|&operand| operand != Trace::NONE)),
             }
@@ -231,7 +234,12 @@ impl Traces {
 
     /// Returns the inputs among the `limit` nodes on which a value depends most directly, the nearest first.
     pub fn nearest_inputs(&self, root: Trace, limit: usize) -> Vec<u32> {
-        let (mut queue, mut next, mut inputs) = (Vec::from_iter((root != Trace::NONE).then_some(root)), 0, Vec::new());
+        if root == Trace::NONE {
+            return Vec::new();
+        }
+        let mut queue = vec![root];
+        let mut next = 0;
+        let mut inputs = Vec::new();
         while next < queue.len().min(limit) {
             let (step, operands) = &self.nodes[queue[next].0 as usize];
             if let Step::Input(input) = step {

@@ -245,7 +245,8 @@ pub(crate) enum Operand {
 impl Operand {
     /// Creates an array of the given shape, or a scalar if the shape is empty.
     pub(crate) fn shaped(shape: Vec<Integer>, mut elements: Vec<Value>, type_: Type) -> Operand {
-        match elements.pop_if(|_| shape.is_empty()) {
+        let scalar = if shape.is_empty() { elements.pop() } else { None };
+        match scalar {
             Some(value) => Operand::Scalar(value),
             None => Operand::Array(Box::new(Array { shape, elements, type_ })),
         }

@@ -12,6 +12,8 @@ use crate::program::{DerivedType, Entity, File, Program, ProgramUnit};
 use crate::trace::Traces;
 use crate::value::{Data, RecordId, Type, Value};
 
+/// The number of the unit for standard output.
+const STANDARD_OUTPUT: i64 = 6;
 /// The budget of a whole program.
 const BUDGET: Budget = Budget { steps: 100_000_000, bytes: 400 << 20 };
 
@@ -87,19 +89,26 @@ impl<'p> Machine<'p, Console> {
                 "unit" => {}
                 "fmt" if self.namelist(value).is_none() => format = Some(self.format_text(value)?),
                 "advance" => {
-                    advances = !matches!(self.scalar(value)?.data, Data::Text(text) if text.trim_ascii_end().eq_ignore_ascii_case(b"no"))
+                    let answer = self.scalar(value)?.data;
+                    advances = !matches!(answer, Data::Text(text) if text.trim_ascii_end().eq_ignore_ascii_case(b"no"));
                 }
                 _ => return self.not_modelled("this form of input/output"),
             }
         }
-        let number = unit.clone().filter(|_| !is_internal).map(|unit| self.value_of(unit)).transpose()?;
-        let is_standard =
-            number.is_none_or(|number| matches!(number.element(0).data, Data::Integer(number, _) if number.value == 6));
-        let Some(format) =
-            format.filter(|_| is_standard && matches!(statement.operation, IoOperation::Write | IoOperation::Print))
-        else {
-            return self.not_modelled("input, or output to a file,");
+
+        let is_standard = match &unit {
+            Some(unit) if !is_internal => {
+                let number = self.value_of(unit.clone())?.element(0);
+                matches!(number.data, Data::Integer(number, _) if number.value == STANDARD_OUTPUT)
+            }
+            _ => true,
         };
+        let is_output = matches!(statement.operation, IoOperation::Write | IoOperation::Print);
+        let format = match format {
+            Some(format) if is_standard && is_output => format,
+            _ => return self.not_modelled("input, or output to a file,"),
+        };
+
         let mut items = Vec::new();
         self.for_each_item(&statement.items, &mut |machine, item| {
             let value = machine.evaluate(item)?;
@@ -108,6 +117,7 @@ impl<'p> Machine<'p, Console> {
         if items.iter().any(|item| matches!(item, Data::Undefined(_))) {
             return self.fault("an undefined value is printed");
         }
+
         let text = match format {
             None => Some(format::list_directed(&items)),
             Some(Value { data: Data::Text(text), .. }) => FormatSpecification::parse(&String::from_utf8_lossy(&text))
@@ -116,14 +126,18 @@ impl<'p> Machine<'p, Console> {
         };
         let Some(text) = text else { return self.not_modelled("this format") };
         self.reserve(text.len())?;
-        match unit.filter(|_| is_internal) {
-            Some(string) if self.describe(&string).is_some_and(|(_, rank)| rank == 0) => {
+
+        match unit {
+            Some(string) if is_internal && self.describe(&string).is_some_and(|(_, rank)| rank == 0) => {
                 let view = self.view_of(&string)?;
                 self.store(&view, 0, Data::Text(text.into()).into())
             }
-            Some(_) => self.not_modelled("output to an array of strings"),
-            None => {
-                self.world.printed.extend(text.into_iter().chain(advances.then_some(b'\n')));
+            Some(_) if is_internal => self.not_modelled("output to an array of strings"),
+            _ => {
+                self.world.printed.extend(text);
+                if advances {
+                    self.world.printed.push(b'\n');
+                }
                 Ok(())
             }
         }
@@ -132,7 +146,10 @@ impl<'p> Machine<'p, Console> {
     /// Adds the hashes of the scalars in a variable, or only of those to which some components lead.
     fn add_values(&mut self, slot: SlotId, components: &[&str], values: &mut Vec<Option<u64>>) -> Result<()> {
         let slot = &self.memory.slots[slot];
-        let Some(view) = slot.view.clone().filter(|_| slot.storage == Storage::Fixed) else { return Ok(()) };
+        if slot.storage != Storage::Fixed {
+            return Ok(());
+        }
+        let Some(view) = slot.view.clone() else { return Ok(()) };
         self.spend(view.length())?;
         for index in 0..view.length() {
             match (self.load(&view, index)?.data, view.type_) {

@@ -72,8 +72,10 @@ pub struct Inputs {
     /// The number of scalars that are subscripts.
     subscript_count: usize,
     constraints: Vec<Constraint>,
-    /// The real constants with which the code compares, and those of them that were known when the run began.
-    thresholds: (Vec<Number>, usize),
+    /// The real constants with which the code compares.
+    thresholds: Vec<Number>,
+    /// The number of thresholds that were known when the run began.
+    settled_thresholds: usize,
     /// For each real scalar, whether it has only fed comparisons so far.
     limits: FxHashMap<u64, bool>,
     /// The largest constant that limits or divides a size, such as the size of a tile.
@@ -93,9 +95,15 @@ impl Inputs {
     pub fn choose(&mut self, scenario: &Scenario) -> bool {
         self.scenario = scenario.clone();
         self.is_outdated = false;
-        self.thresholds.1 = self.thresholds.0.len();
+        self.settled_thresholds = self.thresholds.len();
         self.roles.values_mut().for_each(Role::settle);
-        self.solve(true) || self.solve(false)
+
+        let meets_preferences = self.solve(true);
+        if meets_preferences {
+            return true;
+        }
+        // A run is valid with the required constraints alone.
+        self.solve(false)
     }
 
     /// Returns whether a run has taught something that changes the choice of values, so that it should be repeated.
@@ -171,7 +179,7 @@ impl Inputs {
     }
 
     pub(crate) fn real(&self, variable: u64, key: u64, element: &Element) -> Number {
-        let number = self.scenario.real(variable, key, element, &self.thresholds.0[..self.thresholds.1]);
+        let number = self.scenario.real(variable, key, element, &self.thresholds[..self.settled_thresholds]);
         if self.scenario.reals == Reals::SmallLimits && self.limits.get(&variable) == Some(&true) {
             return Number::from_float(
                 number.float * SMALL_LIMITS[self.scenario.real_seed as usize / 2 % SMALL_LIMITS.len()],
@@ -212,7 +220,7 @@ impl Inputs {
     }
 
     pub(crate) fn observe_threshold(&mut self, constant: Number) {
-        let thresholds = &mut self.thresholds.0;
+        let thresholds = &mut self.thresholds;
         if constant.float.abs() < 1e30 && thresholds.len() < MAX_CONSTANTS && !thresholds.contains(&constant) {
             thresholds.push(constant);
         }

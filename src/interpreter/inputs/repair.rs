@@ -42,7 +42,9 @@ impl Adjustments {
 
     /// Takes over the adjustments of the variables that have none yet.
     pub fn complete(&mut self, others: &Adjustments) {
-        others.0.iter().for_each(|(&variable, &repair)| _ = self.0.entry(variable).or_insert(repair));
+        for (&variable, &repair) in &others.0 {
+            self.0.entry(variable).or_insert(repair);
+        }
     }
 
     pub(crate) fn apply(&self, variable: u64, position: i32, number: Number) -> Number {
@@ -74,6 +76,7 @@ impl Traces {
     fn newton_steps(&self, [left, right]: [Trace; 2], change: f64) -> Vec<Repair> {
         let (mut pending, mut variables) = (BTreeMap::from([(left, 1.0)]), BTreeMap::<u64, Vec<(Sample, f64)>>::new());
         *pending.entry(right).or_default() -= 1.0;
+        // The newest node comes first, so all its uses have been added to its derivative.
         for _ in 0..MAX_NODES {
             let Some((trace, derivative)) = pending.pop_last().filter(|&(trace, _)| trace != Trace::NONE) else {
                 break;
@@ -93,6 +96,7 @@ impl Traces {
                 *pending.entry(operand).or_default() += derivative * slope;
             }
         }
+
         let mut steps = Vec::from_iter(variables.values().filter_map(|samples| newton_step(samples, change)));
         steps.sort_by(|one, other| other.0.total_cmp(&one.0));
         steps.into_iter().take(MAX_CHOICES).map(|(_, repair)| repair).collect()
@@ -109,8 +113,10 @@ fn newton_step(samples: &[(Sample, f64)], change: f64) -> Option<(f64, Repair)> 
     let &(sample, largest) = samples.iter().max_by(|one, other| one.1.abs().total_cmp(&other.1.abs()))?;
     let (total, unchanged) =
         (sum(&|_, derivative| derivative), Repair { variable: sample.variable, factor: 1.0, shift: 0.0, slope: 0.0 });
+
     let repair = if total.abs() < 0.1 * largest.abs() {
         // The comparison is one of neighbours, so the array must ascend or descend everywhere.
+        // In `z(k) <= z(k-1)` the derivatives cancel, and a shift would change nothing.
         let slope = change / sum(&|sample, derivative| derivative * f64::from(sample.position));
         Repair { slope: slope + sample.value.abs().clamp(1.0, 4.0).copysign(slope), ..unchanged }
     } else {
@@ -122,6 +128,8 @@ fn newton_step(samples: &[(Sample, f64)], change: f64) -> Option<(f64, Repair)> 
             Repair { shift: change / total, ..unchanged }
         }
     };
+
     let merit = (largest * sample.value).abs() * if sample.is_element { 1.0 } else { SCALAR_MERIT };
-    (repair.shift + repair.slope).abs().lt(&1e30).then_some((merit, repair))
+    let is_in_range = (repair.shift + repair.slope).abs() < 1e30;
+    is_in_range.then_some((merit, repair))
 }

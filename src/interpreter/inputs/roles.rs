@@ -86,15 +86,14 @@ impl Inputs {
     pub(super) fn usual_value(&self, id: InputId) -> i64 {
         let (input, seed) = (&self.table[id], self.scenario.seed);
         let role = self.roles.get(&input.variable);
-        match (
-            self.scenario.stress,
-            self.scenario.pinned.get(&id).or_else(|| self.scenario.uniform.get(&input.variable)),
-        ) {
+        let chosen = self.scenario.pinned.get(&id).or_else(|| self.scenario.uniform.get(&input.variable));
+        match (self.scenario.stress, chosen) {
             (Some(Stress::EmptyLoop(axis)), _) if axis == id => return 0,
             (Some(Stress::Unallocated), _) if role.is_some_and(|role| role.is_assigned_whole) => return 0,
             (_, Some(&value)) => return value,
             (_, None) => {}
         }
+
         let draw = |count: usize| (mix(seed, input.key) % count as u64) as i64;
         match (input.kind, self.class(id)) {
             (InputKind::Logical, _) => draw(2),
@@ -103,6 +102,7 @@ impl Inputs {
             (InputKind::LowerBound, _) => 1,
             // Arrays of one rank then conform without any constraint.
             (InputKind::UpperBound(dimension), _) => 3 + (mix(seed, dimension.into()) % 3) as i64,
+            // Lower bounds are 1 or 2 and upper bounds 3 to 5, so `do i = is, ie` has at least two iterations.
             (InputKind::Integer, Class::Halo | Class::Lower) => 1 + draw(2),
             (InputKind::Integer | InputKind::Constant(_), Class::Upper) => 3 + draw(3),
             (InputKind::Constant(value), _) => value,
@@ -133,9 +133,11 @@ impl Inputs {
         match (self.scenario.reals, moduli.get(choice % moduli.len().max(1))) {
             _ if self.scenario.stress == Some(Stress::LargeValues) => LARGE_INTEGER + (hash >> 40) as i64,
             (Reals::Signed, _) => 1 - small,
+            // This makes `mod(n + offset, modulus)` zero.
             (Reals::Ties | Reals::Masks, Some((modulus, offset))) => {
                 modulus.saturating_mul(1 + small / 5).saturating_sub(*offset)
             }
+            // Above the modulus, `mod(n, modulus)` and `min(n, modulus)` differ from `n`.
             (Reals::MixedMagnitudes | Reals::NearConstants, Some((modulus, _))) => {
                 modulus.saturating_add(1 + (hash >> 8) as i64 % modulus.saturating_abs().max(1))
             }
@@ -167,14 +169,11 @@ impl Inputs {
             (InputKind::Logical | InputKind::Status, _) => vec![0, 1],
             (InputKind::Text, _) => Vec::from_iter(0..=role.map_or(0, |role| role.strings.len()) as i64),
             (InputKind::LowerBound | InputKind::Constant(_), _) => Vec::new(),
-            (InputKind::Integer | InputKind::UpperBound(_), []) => [1, 2, 3, 4, 6]
-                .into_iter()
-                .chain(
-                    role.into_iter()
-                        .flat_map(|role| &role.moduli)
-                        .map(|(modulus, offset)| modulus.saturating_sub(*offset)),
-                )
-                .collect(),
+            (InputKind::Integer | InputKind::UpperBound(_), []) => {
+                let moduli = role.into_iter().flat_map(|role| &role.moduli);
+                let multiples = moduli.map(|(modulus, offset)| modulus.saturating_sub(*offset));
+                [1, 2, 3, 4, 6].into_iter().chain(multiples).collect()
+            }
             (InputKind::Integer | InputKind::UpperBound(_), constants) => {
                 constants.iter().flat_map(|&value| [0, 1, -1, 3].map(|offset| value.saturating_add(offset))).collect()
             }
@@ -213,7 +212,8 @@ impl Inputs {
     /// Returns the lengths of an axis at which the last step of a loop with this stride is nearly whole or nearly
     /// empty, for the usual lower bounds. There are none for a stride of 1, or one too large to be run.
     pub fn lengths_around(stride: i64) -> impl Iterator<Item = i64> {
-        (-1..=4).filter(move |_| (2..=MAX_TILE_SIZE).contains(&stride)).map(move |offset| stride + offset)
+        let offsets = if (2..=MAX_TILE_SIZE).contains(&stride) { -1..5 } else { 0..0 };
+        offsets.map(move |offset| stride + offset)
     }
 
     /// Returns whether the code has a constant that may be the size of a tile.
@@ -228,9 +228,11 @@ impl Inputs {
         for &(input, _) in lower.iter().chain(upper) {
             let (below, above) = (coefficient(lower, input).signum(), coefficient(upper, input).signum());
             let role = self.role(input);
+            // The input only shifts the range, as `k` does in `a(k+1:k+3)`.
             if below == above {
                 continue;
             }
+            // A halo width moves the lower bound down, as `h` does in `a(1-h:n+h)`.
             role.is_halo |= below < 0 && above >= 0;
             // A few observations decide, so that the roles stop changing.
             if !role.is_in_range || role.settled_class == Class::Other {
@@ -273,6 +275,7 @@ impl Inputs {
             if self.class(input) == Class::Upper {
                 self.observe_tile_size(constant);
             }
+
             // A status in each of several calls is easier to change than the constant that it is compared with.
             let is_better = |(known, _): (InputId, i64)| {
                 self.class(input) == Class::Other
@@ -281,6 +284,7 @@ impl Inputs {
             if boundary.is_none_or(is_better) && (!self.is_size(input) || constant <= MAX_TILE_SIZE) {
                 boundary = Some((input, constant));
             }
+
             let constants = &mut self.role(input).constants;
             if !constants.contains(&constant) {
                 // A comparison of two inputs gives another constant in each run, and the latest are the useful ones.
@@ -333,19 +337,19 @@ impl Inputs {
 
     /// Returns the unusual conditions that the inputs allow, with at most `max_axes` empty loops.
     pub fn stresses(&self, max_axes: usize) -> Vec<Stress> {
-        let axes = self
-            .long_axes()
-            .into_iter()
-            .filter(|&(axis, _)| self.true_value(axis).is_none())
-            .take(max_axes)
-            .map(|(axis, _)| Stress::EmptyLoop(axis));
+        let variable_axes = self.long_axes().into_iter().filter(|&(axis, _)| self.true_value(axis).is_none());
+        let mut stresses = Vec::from_iter(variable_axes.take(max_axes).map(|(axis, _)| Stress::EmptyLoop(axis)));
         let is_plain = |id: InputId| match self.table[id].kind {
             InputKind::Integer => self.class(id) == Class::Other && !self.is_switch(id),
             kind => kind == InputKind::Text,
         };
-        let large = self.table.indices().any(is_plain).then_some(Stress::LargeValues);
-        let unallocated = self.roles.values().any(|role| role.is_assigned_whole).then_some(Stress::Unallocated);
-        axes.chain(large).chain(unallocated).collect()
+        if self.table.indices().any(is_plain) {
+            stresses.push(Stress::LargeValues);
+        }
+        if self.roles.values().any(|role| role.is_assigned_whole) {
+            stresses.push(Stress::Unallocated);
+        }
+        stresses
     }
 
     /// Returns whether moving an input to a value keeps it plausible for its role.

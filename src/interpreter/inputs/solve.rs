@@ -57,6 +57,7 @@ impl Inputs {
                 self.usual_value(id)
             };
         }
+
         for pass in 0..ORDERS * PASSES_PER_ORDER {
             let mut is_satisfied = true;
             for index in 0..self.constraints.len() {
@@ -86,10 +87,15 @@ impl Inputs {
             let (input, coefficient) = constraint.terms[(position + count * ORDERS - rotation) % count];
             let distance = i64::try_from(shortfall.unsigned_abs().div_ceil(coefficient.unsigned_abs())).ok()?;
             let value = self.value(input).checked_add(distance * coefficient.signum())?;
-            let is_allowed =
-                self.true_value(input).map_or(distance <= MAX_MOVE || !self.is_size(input), |limit| value <= limit);
+            let is_allowed = match self.true_value(input) {
+                // A named constant may only shrink.
+                Some(limit) => value <= limit,
+                None => distance <= MAX_MOVE || !self.is_size(input),
+            };
             is_allowed.then_some((input, value))
         });
+
+        // In order of importance: the value stays plausible, the input is not pinned, and it is an invented bound.
         moves.min_by_key(|&(input, value)| {
             (!self.is_plausible(input, value), self.scenario.is_pinned(input), !self.is_bound(input))
         })

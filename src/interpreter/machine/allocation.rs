@@ -53,7 +53,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let [lower, upper] = item.allocation_bounds();
             let lower = lower.map_or(Ok(Integer::constant(1)), |lower| self.integer(lower))?;
             let upper = upper.map(|upper| self.integer(upper)).transpose()?;
-            upper.into_iter().for_each(|upper| self.observe_range(lower, upper, false));
+            if let Some(upper) = upper {
+                self.observe_range(lower, upper, false);
+            }
             bounds.push((lower, upper));
         }
         Ok(bounds)
@@ -79,6 +81,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 // The input's status was not asked for, or else this statement would not have been reached.
                 self.memory.slots[id].input = slot.input.map(|(region, _)| (region, false));
             }
+
             let bounds = match (list, &model) {
                 (Some(list), _) => {
                     self.bounds_in(list)?.into_iter().map(|(lower, upper)| (lower, upper.unwrap_or(lower))).collect()
@@ -86,16 +89,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 (None, Some(model)) => model.bounds(),
                 (None, None) => Vec::new(),
             };
-            let is_flexible = slot.is_polymorphic || slot.declared_type == Type::Character(UNKNOWN_LENGTH);
-            let type_ = stated_type
-                .or(model.as_ref().map(|model| model.type_))
-                .filter(|_| is_flexible)
-                .unwrap_or(slot.declared_type);
+            let type_ = match stated_type.or(model.as_ref().map(|model| model.type_)) {
+                Some(requested) if slot.has_flexible_type() => requested,
+                _ => slot.declared_type,
+            };
             if type_ == Type::Character(UNKNOWN_LENGTH) || bounds.len() != slot.rank {
                 return self.not_modelled("this form of ALLOCATE");
             }
+
             let view = self.new_view(type_, &bounds)?;
-            if let Some(model) = model.as_ref().filter(|_| source.is_some()) {
+            if let Some(model) = &model
+                && source.is_some()
+            {
                 let value = self.load_all(model)?;
                 self.store_all(&view, &value, None)?;
             }
@@ -119,7 +124,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn nullify(&mut self, objects: &'p [Reference]) -> Result<()> {
-        objects.iter().try_for_each(|object| self.object(object).map(|(id, _)| self.associate(id, None, Trace::NONE)))
+        for object in objects {
+            let (id, _) = self.object(object)?;
+            self.associate(id, None, Trace::NONE);
+        }
+        Ok(())
     }
 
     pub(crate) fn assign_pointer(&mut self, pointer: &'p Reference, target: &'p Expression) -> Result<()> {
@@ -142,6 +151,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Some(given), Some(_)) => given.view.clone(),
             _ => Some(self.view_of(&target)?),
         };
+
         let mut view = view.map(|view| View { parent: None, ..View::clone(&view) });
         let slot = &self.memory.slots[id];
         if let (Some(view), Type::Derived(_), false) = (&mut view, slot.declared_type, slot.is_polymorphic) {
@@ -150,6 +160,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let (Some(view), Some(list)) = (&mut view, list) {
             self.remap(view, list)?;
         }
+
         self.associate(id, view.map(Rc::new), status.map_or(Trace::NONE, |status| status.trace));
         let slot = &mut self.memory.slots[id];
         slot.allocation.holds = status.map_or(slot.allocation.holds || procedure.is_some(), |status| status.holds);
@@ -162,12 +173,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let bounds = self.bounds_in(list)?;
         let Some(explicit) = bounds.iter().map(|&(lower, upper)| Some((lower, upper?))).collect::<Option<Vec<_>>>()
         else {
+            // `p(0:) => a` keeps the shape.
             for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(bounds) {
                 let shift = self.forms.difference(dimension.lower, lower);
                 (dimension.lower, dimension.upper) = (lower, self.forms.difference(dimension.upper, shift));
             }
             return Ok(());
         };
+
+        // `p(1:n, 1:m) => a` takes the elements in array element order.
         let (size, length) = (self.size(view), view.length());
         self.spend(length)?;
         let sequence = View::listed((0..length).map(|index| view.address(index)).collect(), view.type_, &[]);

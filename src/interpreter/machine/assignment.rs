@@ -36,6 +36,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn assign_referent(&mut self, target: Referent<'p>, source: Referent<'p>) -> Result<()> {
         let types =
             [&target, &source].map(|referent| self.describe(referent).map_or(Type::Unknown, |(type_, _)| type_));
+        // These types may have a defined assignment.
         if types.iter().any(|type_| matches!(type_, Type::Derived(_)))
             || matches!(types, [Type::Logical, Type::Integer(_)] | [Type::Integer(_), Type::Logical])
         {
@@ -47,6 +48,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.invoke(&callee, actuals, false).map(drop);
             }
         }
+
         let whole_source = if let Referent::Whole(_) = source { Some(self.view_of(&source)?) } else { None };
         let mut value = self.value_of(source)?;
         if let Referent::Whole(slot) = target
@@ -54,6 +56,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         {
             self.reallocate(slot, &value, whole_source.as_deref())?;
         }
+
         let view = self.view_of(&target)?;
         if !view.dimensions.is_empty() {
             value = self.detach(value)?;
@@ -67,9 +70,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Allocates the target of an assignment again, if it does not have the shape, length or type of the value.
     fn reallocate(&mut self, id: SlotId, value: &Operand, whole_source: Option<&View>) -> Result<()> {
         let slot = self.memory.slots[id].clone();
-        let is_flexible = slot.is_polymorphic || slot.declared_type == Type::Character(UNKNOWN_LENGTH);
-        let type_ = if is_flexible { value.type_() } else { slot.declared_type };
-        let present = slot.view.filter(|_| slot.allocation.holds);
+
+        let type_ = if slot.has_flexible_type() { value.type_() } else { slot.declared_type };
+        let present = slot.allocated_view().cloned();
         let mut bounds = bounds_from_one(value.shape());
         if let Some(view) = &present {
             W::observe(self, Event::WholeAssignment(id));
@@ -83,7 +86,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return Ok(());
             }
         }
-        if let Some(model) = if value.shape().is_empty() { present.as_deref() } else { whole_source } {
+
+        // `a = 0` keeps the bounds of `a`, and `a = b` takes the bounds of `b`.
+        let model = if value.shape().is_empty() { present.as_deref() } else { whole_source };
+        if let Some(model) = model {
             bounds = model.bounds();
         }
         if bounds.len() == slot.rank {
@@ -193,6 +199,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             StatementKind::Forall { header, action } => (header, Some(&action.kind)),
             StatementKind::ForallConstruct(header) => (header, None),
             StatementKind::Assignment { target, value } => {
+                // All values are computed before any is stored, as `forall (i = 2:n) a(i) = a(i-1)` requires.
                 let mut assignments: Vec<(Rc<View>, Operand, _)> = Vec::new();
                 for indices in outer {
                     self.selectors.clear();
@@ -208,6 +215,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             _ => return self.not_modelled("this statement in FORALL"),
         };
+
         let (hidden, all_indices) = self.concurrent_indices(header, outer)?;
         let last = if action.is_some() { id } else { self.construct_at(id)?.last };
         if let Some(action) = action {

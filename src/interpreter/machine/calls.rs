@@ -1,4 +1,4 @@
-//! Calls procedures, and associates their arguments.
+//! Evaluates actual arguments, and calls procedures.
 
 use std::rc::Rc;
 
@@ -7,11 +7,11 @@ use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
-use super::memory::{Dimension, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
+use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
 use super::{Arguments, Frame, Machine, Result, World};
-use crate::program::{Declaration, Effects, Entity, File, ProgramUnit};
-use crate::value::{Integer, Operand, Type};
+use crate::program::{Effects, Entity, File, ProgramUnit};
+use crate::value::{Operand, Type};
 
 /// A procedure, as far as it is known.
 #[derive(Clone, Debug)]
@@ -42,6 +42,23 @@ pub(crate) struct Dummy<'p> {
     pub(crate) is_used: bool,
     pub(crate) may_change: bool,
     pub(crate) may_be_allocated: bool,
+}
+
+impl<'p> Dummy<'p> {
+    /// Describes a dummy argument of a procedure with a body. Without `effects`, only its declaration limits its use.
+    fn from_entity(entity: Entity<'p>, effects: Option<&Effects>) -> Self {
+        let symbol = entity.symbol();
+        let is_changed = effects.is_none_or(|effects| effects.changed_locals.contains(&entity.id));
+        let is_definable = !symbol.is_value && symbol.intent != Some(Intent::In);
+        Dummy {
+            name: entity.name(),
+            intent: symbol.intent,
+            is_array: symbol.shape.is_some(),
+            is_used: effects.is_none_or(|effects| effects.is_incomplete || effects.used_locals.contains(&entity.id)),
+            may_change: is_definable && (is_changed || symbol.intent == Some(Intent::Out)),
+            may_be_allocated: symbol.is_allocatable || symbol.is_pointer,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -87,23 +104,7 @@ impl<'p> Callee<'p> {
     }
 
     pub(crate) fn dummies(&self, effects: Option<&Effects>) -> Vec<Dummy<'p>> {
-        let from_body = |entity: Entity<'p>| {
-            let symbol = entity.symbol();
-            let is_changed = effects.is_none_or(|effects| effects.changed_locals.contains(&entity.id));
-            let may_change = !symbol.is_value
-                && symbol.intent != Some(Intent::In)
-                && (is_changed || symbol.intent == Some(Intent::Out));
-            let may_be_allocated = symbol.is_allocatable || symbol.is_pointer;
-            Dummy {
-                name: entity.name(),
-                intent: symbol.intent,
-                is_array: symbol.shape.is_some(),
-                is_used: effects
-                    .is_none_or(|effects| effects.is_incomplete || effects.used_locals.contains(&entity.id)),
-                may_change,
-                may_be_allocated,
-            }
-        };
+        let from_body = |entity| Dummy::from_entity(entity, effects);
         if let Some(dummies) =
             self.body.and_then(|body| body.dummies().into_iter().map(|dummy| dummy.map(from_body)).collect())
         {
@@ -139,6 +140,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     "an alternate return"
                 });
             };
+
             let symbol = argument
                 .reference()
                 .and_then(|reference| self.file.names.symbol_at(self.statement, reference.parts[0].name.name));
@@ -146,6 +148,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown)
                     && symbol.intent != Some(Intent::In)
             });
+
             let actual = Actual::positional(self.refer_expression(expression)?);
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
             let name = argument
@@ -153,8 +156,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 .and_then(|reference| reference.parts.last())
                 .map(|part| self.file.text(part.name.name));
             let is_undeclared = matches!(&actual.referent, Referent::Value(value) if value.type_() == Type::Unknown);
-            let undeclared_part =
-                argument.reference().map(|reference| &reference.parts[..]).filter(|_| is_variable && is_undeclared);
+            let undeclared_part = match argument.reference() {
+                Some(reference) if is_variable && is_undeclared => Some(&reference.parts[..]),
+                _ => None,
+            };
             actuals.push(Actual {
                 keyword,
                 name,
@@ -254,6 +259,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let slot = machine.add_slot(Slot::fixed(view))?;
                 machine.frames[machine.frame].slots.extend(symbol.map(|symbol| (symbol, slot)));
             }
+
             let declaration = function.declaration();
             let type_ = machine
                 .declared_slot(function.name(), &declaration, function.symbol().type_, Storage::Fixed)?
@@ -277,17 +283,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Some(subprogram) => subprogram.prefixes.contains(&Prefix::Elemental),
             None => callee.interface.is_some_and(|(_, interface)| interface.is_elemental),
         };
-        if is_elemental
-            && actuals.iter().any(|actual| {
-                self.describe(&actual.referent).is_some_and(|(_, rank)| rank > 0) && self.is_present(&actual.referent)
-            })
-        {
+        if is_elemental && actuals.iter().any(|actual| self.is_present_array(&actual.referent)) {
             return self.invoke_elemental(callee, actuals, is_function);
         }
         match callee.body {
             Some(body) if W::executes(self, body) => self.inline(body, callee.host, actuals),
             _ => {
-                let result = is_function.then(|| self.empty_result(callee)).transpose()?;
+                let result = if is_function { Some(self.empty_result(callee)?) } else { None };
                 W::call_outside(self, callee, &actuals, result)
             }
         }
@@ -295,6 +297,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     pub(crate) fn is_present(&self, referent: &Referent<'p>) -> bool {
         !matches!(referent, Referent::Whole(slot) if !self.memory.slots[*slot].presence.holds)
+    }
+
+    fn is_present_array(&self, referent: &Referent<'p>) -> bool {
+        self.describe(referent).is_some_and(|(_, rank)| rank > 0) && self.is_present(referent)
     }
 
     /// Returns a slot with the type and rank of a function's result.
@@ -318,6 +324,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(Slot::empty(callee.result_type, rank, Storage::Fixed))
     }
 
+    /// Calls an elemental procedure once for each element of its array arguments.
     fn invoke_elemental(
         &mut self,
         callee: &Callee<'p>,
@@ -326,9 +333,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<Option<Referent<'p>>> {
         let (mut views, mut shape, mut length) = (Vec::new(), Vec::new(), 0);
         for actual in &actuals {
-            let is_array =
-                self.describe(&actual.referent).is_some_and(|(_, rank)| rank > 0) && self.is_present(&actual.referent);
-            let view = is_array.then(|| self.view_of(&actual.referent)).transpose()?;
+            let view =
+                if self.is_present_array(&actual.referent) { Some(self.view_of(&actual.referent)?) } else { None };
             if let Some(view) = &view {
                 let argument_shape = self.shape(view);
                 self.require_conformance(&shape, &argument_shape)?;
@@ -336,6 +342,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             views.push(view);
         }
+
         let mut results = Vec::new();
         for index in 0..length {
             let element = |(actual, view): (&Actual<'p>, &Option<Rc<View>>)| match view {
@@ -346,15 +353,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 results.push(self.value_of(result)?.element(0));
             }
         }
+
         if !is_function {
             return Ok(None);
         }
-        let type_ = results
-            .first()
-            .map_or_else(|| self.empty_result(callee).map(|slot| slot.declared_type), |first| Ok(first.data.type_()))?;
+        let type_ = match results.first() {
+            Some(first) => first.data.type_(),
+            None => self.empty_result(callee)?.declared_type,
+        };
         Ok(Some(Referent::Value(Operand::shaped(shape, results, type_))))
     }
 
+    /// Executes the statements of a callee, and returns the result of a function.
     fn inline(
         &mut self,
         body: ProgramUnit<'p>,
@@ -371,6 +381,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             arguments.insert(dummy.id, actual.referent);
         }
+
         let call = self.statement_trace(crate::trace::Trace::NONE);
         self.nested(|machine| {
             machine.callees.push(body.key());
@@ -399,11 +410,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.enter(Frame { unit: Some(signature.id), host, arguments, ..Frame::without_unit(signature.file) });
         self.statement = signature.file.tree.units[signature.id].first;
         let dummies = Vec::from_iter(signature.dummies().into_iter().flatten());
+
+        // INTENT(OUT) deallocates or resets an argument even if the procedure never uses it.
         if matches!(self.frames[self.frame].arguments, Arguments::Actual(_)) {
             for dummy in dummies.iter().filter(|dummy| dummy.symbol().intent == Some(Intent::Out)) {
                 self.slot_of(dummy.id)?;
             }
         }
+
+        // The body `module procedure f` has other symbols than its interface, for the same variables.
         if signature.key() != body.key() {
             let mut frame = Frame { unit: Some(body.id), ..Frame::without_unit(body.file) };
             for declared in dummies.into_iter().chain(signature.result()) {
@@ -416,164 +431,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         self.create_automatic_variables(body.scope());
         Ok(())
-    }
-
-    /// Associates a dummy argument with its actual argument, which is `None` if it was omitted.
-    pub(crate) fn bind_argument(
-        &mut self,
-        dummy: Entity<'p>,
-        declaration: &Declaration<'p>,
-        actual: Option<Referent<'p>>,
-    ) -> Result<SlotId> {
-        let (symbol, mut slot) = (dummy.symbol(), self.entity_slot(dummy, declaration)?);
-        let given =
-            if let Some(Referent::Whole(id)) = actual { Some((id, self.memory.slots[id].clone())) } else { None };
-        let view = match (actual, given) {
-            (None, _) => return self.add_slot(Slot { presence: Status::known(false), ..slot }),
-            (Some(Referent::Procedure(callee)), _) => {
-                return self.add_slot(Slot { procedure: Some(callee), allocation: Status::known(true), ..slot });
-            }
-            (_, Some((id, given))) if slot.storage != Storage::Fixed && given.storage != Storage::Fixed => {
-                if !given.allocation.holds && !symbol.is_pointer && !symbol.is_allocatable {
-                    return self.add_slot(Slot { presence: given.allocation, ..given });
-                }
-                if symbol.intent == Some(Intent::Out) && slot.storage == Storage::Allocatable && given.presence.holds {
-                    self.associate(id, None, crate::trace::Trace::NONE);
-                }
-                return Ok(id);
-            }
-            (Some(referent), Some((_, given))) if symbol.is_optional => {
-                // A variable that is not allocated counts as an absent argument.
-                slot.presence = if given.presence.holds && given.storage != Storage::Fixed {
-                    given.allocation
-                } else {
-                    given.presence
-                };
-                match given.view {
-                    _ if slot.presence.holds => self.view_of(&referent)?,
-                    Some(view) if slot.presence.input.is_some() => view,
-                    _ => return self.add_slot(slot),
-                }
-            }
-            (Some(referent), _) => self.named_view(&referent, dummy.name())?,
-        };
-        let mut view = self.associated_view(dummy, declaration, &slot, &view)?;
-        if symbol.is_value {
-            let (value, copy) = (self.load_all(&view)?, self.new_view(view.type_, &view.bounds())?);
-            self.initialise_all(&copy, &value)?;
-            view = copy;
-        }
-        if let (Some(Intent::Out), Type::Derived(key), true) = (symbol.intent, view.type_, slot.presence.holds) {
-            self.reset_objects(&view, key)?;
-        }
-        slot.allocation = Status { trace: self.context(), ..Status::known(true) };
-        self.add_slot(Slot { view: Some(view), ..slot })
-    }
-
-    /// Gives the components of INTENT(OUT) objects their default values, and deallocates the allocatable ones.
-    pub(crate) fn reset_objects(&mut self, view: &View, key: crate::program::TypeKey) -> Result<()> {
-        let (type_, fresh) = (self.record_type(key)?, self.new_record(key)?);
-        for (position, component) in type_.components.iter().enumerate() {
-            let default = self.component(fresh, position)?;
-            for index in 0..view.length() {
-                let slot = self.component_of_element(view, index, position)?;
-                let Slot { storage, declared_type, view: component_view, .. } = self.memory.slots[slot].clone();
-                match (storage, declared_type, component_view) {
-                    // The standard makes such a pointer undefined, but compilers keep it and programs rely on that.
-                    (Storage::Pointer, ..) if !component.declaration.is_nullified => {}
-                    (Storage::Allocatable | Storage::Pointer, ..) => {
-                        self.associate(slot, None, crate::trace::Trace::NONE)
-                    }
-                    _ if component.declaration.is_initialised() => {
-                        self.assign_referent(Referent::Whole(slot), Referent::Whole(default))?
-                    }
-                    (_, Type::Derived(inner), Some(component_view)) => {
-                        self.nested(|machine| machine.reset_objects(&component_view, inner))?
-                    }
-                    _ => {}
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Returns the cells of an actual argument with the type and bounds of its dummy argument.
-    fn associated_view(
-        &mut self,
-        dummy: Entity<'p>,
-        declaration: &Declaration<'p>,
-        slot: &Slot<'p>,
-        actual: &Rc<View>,
-    ) -> Result<Rc<View>> {
-        let mut view = View::clone(actual);
-        match (slot.declared_type, actual.type_) {
-            (Type::Character(UNKNOWN_LENGTH), Type::Character(_)) | (Type::Unknown, _) => {}
-            (Type::Derived(_), Type::Derived(_)) if slot.is_polymorphic => {}
-            (Type::Derived(_), Type::Derived(_)) => view.type_ = slot.declared_type,
-            (Type::Character(length), Type::Character(given)) if length < given && slot.rank == 0 => {
-                (view.type_, view.substring) = (slot.declared_type, actual.substring.or(Some((0, given))));
-            }
-            (declared, given) if declared == given || actual.length() == 0 => {}
-            _ => {
-                return self
-                    .not_modelled(format!("an argument of another type than the dummy argument '{}'", dummy.name()));
-            }
-        }
-        let (declared, one) = (self.declared_bounds(declaration)?, Integer::constant(1));
-        let Some(last) = declaration.shape.and_then(|shape| shape.dimensions.last()) else {
-            let scalar = if actual.dimensions.is_empty() { view } else { view.element(0) };
-            return Ok(Rc::new(View { parent: None, ..scalar }));
-        };
-        if let DimensionSpec::Colon(_) = last {
-            if declared.len() != actual.dimensions.len() {
-                return self.fault(format!("the argument for '{}' has another rank", dummy.name()));
-            }
-            let is_kept = slot.storage != Storage::Fixed;
-            for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(declared).filter(|_| !is_kept) {
-                let (lower, extent) = (lower.unwrap_or(one), self.forms.extent(dimension.lower, dimension.upper));
-                *dimension = Dimension { lower, upper: self.upper_bound(lower, extent), ..*dimension };
-            }
-            return Ok(Rc::new(view));
-        }
-        let sequence = if actual.dimensions.is_empty() { self.rest_of_array(&view) } else { Rc::new(view) };
-        let size = self.size(&sequence);
-        let bounds = Vec::from_iter(
-            declared.into_iter().map(|(lower, upper)| (lower.unwrap_or(one), upper.or(lower).unwrap_or(one))),
-        );
-        let mut view = View {
-            list: sequence.list.clone(),
-            substring: sequence.substring,
-            ..View::contiguous(sequence.offset, sequence.type_, &bounds)
-        };
-        if !sequence.is_contiguous() {
-            self.spend(sequence.length())?;
-            (view.list, view.offset) = (Some((0..sequence.length()).map(|index| sequence.address(index)).collect()), 0);
-        }
-        let (needed, is_placeholder) = (self.size(&view), dummy.symbol().is_placeholder_bound(bounds.len() - 1));
-        let is_assumed_size =
-            matches!(last, DimensionSpec::Star(_)) || is_placeholder && (W::CHECKS_ARGUMENT_SIZES || bounds.len() == 1);
-        if !is_assumed_size && needed.value <= size.value {
-            return Ok(Rc::new(view));
-        }
-        if !is_assumed_size && W::CHECKS_ARGUMENT_SIZES {
-            // The extents give linear constraints, whereas their products do not.
-            let is_alike = view.dimensions.len() == actual.dimensions.len();
-            let sizes = if is_alike {
-                self.shape(&view).into_iter().zip(self.shape(actual)).collect()
-            } else {
-                vec![(needed, size)]
-            };
-            for (required, given) in sizes {
-                self.require_order(required, given, || {
-                    format!("'{}' needs {} elements, but its argument has {}", dummy.name(), needed.value, size.value)
-                })?;
-            }
-        } else if let Some(dimension) = view.dimensions.last_mut() {
-            dimension.upper =
-                dimension.lower.plus((size.value.max(0) as u64).div_ceil(dimension.stride.max(1) as u64) as i64 - 1);
-            view.assumed_size = Some(size);
-        }
-        Ok(Rc::new(view))
     }
 }
 

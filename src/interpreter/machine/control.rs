@@ -21,8 +21,10 @@ use crate::value::{Data, Type, Value};
 struct OpenConstruct<'p> {
     first: StatementId,
     last: StatementId,
-    /// The control dependence outside the construct, and at the start of each iteration.
-    controls: [Trace; 2],
+    /// The control dependence outside the construct.
+    outer_control: Trace,
+    /// The control dependence at the start of each iteration.
+    inner_control: Trace,
     iteration: Option<Iteration<'p>>,
     /// The number of iterations that have begun.
     iterations: u32,
@@ -60,6 +62,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             } else {
                 self.execute_or_replace(next, &mut open)?
             };
+
             let decision = self.control;
             next = match flow {
                 Flow::After(last) => self.advance(last, &mut open)?,
@@ -81,6 +84,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 }
                 Flow::Return => return Ok(()),
             };
+
             // The statements after a jump out of a construct depend on the decision to jump.
             if matches!(flow, Flow::Leave(_, false) | Flow::Jump(_))
                 && !matches!(tree.statements[next].kind, StatementKind::End { .. })
@@ -120,7 +124,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     fn close(&mut self, construct: OpenConstruct<'p>) {
-        self.control = construct.controls[0];
+        self.control = construct.outer_control;
         if let Some(Iteration::Concurrent(_, _, hidden)) = construct.iteration {
             self.restore(hidden);
         }
@@ -129,13 +133,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns the statement after `finished`, which is the start of the next iteration if `finished` ends a loop.
     fn advance(&mut self, finished: StatementId, open: &mut Vec<OpenConstruct<'p>>) -> Result<StatementId> {
         while let Some(mut construct) = open.pop_if(|construct| construct.last == finished) {
-            (self.statement, self.control) = (construct.first, construct.controls[1]);
+            (self.statement, self.control) = (construct.first, construct.inner_control);
             self.selectors.clear();
-            let iteration = construct
-                .iteration
-                .as_mut()
-                .filter(|iteration| !W::ends_loop(self, construct.iterations, iteration.length()));
-            if iteration.map_or(Ok(false), |iteration| self.next_iteration(iteration))? {
+            let repeats = self.repeat(&mut construct)?;
+            if repeats {
                 construct.iterations = construct.iterations.saturating_add(1);
                 let body = construct.first + 1;
                 open.push(construct);
@@ -144,6 +145,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             self.close(construct);
         }
         Ok(finished + 1)
+    }
+
+    /// Starts the next iteration of a construct. Returns false if it is not a loop, or if the loop ends.
+    fn repeat(&mut self, construct: &mut OpenConstruct<'p>) -> Result<bool> {
+        let Some(iteration) = &mut construct.iteration else { return Ok(false) };
+        let ends_early = W::ends_loop(self, construct.iterations, iteration.length());
+        if ends_early { Ok(false) } else { self.next_iteration(iteration) }
     }
 
     pub(crate) fn record_decision(&mut self, outcome: bool, condition: Trace) {
@@ -161,7 +169,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         open.push(OpenConstruct {
             first: id,
             last: construct.last,
-            controls: [self.control; 2],
+            outer_control: self.control,
+            inner_control: self.control,
             iteration: None,
             iterations: 0,
         });
@@ -196,9 +205,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return Ok(Flow::Jump(self.construct_at(id)?.last));
             }
             Kind::Do { control, .. } => {
-                let (outer, iteration, last) = (self.control, self.start_loop(control)?, self.construct_at(id)?.last);
-                let controls = [outer, self.statement_trace(Trace::NONE)];
-                open.push(OpenConstruct { first: id, last, controls, iteration: Some(iteration), iterations: 0 });
+                let outer_control = self.control;
+                let iteration = self.start_loop(control)?;
+                let last = self.construct_at(id)?.last;
+                let inner_control = self.statement_trace(Trace::NONE);
+                open.push(OpenConstruct {
+                    first: id,
+                    last,
+                    outer_control,
+                    inner_control,
+                    iteration: Some(iteration),
+                    iterations: 0,
+                });
+                // Every iteration starts from the end of the loop, and so does the first.
                 return Ok(Flow::After(last));
             }
             Kind::Associate(associations) => {
@@ -206,15 +225,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     .iter()
                     .map(|association| self.refer_expression(&association.selector))
                     .collect::<Result<Vec<_>>>()?;
-                associations.iter().zip(selectors).try_for_each(|(association, selector)| {
-                    self.associate_name(id, association.name.name, &selector)
-                })?;
+                for (association, selector) in associations.iter().zip(selectors) {
+                    self.associate_name(id, association.name.name, &selector)?;
+                }
                 self.open(id, open)?;
             }
             Kind::Block => {
                 let scope = self.file.names.scope_of(id + 1);
                 self.open(id, open)?;
                 if scope != self.scope() {
+                    // Each execution of a BLOCK has new local variables.
                     self.restore(self.file.locals(scope).iter().map(|&symbol| (symbol, None)).collect());
                     self.create_automatic_variables(scope);
                 }
@@ -261,9 +281,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let selector = self.scalar(selector)?;
                 let mut chosen = None;
                 for (label, position) in labels.iter().zip(1..) {
-                    chosen = chosen
-                        .or((self.defined_order(&selector, &Data::integer(position).into())? == Ordering::Equal)
-                            .then_some(*label));
+                    let order = self.defined_order(&selector, &Data::integer(position).into())?;
+                    if order == Ordering::Equal && chosen.is_none() {
+                        chosen = Some(*label);
+                    }
                 }
                 self.control = self.decide(chosen.is_some(), selector.trace);
                 let Some(label) = chosen else { return Ok(Flow::After(id)) };
@@ -314,16 +335,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let (holds, trace) = match (&tree.statements[header].kind, &selector) {
                 (StatementKind::IfThen(condition), _) => self.condition(condition)?,
                 (StatementKind::ElseIf(condition, _), _) => {
-                    self.begin_statement(header).and_then(|()| self.condition(condition))?
+                    self.begin_statement(header)?;
+                    self.condition(condition)?
                 }
                 (StatementKind::Case { ranges, .. }, Some(selector)) if !ranges.is_empty() => {
                     self.begin_statement(header)?;
-                    (
-                        ranges.iter().try_fold(false, |holds, range| {
-                            self.is_in_range(selector, range).map(|is_in| holds || is_in)
-                        })?,
-                        selector.trace,
-                    )
+                    let mut holds = false;
+                    for range in ranges {
+                        holds |= self.is_in_range(selector, range)?;
+                    }
+                    (holds, selector.trace)
                 }
                 (StatementKind::Else(_) | StatementKind::Case { .. }, _) => {
                     chosen = Some(header);
@@ -336,6 +357,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return Ok(Flow::After(header));
             }
         }
+
         let Some(default) = chosen else { return Ok(Flow::Jump(construct.last)) };
         self.begin_statement(default).map(|()| Flow::After(default))
     }
@@ -350,7 +372,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let bound = self.scalar(bound)?;
             Ok(self.defined_order(selector, &bound)? == side)
         };
-        Ok(!(is_beyond(lower, Ordering::Less)? | is_beyond(upper, Ordering::Greater)?))
+        let is_below = is_beyond(lower, Ordering::Less)?;
+        let is_above = is_beyond(upper, Ordering::Greater)?;
+        Ok(!is_below && !is_above)
     }
 
     fn choose_type_guard(&mut self, construct: &'p Construct, selector: &'p Selector) -> Result<Flow> {
@@ -363,6 +387,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Type::Unknown => return self.not_modelled("SELECT TYPE on an unknown type"),
             _ => vec![actual],
         };
+
+        // TYPE IS comes first, then CLASS IS of the nearest ancestor, and CLASS DEFAULT last.
         let mut best: Option<(usize, StatementId)> = None;
         for &header in &construct.headers[1..] {
             let distance = match &tree.statements[header].kind {
@@ -380,6 +406,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             best = best.into_iter().chain(distance.map(|distance| (distance, header))).min();
         }
+
         let Some((_, header)) = best else { return Ok(Flow::Jump(construct.last)) };
         let selector_name =
             if let ExpressionKind::Reference(reference) = &selector.selector.kind { reference.as_name() } else { None };

@@ -72,6 +72,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let span = |first: &Expression, last: &Expression| {
             camfort_source::Span::new(first.span.start, last.span.end.max(first.span.start))
         };
+        // `a**b**c` is `a**(b**c)`.
         if chain.rest[0].0 == BinaryOperator::Power {
             let operands: SmallVec<[&Expression; 2]> = chain.operands().collect();
             let last = operands[operands.len() - 1];
@@ -82,6 +83,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             return Ok(result);
         }
+
         let mut result = self.evaluate(&chain.first)?;
         for (operator, operand) in &chain.rest {
             let is_decided = matches!(
@@ -93,6 +95,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 continue;
             }
             let right = match self.evaluate(operand) {
+                // The result does not need the faulty operand, as in `i <= n .and. a(i) > 0`.
                 Err(halt) if is_decided && matches!(halt.kind, crate::HaltKind::Fault(_)) => continue,
                 right => right?,
             };
@@ -186,10 +189,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let Some(kind) = context.literal_type(literal).and_then(|type_| type_.kind.bytes()) {
             return self.intrinsic_type(category, kind, 0);
         }
+
+        // Name resolution has no value for the `wp` in `1.0_wp`, so its declaration is executed.
         let name = self.file.text(literal.text).split_once('_').map_or("", |(_, name)| name);
         let constant = self.program.entity_named(self.file, self.scope(), name);
         let slot = constant.and_then(|constant| self.static_slot(self.program.home(constant)).ok());
-        match slot.map(|slot| self.value_of(Referent::Whole(slot))).transpose()?.map(|value| value.element(0).data) {
+        let value = slot.map(|slot| self.value_of(Referent::Whole(slot))).transpose()?;
+        match value.map(|value| value.element(0).data) {
             Some(Data::Integer(kind, _)) if !kind.form.has_terms() => self.intrinsic_type(category, kind.value, 0),
             _ => W::missing_kind(self, name).and_then(|kind| self.intrinsic_type(category, kind, 0)),
         }
@@ -211,6 +217,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             Ok(())
         })?;
+
         // The length of a list that is only an implied DO is known as that of a loop is.
         if let [Expression { kind: ExpressionKind::ImpliedDo(implied), .. }] = items
             && implied.step.is_none()
@@ -238,6 +245,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let trace = machine.join_all(values.iter().map(|value| value.trace));
             Ok(Value { data: Data::Undefined(function(machine, &samples)?.data.type_()), trace })
         };
+
         let arguments =
             |index: usize| operands.iter().map(|operand| operand.element(index)).collect::<SmallVec<[Value; 3]>>();
         let Some(array) = operands.iter().find(|operand| !operand.shape().is_empty()) else {

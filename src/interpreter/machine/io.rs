@@ -53,8 +53,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the members of the namelist group that a specifier names, if it names one.
     pub(crate) fn namelist(&self, specifier: &Expression) -> Option<Vec<&'p Entity>> {
-        let (file, ExpressionKind::Reference(reference)) = (self.file, &specifier.kind) else { return None };
+        let file = self.file;
+        let ExpressionKind::Reference(reference) = &specifier.kind else { return None };
         let symbol = file.names.symbol(file.names.symbol_at(self.statement, reference.as_name()?.name)?);
+        let SymbolKind::Namelist = symbol.kind else { return None };
         let groups = file.declaring_statements(symbol.scope, symbol.name).iter().filter_map(|&id| {
             match &file.tree.statements[id].kind {
                 StatementKind::Namelist(groups) => Some(groups),
@@ -62,6 +64,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
         });
         let named_groups = groups.flatten().filter(|group| group.name.is_some_and(|name| name.name == symbol.name));
-        matches!(symbol.kind, SymbolKind::Namelist).then(|| named_groups.flat_map(|group| &group.entities).collect())
+        Some(named_groups.flat_map(|group| &group.entities).collect())
     }
 }

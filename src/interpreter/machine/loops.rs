@@ -90,6 +90,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if step.value.unsigned_abs() == 1 {
             return Ok((self.forms.extent(lower, upper), limit));
         }
+
+        // In `do i = 1, n, 8`, neither the count nor the last value is linear in `n`.
         self.observe_tile_size(extent, Integer { value: step.value.saturating_abs(), ..step });
         let count = (extent.value.max(0) as u64).div_ceil(step.value.unsigned_abs()) as i64;
         let last = Integer {
@@ -217,7 +219,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn set_indices(&mut self, indices: &Indices) {
-        indices.iter().for_each(|(address, value)| self.initialise(*address, value.clone()));
+        for (address, value) in indices {
+            self.initialise(*address, value.clone());
+        }
     }
 
     /// Binds the indices of a header, and returns their values for each of the `outer` values. The first index
@@ -233,6 +237,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             .iter()
             .map(|control| self.bind_index(control.variable.name, &mut hidden))
             .collect::<Result<Vec<_>>>()?;
+
         for outer_indices in outer {
             self.set_indices(outer_indices);
             let mut combinations = vec![outer_indices.clone()];
@@ -247,6 +252,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 };
                 combinations = combinations.into_iter().flat_map(extend).collect();
             }
+
             if header.mask.is_none() || combinations.is_empty() {
                 self.record_loop(!combinations.is_empty());
             }
@@ -259,7 +265,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     if !holds {
                         continue;
                     }
-                    indices.iter_mut().for_each(|(_, index)| index.trace = self.join(index.trace, decision));
+                    for (_, index) in &mut indices {
+                        index.trace = self.join(index.trace, decision);
+                    }
                 }
                 all_indices.push(indices);
             }

@@ -184,6 +184,21 @@ impl Slot<'_> {
         }
     }
 
+    /// Returns the data, if the variable is allocated or associated.
+    pub(crate) fn allocated_view(&self) -> Option<&Rc<View>> {
+        if self.allocation.holds { self.view.as_ref() } else { None }
+    }
+
+    /// Returns the world's number for the variable's input, unless a statement has given the variable other cells.
+    pub(crate) fn current_input(&self) -> Option<usize> {
+        if self.is_reassociated { None } else { self.input.map(|(number, _)| number) }
+    }
+
+    /// Returns whether an allocation chooses the type or length, as for `class(t)` and `character(:)`.
+    pub(crate) fn has_flexible_type(&self) -> bool {
+        self.is_polymorphic || self.declared_type == Type::Character(UNKNOWN_LENGTH)
+    }
+
     /// Returns a procedure pointer that is not associated.
     pub(crate) fn procedure_pointer() -> Self {
         Slot::empty(Type::Unknown, 0, Storage::Pointer)
@@ -338,8 +353,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let Data::Record(target, _) = self.load_cell(address, view.type_)?.data else { return Ok(()) };
             return self.copy_record(key, *source, target);
         }
+
         let value = W::typed(self, value, view.type_)?;
         let mut data = self.convert(value.data, view.type_)?;
+        // A cell holds a whole string, and `s(2:3) = 'ab'` keeps the rest of it.
         if let (Some((start, whole_length)), Data::Text(part)) = (view.substring, &data) {
             let whole = self.load_cell(address, Type::Character(whole_length))?;
             let mut text = if let Data::Text(text) = &whole.data { text.to_vec() } else { Vec::new() };
@@ -348,6 +365,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             self.note_selector(whole.trace);
             data = Data::Text(text.into());
         }
+
         let fingerprint = data.fingerprint();
         W::observe(self, Event::Store(index, fingerprint.exact));
         let step = match data {

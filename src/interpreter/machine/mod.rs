@@ -6,10 +6,11 @@
 //! - *frame*: one activation of a procedure, which maps its symbols to slots.
 //!
 //! `memory`, `variables` and `records` create these. `references`, `expressions`, `operators` and `intrinsics`
-//! evaluate. `control`, `loops`, `assignment`, `allocation`, `calls`, `overloads` and `io` execute. The machine knows
-//! only the language, and leaves everything else to its [`World`].
+//! evaluate. `control`, `loops`, `assignment`, `allocation`, `calls`, `arguments`, `overloads` and `io` execute. The
+//! machine knows only the language, and leaves everything else to its [`World`].
 
 mod allocation;
+mod arguments;
 mod assignment;
 pub(crate) mod calls;
 pub(crate) mod control;
@@ -181,15 +182,20 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if limits::reached!(MAX_DEPTH, self.depth >= MAX_DEPTH) {
             return Err(self.halt(HaltKind::Budget(Resource::Depth)));
         }
-        let saved = (self.frame, self.file, self.statement, self.control, self.frames.len(), self.callees.len());
+
+        let Machine { frame, file, statement, control, .. } = *self;
+        let frame_count = self.frames.len();
+        let callee_count = self.callees.len();
         let (selectors, expects_integer) =
             (std::mem::take(&mut self.selectors), std::mem::take(&mut self.expects_integer));
+
         self.depth += 1;
         let result = action(self);
         self.depth -= 1;
-        (self.frame, self.file, self.statement, self.control) = (saved.0, saved.1, saved.2, saved.3);
-        self.frames.truncate(saved.4);
-        self.callees.truncate(saved.5);
+
+        (self.frame, self.file, self.statement, self.control) = (frame, file, statement, control);
+        self.frames.truncate(frame_count);
+        self.callees.truncate(callee_count);
         (self.selectors, self.expects_integer) = (selectors, expects_integer);
         result
     }
@@ -234,6 +240,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn context(&mut self) -> Trace {
         let selectors = std::mem::take(&mut self.selectors);
         let joined = self.join_all(selectors.iter().copied());
+        // The joined node replaces the selectors, so that they are joined only once.
         self.selectors = selectors;
         self.selectors.clear();
         self.note_selector(joined);

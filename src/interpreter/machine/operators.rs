@@ -63,6 +63,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         {
             operator = BinaryOperator::NotEquivalent;
         }
+
         let is_intrinsic = match (left.type_(), right.type_()) {
             (Type::Logical, Type::Logical) => operator.is_logical(),
             (Type::Character(_), Type::Character(_)) => {
@@ -80,6 +81,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             return self.defined_operation(OperatorName::binary(operator), vec![left, right], operator.is_relational());
         }
+
         if let BinaryOperator::And | BinaryOperator::Or = operator {
             return self.connective(operator == BinaryOperator::Or, &left, &right);
         }
@@ -137,6 +139,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 }),
             },
         };
+
         let is_equality = matches!(operator, BinaryOperator::Equal | BinaryOperator::NotEqual);
         if let (Data::Real(..), _) | (_, Data::Real(..)) = (&left.data, &right.data)
             && let (Data::Real(first, _), Data::Real(second, _)) = self.promoted(&left.data, &right.data)?
@@ -152,11 +155,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
             return Ok(Value { data, trace: self.comparison([left, right], is_equality) });
         }
+
         // An integer that is not linear in the inputs may have been computed from reals.
         let is_computed = |value: &Value| matches!(value.data, Data::Integer(Integer { form: Form::UNKNOWN, .. }, _));
-        let trace = match is_computed(left) || is_computed(right) {
-            true => self.comparison([left, right], is_equality),
-            false => self.join(left.trace, right.trace),
+        let trace = if is_computed(left) || is_computed(right) {
+            self.comparison([left, right], is_equality)
+        } else {
+            self.join(left.trace, right.trace)
         };
         Ok(Value { data, trace })
     }
@@ -216,6 +221,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 _ => return self.not_modelled("a complex power"),
             },
         };
+
         let float = |data: &Data| data.to_float().unwrap_or(f64::from(u8::from(!data.is_zero())));
         let (x, y) = (float(&left.data), float(&right.data));
         let slopes = match operation {
@@ -246,6 +252,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Multiply => Some(left.value.wrapping_mul(right.value)),
             Divide | Power => operation.apply(left.value, right.value),
         };
+
         let form = match operation {
             Add => self.forms.combination((left.form, 1), (right.form, 1)),
             Subtract => self.forms.difference(left, right).form,
@@ -276,10 +283,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             base.float = -base.float;
         }
         let power = base.apply(Power, exponent, kind);
-        let exact = match exponent.exact + exponent.exact == Exact::from_integer(1) {
-            _ if is_whole => base.exact.power(exponent.float as i64),
-            true => function_value("sqrt", &[base]),
-            false => power.exact,
+
+        // `x**2.0` has the exact value of `x*x`, and `x**0.5` that of `sqrt(x)`.
+        let is_half = exponent.exact + exponent.exact == Exact::from_integer(1);
+        let exact = if is_whole {
+            base.exact.power(exponent.float as i64)
+        } else if is_half {
+            function_value("sqrt", &[base])
+        } else {
+            power.exact
         };
         Number { exact, ..power }
     }
@@ -328,11 +340,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         result_type: Type,
     ) -> Result<Operand> {
         let actuals = operands.into_iter().map(|operand| Actual::positional(Referent::Value(operand))).collect();
-        match self.invoke(
-            &Callee { is_pure: true, is_intrinsic: true, result_type, ..Callee::unknown(name) },
-            actuals,
-            true,
-        )? {
+        let callee = Callee { is_pure: true, is_intrinsic: true, result_type, ..Callee::unknown(name) };
+        match self.invoke(&callee, actuals, true)? {
             Some(result) => self.value_of(result),
             None => self.not_modelled(name),
         }

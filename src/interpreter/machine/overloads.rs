@@ -58,6 +58,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.invoke(&callee, actuals, is_function);
             }
             if let Some(type_) = self.program.derived_type(self.file, self.scope(), name) {
+                // In `t(1, 2)`, a function of `interface t` takes precedence over the structure constructor.
                 for name in type_.constructors() {
                     let callee = self.declared_callee(type_, name);
                     if self.is_accepted(&callee, &actuals) {
@@ -70,6 +71,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if matches!(kind, SymbolKind::Intrinsic) || is_overloaded && intrinsics::procedure(name).is_some() {
             return self.call_intrinsic(name, actuals, is_function, span);
         }
+
         let mut callee = if is_overloaded { Callee::unknown(name) } else { self.callee(entity)? };
         if is_function && entity.symbol().is_doubtful && !matches!(kind, SymbolKind::Intrinsic) {
             // The name may also be an array, whose elements are read as a pure function is called.
@@ -79,6 +81,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             callee = Callee { is_pure: true, takes_sequences: false, ..Callee::unknown(name) };
         }
+
         match intrinsics::procedure(&callee.name) {
             // An intrinsic procedure was passed as an argument, or is an extension that the program does not define.
             Some(_) if callee.body.is_none() && callee.interface.is_none() => {
@@ -95,6 +98,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let accepts = |machine: &mut Self, interface: Option<&'p ProcedureInterface>, elementally: bool| {
             interface.is_some_and(|interface| machine.accepts(file, interface, actuals, elementally))
         };
+        // A procedure with the right ranks takes precedence over an elemental one.
         let chosen = [false, true]
             .into_iter()
             .find_map(|elementally| specifics.iter().find(|specific| accepts(self, specific.interface, elementally)))?;
@@ -132,8 +136,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match referent {
             Referent::Whole(slot) => {
                 let slot = &self.memory.slots[*slot];
-                let view = slot.view.as_ref().filter(|_| slot.allocation.holds);
-                slot.procedure.is_none().then(|| (view.map_or(slot.declared_type, |view| view.type_), slot.rank))
+                if slot.procedure.is_some() {
+                    return None;
+                }
+                Some((slot.allocated_view().map_or(slot.declared_type, |view| view.type_), slot.rank))
             }
             Referent::Part(view) => Some((view.type_, view.dimensions.len())),
             Referent::Value(operand) => Some((operand.type_(), operand.shape().len())),
@@ -141,6 +147,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
+    /// Returns whether arguments match an interface. With `elementally`, an elemental procedure accepts any rank.
     fn accepts(
         &mut self,
         file: &'p File,
@@ -205,6 +212,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 names.extend(targets.iter().map(|target| type_.file.text(target.name)));
             }
         }
+
         let find = |name: &str| {
             statements().find_map(|(type_, kind): (DerivedType<'p>, _)| {
                 let StatementKind::TypeBoundProcedure { interface, attributes, bindings } = kind else { return None };
@@ -217,6 +225,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let file = type_.file;
             let mut callee = self
                 .declared_callee(type_, file.text(abstract_interface.or(binding.target).unwrap_or(binding.name).name));
+            // A deferred binding has an interface but no body.
             if abstract_interface.is_some() {
                 (callee.name, callee.body) = (file.text(binding.name.name).into(), None);
             }
@@ -259,6 +268,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let callee = Callee::unknown(name);
             return self.invoke(&callee, Passing::First.arguments(&callee, object, &others), is_function);
         };
+
         let type_ = self.record_type(key)?;
         if let Some(&position) = type_.positions.get(name) {
             let component = type_.components[position];
@@ -273,6 +283,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             return self.invoke(&callee, passing.arguments(&callee, object, &others), is_function);
         }
+
         let bindings = self.bindings(key, name)?;
         for (callee, passing) in &bindings {
             let actuals = passing.arguments(callee, object, &others);
@@ -312,6 +323,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.value_of(result);
             }
         }
+
         if !actuals.iter().any(|actual| matches!(self.describe(&actual.referent), Some((Type::Unknown, _)))) {
             return self.not_modelled("an operation on these types");
         }

@@ -47,6 +47,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.not_modelled(format!("the definition of the type '{}'", type_.name()));
             }
         }
+
         let components = Vec::from_iter(ancestry.iter().rev().flat_map(|type_| type_.own_components()));
         let positions = components.iter().map(|component| component.name).zip(0..).collect();
 
@@ -80,9 +81,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Some(None) => {}
             None => return self.not_modelled("an argument of another derived type than its dummy argument"),
         }
+
         let type_ = Rc::clone(&self.memory.records[record].type_);
         let Component { owner, name, declaration } = type_.components[position];
         let slot = self.at(owner.file, declaration.statement.unwrap_or(owner.header()), |machine| {
+            // Only a procedure pointer has no type.
             if declaration.type_spec.is_none() {
                 match W::input_component(machine, record, position, None)? {
                     Some(input) => return Ok(input),
@@ -115,8 +118,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     Storage::Pointer => machine.point(to, Referent::Whole(from), None)?,
                     Storage::Allocatable if !allocation.holds => machine.associate(to, None, allocation.trace),
                     Storage::Allocatable | Storage::Fixed => {
-                        if let Some(view) =
-                            machine.memory.slots[from].view.clone().filter(|_| storage == Storage::Allocatable)
+                        if storage == Storage::Allocatable
+                            && let Some(view) = machine.memory.slots[from].view.clone()
                         {
                             let copy = machine.new_view(view.type_, &view.bounds())?;
                             machine.associate(to, Some(copy), allocation.trace);

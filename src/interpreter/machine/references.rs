@@ -134,8 +134,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             _ => return self.not_modelled(format!("the component '{name}' of a type whose declaration is missing")),
         };
+
         let type_ = self.record_type(key)?;
         let Some(&position) = type_.positions.get(name) else {
+            // The name is that of a parent type, or else that of a binding.
             if let Some(parent) = type_.ancestry[1..].iter().find(|parent| parent.name() == name) {
                 return Ok(Referent::Part(Rc::new(View { type_: Type::Derived(parent.key()), ..View::clone(&view) })));
             }
@@ -152,23 +154,38 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if view.dimensions.is_empty() {
             return self.component_of_element(&view, 0, position).map(Referent::Whole);
         }
-        // The component of each object is a scalar, perhaps after its subscripts.
+        let is_array = type_.components[position].declaration.shape.is_some();
+        let part = self.component_of_array(&view, position, name, lists.first())?;
+        if is_array {
+            lists.split_off_first();
+        }
+        Ok(Referent::Part(part))
+    }
+
+    /// Selects a component in each object of an array. The component is a scalar, perhaps after its `subscripts`, as in
+    /// `cells(:)%flux(2)`.
+    fn component_of_array(
+        &mut self,
+        view: &View,
+        position: usize,
+        name: &str,
+        subscripts: Option<&'p ArgumentList>,
+    ) -> Result<Rc<View>> {
         self.spend(view.length())?;
         let (mut addresses, mut element_type) = (Vec::new(), Type::Unknown);
         for index in 0..view.length() {
-            let slot = self.component_of_element(&view, index, position)?;
+            let slot = self.component_of_element(view, index, position)?;
             let mut part = self.named_view(&Referent::Whole(slot), name)?;
-            if let Some(list) = lists.first().filter(|_| !part.dimensions.is_empty()) {
+            if let Some(list) = subscripts
+                && !part.dimensions.is_empty()
+            {
                 part = self.subscript(&part, list, name)?;
             }
             addresses.push(part.address(0));
             element_type = part.type_;
         }
-        if type_.components[position].declaration.shape.is_some() {
-            lists.split_off_first();
-        }
-        let shape = self.shape(&view);
-        Ok(Referent::Part(Rc::new(View::listed(addresses, element_type, &shape))))
+        let shape = self.shape(view);
+        Ok(Rc::new(View::listed(addresses, element_type, &shape)))
     }
 
     fn call_bound_function(
@@ -301,7 +318,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 for value in operand.elements() {
                     let index = self.as_integer(value)?;
                     W::observe(self, Event::Subscript(index));
-                    if !self.check_index(view, dimension, index, name)? {
+                    let is_in_bounds = self.check_index(view, dimension, index, name)?;
+                    if !is_in_bounds {
                         let middle = f64::midpoint(bounds.lower.value as f64, bounds.upper.value as f64);
                         W::stray_subscript(self, value.trace, middle - index.value as f64);
                         is_valid = false;
@@ -315,15 +333,21 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             _ => return self.not_modelled("this form of subscript"),
         };
+
         let first = range.lower.as_ref().map_or(Ok(bounds.lower), |lower| self.integer(lower))?;
         let limit = range.upper.as_ref().map_or(Ok(bounds.upper), |upper| self.integer(upper))?;
         let stride = range.stride.as_ref().map_or(Ok(Integer::constant(1)), |stride| self.integer(stride))?;
         let (count, last) = self.iterations(first, limit, stride, range.lower.is_some() || range.upper.is_some())?;
-        let is_valid = count.value == 0
-            || self.check_index(view, dimension, first, name)? & self.check_index(view, dimension, last, name)?;
+        let mut is_valid = true;
+        // An empty section, such as `a(n+1:n)`, may lie outside the bounds.
+        if count.value != 0 {
+            is_valid &= self.check_index(view, dimension, first, name)?;
+            is_valid &= self.check_index(view, dimension, last, name)?;
+        }
         Ok((Selection::Triplet(first.value, stride.value, count), is_valid))
     }
 
+    /// Returns the element or section of an array that a list of subscripts selects.
     fn subscript(&mut self, view: &Rc<View>, list: &'p ArgumentList, name: &str) -> Result<Rc<View>> {
         if list.items.len() != view.dimensions.len() {
             return self.fault(format!(
@@ -332,6 +356,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 view.dimensions.len()
             ));
         }
+
         let (mut offset, mut dimensions, mut vectors, mut is_valid) = (view.offset, Vec::new(), Vec::new(), true);
         for (position, (item, bounds)) in list.items.iter().zip(&view.dimensions).enumerate() {
             let (selection, is_in_bounds) = self.selection(view, position, item, name)?;
@@ -350,8 +375,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 }
             }
         }
-        if let Some(size) =
-            view.assumed_size.filter(|_| is_valid && dimensions.iter().all(|dimension| dimension.length() > 0))
+
+        // The last dimension of `a(n, *)` has no upper bound, so the furthest element is checked.
+        if let Some(size) = view.assumed_size
+            && is_valid
+            && dimensions.iter().all(|dimension| dimension.length() > 0)
         {
             let reach =
                 dimensions.iter().map(|dimension| dimension.stride.saturating_mul(dimension.length() - 1).max(0));
@@ -364,11 +392,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if !is_valid {
             return W::out_of_bounds(self, view.type_, &dimensions);
         }
+
         let parent = (dimensions.is_empty() && view.is_contiguous()).then(|| Rc::clone(view));
         let part = View { list: view.list.clone(), offset, dimensions, parent, assumed_size: None, ..**view };
         if vectors.is_empty() {
             return Ok(Rc::new(part));
         }
+
+        // A vector subscript, as in `a([3, 1, 2])`, has no stride, so the addresses are listed.
         self.spend(part.length())?;
         let address = |index: usize| {
             let subscripts = part.subscripts(index);

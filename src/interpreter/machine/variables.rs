@@ -33,7 +33,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.not_modelled(format!("the use of '{}' outside its procedure", entity.name()));
             };
             self.nested(|machine| {
-                let is_local = std::mem::replace(&mut machine.frame, frame) == frame;
+                let is_local = machine.frame == frame;
+                machine.frame = frame;
                 if is_local { machine.local_slot(entity) } else { machine.slot_of(id) }
             })?
         };
@@ -85,6 +86,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             None => {}
         }
+
         let declaration = entity.declaration();
         let statement = declaration.statement.or(entity.owner().map(|owner| entity.file.tree.units[owner.id].last));
         let result = self.at(entity.file, statement.unwrap_or(StatementId::new(0)), |machine| {
@@ -165,6 +167,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 break;
             }
         }
+
+        // Another procedure may have created the same bytes already, under any name.
         let members = self.common_blocks.get(block).map_or(&[][..], |members| members);
         let overlapping = members.iter().find(|(other, _)| other.start < position.end && position.start < other.end);
         if let Some((other, known)) = overlapping.cloned() {
@@ -178,6 +182,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 _ => Ok(known),
             };
         }
+
         let slot = W::common_variable(self, entity, declaration, position.start)?;
         self.common_blocks.entry(block).or_default().push((position, slot));
         Ok(slot)
@@ -270,6 +275,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Some(Length::Assumed | Length::Deferred) => Some(UNKNOWN_LENGTH.into()),
             None => None,
         };
+
+        // The size in `complex*16` is that of both parts.
         let from_bytes = |bytes: i64| if category == TypeCategory::Complex { bytes / 2 } else { bytes };
         let kind = match (selector, length) {
             (_, Some(bytes)) if category != TypeCategory::Character => from_bytes(bytes),
@@ -277,10 +284,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Some(KindSelector::Kind(kind)), _) => {
                 let context =
                     ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
-                match context
-                    .integer_constant(kind)
-                    .map_or_else(|| self.integer(kind), |kind| Ok(Integer::constant(kind)))
-                {
+                let value = match context.integer_constant(kind) {
+                    Some(value) => Ok(Integer::constant(value)),
+                    None => self.integer(kind),
+                };
+                match value {
                     Ok(kind) if !kind.form.has_terms() => kind.value,
                     _ => W::missing_kind(self, &context.text(kind.span))?,
                 }
@@ -333,11 +341,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Type::Character(UNKNOWN_LENGTH), None) => return self.not_modelled("a result of assumed length"),
             (type_, _) => type_,
         };
-        for &(_, upper) in bounds.iter().filter(|_| initial.is_none()) {
-            W::observe(self, Event::Buffer(upper));
+
+        if initial.is_none() {
+            for &(_, upper) in &bounds {
+                W::observe(self, Event::Buffer(upper));
+            }
         }
         let view = self.new_view(type_, &bounds)?;
-        initial.map_or(Ok(()), |initial| self.initialise_all(&view, &initial))?;
+        if let Some(initial) = initial {
+            self.initialise_all(&view, &initial)?;
+        }
         slot.allocation.trace = self.context();
         slot.view = Some(view);
         Ok(slot)
@@ -438,7 +451,10 @@ fn is_static(entity: Entity<'_>) -> bool {
 /// all variables of the set have one numeric type and no initial values, start together, and are in no other set.
 fn equivalence_owner(entity: Entity<'_>) -> Option<Entity<'_>> {
     let (file, symbol) = (entity.file, entity.symbol());
-    let unit = symbol.is_equivalenced.then(|| entity.owner())??;
+    if !symbol.is_equivalenced {
+        return None;
+    }
+    let unit = entity.owner()?;
     let mut sets: Vec<(StatementId, &[Reference])> = Vec::new();
     for &id in unit.statements() {
         if let StatementKind::Equivalence(listed) = &file.tree.statements[id].kind {
@@ -447,24 +463,36 @@ fn equivalence_owner(entity: Entity<'_>) -> Option<Entity<'_>> {
     }
     let has = |objects: &[Reference], name: Name| objects.iter().any(|object| object.parts[0].name.name == name);
     let &(id, objects) = sets.iter().find(|(_, objects)| has(objects, symbol.name))?;
-    let member = |object: &Reference| {
+
+    let mut members = Vec::new();
+    for object in objects {
         let member = Entity { file, id: file.names.symbol_at(id, object.parts[0].name.name)? };
-        let (declared, bounds) = (member.symbol(), member.symbol().shape.iter().flat_map(|shape| &shape.bounds));
+        let declared = member.symbol();
+        let lower_bounds = declared.shape.iter().flat_map(|shape| &shape.bounds).map(|bounds| bounds.lower);
         let subscripts = object.arguments().map(|item| file.names.integer_constant(&file.tree, id, item.expression()?));
-        let starts = object.arguments().next().is_none() || subscripts.eq(bounds.map(|bounds| bounds.lower));
-        let is_alone = sets.iter().filter(|(_, objects)| has(objects, declared.name)).count() == 1;
-        let type_ = |symbol: &Symbol| {
-            symbol.type_.and_then(|declared| Some((declared.intrinsic()?.category, declared.bytes()?)))
-        };
-        let is_alike = type_(declared) == type_(symbol)
-            && type_(declared).is_some_and(|declared| declared.0 != TypeCategory::Character);
-        (starts && is_alone && is_alike && !member.declaration().is_initialised())
-            .then_some((member, declared.byte_size()?))
-    };
-    let members = objects.iter().map(member).collect::<Option<Vec<_>>>()?;
+        let is_at_start = object.arguments().next().is_none() || subscripts.eq(lower_bounds);
+        let is_in_one_set = sets.iter().filter(|(_, objects)| has(objects, declared.name)).count() == 1;
+        let is_alike = cell_type(declared)? == cell_type(symbol)?;
+        if !is_at_start || !is_in_one_set || !is_alike || member.declaration().is_initialised() {
+            return None;
+        }
+        members.push((member, declared.byte_size()?));
+    }
+
+    // The variable that lives longest holds the storage, and the others must fit into it.
     let &(owner, size) =
         members.iter().max_by_key(|(member, size)| (member.symbol().in_common, member.symbol().is_saved, *size))?;
     members.iter().all(|(_, member_size)| *member_size <= size).then_some(owner)
+}
+
+/// Returns the category and the size in bytes of a variable's type, if that is intrinsic and not CHARACTER.
+fn cell_type(symbol: &Symbol) -> Option<(TypeCategory, i64)> {
+    let type_ = symbol.type_?;
+    let category = type_.intrinsic()?.category;
+    if category == TypeCategory::Character {
+        return None;
+    }
+    Some((category, type_.bytes()?))
 }
 
 /// Returns whether an array has explicit bounds that are not known to be constant.

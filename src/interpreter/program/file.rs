@@ -110,11 +110,15 @@ impl File {
                 types.insert((scope, name.name), construct);
             }
         }
+
         for (id, unit) in tree.units.iter_enumerated() {
-            if let Some(name) = tree.unit_name(id).filter(|_| unit.kind != UnitKind::InterfaceBody) {
+            if let Some(name) = tree.unit_name(id)
+                && unit.kind != UnitKind::InterfaceBody
+            {
                 units.insert((unit.parent.map(|host| names.scope_of(tree.units[host].last)), name), id);
             }
         }
+
         let mut locals: FxHashMap<ScopeId, Vec<SymbolId>> = FxHashMap::default();
         for (index, symbol) in names.symbols().enumerate() {
             if matches!(symbol.kind, SymbolKind::Variable) && !symbol.use_associated && !symbol.in_common {
@@ -203,11 +207,9 @@ impl File {
             result.statement = Some(id);
             match &self.tree.statements[id].kind {
                 StatementKind::TypeDeclaration(declaration) => {
-                    declaration
-                        .entities
-                        .iter()
-                        .filter(is_named)
-                        .for_each(|entity| result.add_type(declaration, entity));
+                    for entity in declaration.entities.iter().filter(is_named) {
+                        result.add_type(declaration, entity);
+                    }
                 }
                 StatementKind::AttributeStatement { attribute, entities, .. } => {
                     for entity in entities.iter().filter(is_named) {
@@ -280,7 +282,9 @@ fn declared_names(tree: &Tree, kind: &StatementKind) -> Vec<Name> {
         StatementKind::Data(_) => {
             let mut objects = Vec::new();
             walk_references(&tree.names, kind, &mut |reference, access| {
-                objects.extend((access == Access::Initialized).then_some(reference.parts[0].name.name));
+                if access == Access::Initialized {
+                    objects.push(reference.parts[0].name.name);
+                }
             });
             objects
         }

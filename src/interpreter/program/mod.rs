@@ -143,7 +143,10 @@ impl<'p> Entity<'p> {
 
     /// Returns the name of the variable's COMMON block, which is empty for blank COMMON.
     pub fn common_block(self) -> Option<&'p str> {
-        let (_, group) = self.symbol().in_common.then(|| self.declaration().common)??;
+        if !self.symbol().in_common {
+            return None;
+        }
+        let (_, group) = self.declaration().common?;
         Some(group.name.map_or("", |name| self.file.text(name.name)))
     }
 
@@ -263,16 +266,13 @@ impl<'p> Program<'p> {
                 .filter(|unit| file.tree.units[unit.id].kind == UnitKind::InterfaceBody)
                 .find(|unit| unit.name() == name)
         };
-        let interface = || {
-            let host = tree.units[procedure.id]
-                .parent
-                .filter(|_| tree.units[procedure.id].kind == UnitKind::ModuleProcedure)?;
-            interface_in(procedure.file).or_else(|| {
-                let StatementKind::Submodule { ancestor, .. } = tree.opening(host)? else { return None };
-                interface_in(self.module(procedure.file, procedure.file.text(ancestor.name))?.file)
-            })
-        };
-        interface().unwrap_or(procedure)
+        let unit = &tree.units[procedure.id];
+        let (UnitKind::ModuleProcedure, Some(host)) = (unit.kind, unit.parent) else { return procedure };
+        let interface = interface_in(procedure.file).or_else(|| {
+            let StatementKind::Submodule { ancestor, .. } = tree.opening(host)? else { return None };
+            interface_in(self.module(procedure.file, procedure.file.text(ancestor.name))?.file)
+        });
+        interface.unwrap_or(procedure)
     }
 
     /// Returns the result variable of a function, as its own statements know it.
@@ -282,8 +282,10 @@ impl<'p> Program<'p> {
 
     /// Returns the declaring module's own entity for an imported name, and any other entity unchanged.
     pub fn home<'a>(&'a self, entity: Entity<'a>) -> Entity<'a> {
-        let symbol = entity.symbol();
-        let origin = symbol.use_associated.then(|| entity.file.names.origin(&entity.file.tree, entity.id)).flatten();
+        if !entity.symbol().use_associated {
+            return entity;
+        }
+        let origin = entity.file.names.origin(&entity.file.tree, entity.id);
         origin.and_then(|origin| self.exported(entity.file, origin)).unwrap_or(entity)
     }
 

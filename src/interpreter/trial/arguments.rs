@@ -11,8 +11,9 @@ use super::{Axis, DummyRole, Extent, Layout, Machine, Result};
 use crate::execution::DummyShape;
 use crate::hash::{hash_text, mix};
 use crate::inputs::InputKind;
-use crate::machine::memory::{SlotId, Status, Storage};
+use crate::machine::memory::{SlotId, Status, Storage, View};
 use crate::machine::references::Referent;
+use crate::machine::variables::DeclaredBounds;
 use crate::program::{Declaration, Entity};
 use crate::trace::Trace;
 use crate::value::{Data, Integer, Type};
@@ -26,23 +27,16 @@ impl<'p> Machine<'p> {
         call: u64,
     ) -> Result<SlotId> {
         let role = self.role(entity);
+        // The other version uses a module variable in place of this argument, so callers pass that variable.
         if let Some(variable) = role.and_then(|role| role.variable) {
             let actual = Referent::Whole(self.static_slot(variable)?);
             return self.bind_argument(entity, declaration, Some(actual));
         }
+
         let (symbol, source) = (entity.symbol(), self.argument_source(entity, declaration, call));
         let mut slot = self.entity_slot(entity, declaration)?;
         slot = if matches!(symbol.kind, SymbolKind::Variable) {
-            let mut bounds = self.declared_bounds(declaration)?;
-            if let Some(last) = bounds.len().checked_sub(1).filter(|&last| symbol.is_placeholder_bound(last)) {
-                bounds[last].1 = None;
-            }
-            for ((lower, upper), extent) in bounds.iter_mut().zip(role.iter().flat_map(|role| &role.extents)) {
-                if let (None, Some(extent)) = (&upper, extent) {
-                    let extent = self.invent_extent(extent, call);
-                    *upper = Some(self.upper_bound(lower.unwrap_or(Integer::constant(1)), extent));
-                }
-            }
+            let bounds = self.argument_bounds(entity, declaration, role, call)?;
             self.invent_with_bounds(slot, bounds, source.clone())?
         } else {
             self.invent_procedure(&source)
@@ -53,19 +47,12 @@ impl<'p> Machine<'p> {
         } else if symbol.is_optional && self.old_dummy(entity).is_none_or(|old| old.symbol().is_optional) {
             slot.presence = self.invent_status(&source.property("present", None));
         }
-        let (view, storage) = (slot.view.clone().filter(|_| slot.presence.holds), slot.storage);
+        let view = if slot.presence.holds { slot.view.clone() } else { None };
+        let storage = slot.storage;
         let slot = self.add_slot(slot)?;
-        let is_explicit = |shape: &ArraySpec| !matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_)));
+
         if let (Some(view), Some(shape), Storage::Fixed) = (&view, declaration.shape, storage) {
-            let shared = |axis: Axis| {
-                let (dimension, [below, above]) = (view.dimensions[axis.position], axis.margins);
-                (dimension.lower.value + below, dimension.length() - below - above)
-            };
-            let (lower_bounds, extents) =
-                Layout::axes(source.layout.as_deref(), view.dimensions.len()).map(shared).unzip();
-            let shape =
-                DummyShape { name: Rc::clone(&source.name), lower_bounds, extents, is_assumed: !is_explicit(shape) };
-            self.world.execution.dummy_shapes.insert(source.variable, shape);
+            self.record_dummy_shape(view, shape, &source);
         }
         match (view, symbol.intent) {
             (Some(_), Some(Intent::Out)) if storage == Storage::Allocatable => self.associate(slot, None, Trace::NONE),
@@ -82,10 +69,53 @@ impl<'p> Machine<'p> {
             }
             _ => {}
         }
+
+        // The caller does not see the changes of a VALUE argument.
         if !symbol.is_value {
             self.world.roots.push(Root { source, slot, storage: None, is_global: false });
         }
         Ok(slot)
+    }
+
+    /// Returns the bounds of an argument, as far as the declarations of the two versions determine them.
+    fn argument_bounds(
+        &mut self,
+        entity: Entity<'p>,
+        declaration: &Declaration<'p>,
+        role: Option<&DummyRole<'p>>,
+        call: u64,
+    ) -> Result<Vec<DeclaredBounds>> {
+        let mut bounds = self.declared_bounds(declaration)?;
+        // Old code declares `a(1)` and means `a(*)`.
+        if let Some(last) = bounds.len().checked_sub(1)
+            && entity.symbol().is_placeholder_bound(last)
+        {
+            bounds[last].1 = None;
+        }
+
+        // `a(:)` has `n` elements if the other version declares `a(n)`.
+        for ((lower, upper), extent) in bounds.iter_mut().zip(role.iter().flat_map(|role| &role.extents)) {
+            if let (None, Some(extent)) = (&upper, extent) {
+                let extent = self.invent_extent(extent, call);
+                *upper = Some(self.upper_bound(lower.unwrap_or(Integer::constant(1)), extent));
+            }
+        }
+        Ok(bounds)
+    }
+
+    /// Records the shape of the part of a dummy array that both versions have.
+    fn record_dummy_shape(&mut self, view: &View, declared: &ArraySpec, source: &Source) {
+        let mut lower_bounds = Vec::new();
+        let mut extents = Vec::new();
+        let axes = Layout::axes(source.layout.as_deref(), view.dimensions.len());
+        for Axis { position, margins: [below, above], .. } in axes {
+            let dimension = view.dimensions[position];
+            lower_bounds.push(dimension.lower.value + below);
+            extents.push(dimension.length() - below - above);
+        }
+        let shape =
+            DummyShape { name: Rc::clone(&source.name), lower_bounds, extents, is_assumed: !is_explicit(declared) };
+        self.world.execution.dummy_shapes.insert(source.variable, shape);
     }
 
     fn argument_source(&self, entity: Entity<'p>, declaration: &Declaration<'p>, call: u64) -> Source {
@@ -97,7 +127,10 @@ impl<'p> Machine<'p> {
         if call > 0 {
             source.key = mix(source.key, call);
         }
-        if let Some(shape) = declaration.shape.filter(|_| !symbol.is_allocatable && !symbol.is_pointer) {
+        if let Some(shape) = declaration.shape
+            && !symbol.is_allocatable
+            && !symbol.is_pointer
+        {
             // The caller's elements are the same whichever lower bounds the procedure gives them.
             source.layout = Some(Rc::new(Layout::by_position(source.layout.as_deref(), shape.dimensions.len())));
         }
@@ -131,4 +164,9 @@ impl<'p> Machine<'p> {
         let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
         is_out(entity) && self.old_dummy(entity).is_some_and(|old| !is_out(old))
     }
+}
+
+/// Returns whether an array has an explicit shape or an assumed size, as `a(n)` and `a(*)` have but `a(:)` has not.
+fn is_explicit(shape: &ArraySpec) -> bool {
+    !matches!(shape.dimensions.first(), Some(DimensionSpec::Colon(_)))
 }

@@ -14,16 +14,19 @@ use crate::trace::Trace;
 use crate::value::Data;
 
 impl<'p> Machine<'p> {
+    /// Gives a new input the value that an assumption such as `nzm == nz - 1` states for it, if there is one.
     pub(super) fn apply_assumed_definition(&mut self, view: &View, source: &Source) -> Result<()> {
         for assumption in self.world.assumptions {
             let Some((statement, value)) = assumption.definition(&source.name) else { continue };
             let evaluate = |machine: &mut Self| {
                 machine.in_assumption(assumption, statement, value, |machine| machine.evaluate(value))
             };
-            if !self.world.defining.contains(&source.name)
-                && let Some(value) = self.as_definition(source, evaluate)
-                && value.elements().iter().all(|element| !matches!(element.data, Data::Undefined(_)))
-            {
+            // Assumptions such as `a == b` and `b == a` would otherwise recurse.
+            if self.world.defining.contains(&source.name) {
+                continue;
+            }
+            let Some(value) = self.as_definition(source, evaluate) else { continue };
+            if value.elements().iter().all(|element| !matches!(element.data, Data::Undefined(_))) {
                 let shape = self.shape(view);
                 self.require_conformance(&shape, value.shape())?;
                 return self.initialise_all(view, &value);
@@ -44,6 +47,7 @@ impl<'p> Machine<'p> {
         self.nested(|machine| {
             let mut frame = Frame::without_unit(&assumption.file);
             let entry = machine.program.signature(machine.world.entry);
+            // Frame 1 has the arguments of the tested procedure.
             (machine.frame, machine.file) = (1, entry.file);
             let mut symbols = Vec::new();
             walk_subexpressions(expression, &mut |operand| {
@@ -51,16 +55,11 @@ impl<'p> Machine<'p> {
                     symbols.extend(assumption.file.names.symbol_at(statement, reference.parts[0].name.name));
                 }
             });
+
             for id in symbols {
                 let name = Entity { file: &assumption.file, id }.name();
                 let entity = machine.program.entity_named(entry.file, entry.scope(), name);
-                let is_input = |entity: &Entity<'_>| {
-                    let symbol = entity.symbol();
-                    symbol.is_dummy
-                        || symbol.use_associated
-                        || symbol.in_common
-                        || matches!(symbol.kind, SymbolKind::Parameter(_))
-                };
+
                 // A name that cannot be bound makes the evaluation fail, if it is needed.
                 let slot = match entity.filter(is_input) {
                     Some(entity) if entity.file.id == entry.file.id => machine.slot_of(entity.id).ok(),
@@ -69,6 +68,7 @@ impl<'p> Machine<'p> {
                 };
                 frame.slots.extend(slot.map(|slot| (id, slot)));
             }
+
             machine.enter(frame);
             machine.statement = statement;
             action(machine)
@@ -83,9 +83,10 @@ impl<'p> Machine<'p> {
                 let site = self.site();
                 let known_violations = self.world.execution.violations.len();
                 let holds = self.in_assumption(assumption, statement, conjunct, |machine| machine.assume(conjunct));
-                self.world.execution.violations[known_violations..]
-                    .iter_mut()
-                    .for_each(|violation| violation.site = site);
+                // An assumption is not a statement of the program, so its violations are reported at the procedure.
+                for violation in &mut self.world.execution.violations[known_violations..] {
+                    violation.site = site;
+                }
                 if let Ok(Some(trace)) = holds {
                     return Err(self.halt(HaltKind::Excluded(index, trace)));
                 }
@@ -119,4 +120,10 @@ impl<'p> Machine<'p> {
         }
         Ok(Some(failure.trace))
     }
+}
+
+/// Returns whether an assumption may refer to an entity.
+fn is_input(entity: &Entity<'_>) -> bool {
+    let symbol = entity.symbol();
+    symbol.is_dummy || entity.is_global() || matches!(symbol.kind, SymbolKind::Parameter(_))
 }

@@ -12,7 +12,7 @@ use super::counterparts::Trail;
 use super::observe::Root;
 use super::relations::Shared;
 use super::source::Source;
-use super::{Arguments, Layout, Machine, Result};
+use super::{Arguments, Counterpart, Layout, Machine, Result};
 use crate::execution::{Element, Input, Origin, Surplus};
 use crate::hash::{hash_text, mix};
 use crate::inputs::{InputId, InputKind, Stress};
@@ -96,6 +96,7 @@ impl<'p> Machine<'p> {
             self.world.execution.has_own_state |= !is_constant;
             return self.initialised_variable(entity, declaration);
         }
+
         let key = hash_text(entity.qualified_name());
         let source = Source { unshared: (!is_shared).then_some(key), ..Source::new(entity.name(), key) };
         let slot = self.invent_root(entity, declaration, source)?;
@@ -105,7 +106,9 @@ impl<'p> Machine<'p> {
         {
             self.world.regions[region].is_initialised = true;
             let view = Rc::clone(&self.world.regions[region].view);
-            self.initial_value(declaration)?.map_or(Ok(()), |initial| self.initialise_all(&view, &initial))?;
+            if let Some(initial) = self.initial_value(declaration)? {
+                self.initialise_all(&view, &initial)?;
+            }
         }
         Ok(slot)
     }
@@ -132,12 +135,14 @@ impl<'p> Machine<'p> {
         source.follow(Trail::new(entity.qualified_name(), [0; 2], None), rank, self.world.environment);
     }
 
+    /// Invents a module, COMMON or saved variable, and registers it as an output.
     fn invent_root(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>, mut source: Source) -> Result<SlotId> {
         let storage = self.world.environment.shared_storage(entity.storage_key());
         source.origin = Origin::Shared;
         source.layout = self.layout_of(entity);
         self.follow_move(entity, &mut source);
         source.salt = self.world.salts.get(&storage).copied();
+
         let mut slot = self.entity_slot(entity, declaration)?;
         if matches!(entity.symbol().kind, SymbolKind::Variable) {
             slot = self.invent_variable(slot, declaration, self.shared(entity), source.clone())?;
@@ -145,9 +150,12 @@ impl<'p> Machine<'p> {
             slot = self.invent_procedure(&source);
         }
         let slot = self.add_slot(slot)?;
+
         let is_global = entity.is_global();
-        if let Some(salt) =
-            self.world.unknown_change.filter(|change| is_global && source.salt.is_none_or(|latest| latest.1 < change.1))
+        // The variable is created on first use, so a call that may change any variable may have come before it.
+        if is_global
+            && let Some(salt @ (_, unknown_call)) = self.world.unknown_change
+            && source.salt.is_none_or(|(_, known_call)| known_call < unknown_call)
         {
             self.change_slot(slot, salt, &source, &mut FxHashSet::default())?;
         }
@@ -173,22 +181,28 @@ impl<'p> Machine<'p> {
         let (component, environment) = (&type_.components[position], self.world.environment);
         let path = || format!("{}%{}", component.owner.name(), component.name);
         let mut counterparts = self.world.counterparts.borrow_mut();
-        let (is_shared, has_moved, layout) =
+        let Counterpart { is_shared, has_moved, layout } =
             counterparts.entry((type_.ancestry[0].key(), position)).or_insert_with(|| {
                 let layout = environment.layout(component.owner.file, &path()).map(Rc::new);
-                (environment.shares_component(component), environment.find_move(&path()).is_some(), layout)
+                Counterpart {
+                    is_shared: environment.shares_component(component),
+                    has_moved: environment.find_move(&path()).is_some(),
+                    layout,
+                }
             });
         let mut source = parent.component(component.name, *is_shared, layout.clone());
+
+        // A move on the path of this object, `g%dx`, takes precedence over one for its whole type, `grid%dx`.
         let longer = parent
             .trail
             .as_ref()
             .map(|trail| Trail { path: format!("{}%{}", trail.path, component.name), ..Trail::clone(trail) });
-        let longer = longer.filter(|trail| environment.find_move(&trail.path).is_some());
-        if let Some(trail) =
-            longer.or_else(|| has_moved.then(|| Trail::new(path(), [parent.variable, parent.key], parent.unshared)))
-        {
-            source.follow(trail, component.declaration.shape.map_or(0, |shape| shape.dimensions.len()), environment);
-        }
+        let trail = match longer {
+            Some(trail) if environment.find_move(&trail.path).is_some() => trail,
+            _ if *has_moved => Trail::new(path(), [parent.variable, parent.key], parent.unshared),
+            _ => return source,
+        };
+        source.follow(trail, component.declaration.shape.map_or(0, |shape| shape.dimensions.len()), environment);
         source
     }
 
@@ -231,17 +245,23 @@ impl<'p> Machine<'p> {
         source: Source,
     ) -> Result<Slot<'p>> {
         let mut bounds = self.declared_bounds(declaration)?;
-        if let Some(shared) = shared.as_ref().filter(|_| slot.storage != Storage::Fixed && slot.rank > 0) {
+        if let Some(shared) = &shared
+            && slot.storage != Storage::Fixed
+            && slot.rank > 0
+        {
             self.add_allocated_bounds(shared, &source, &mut bounds);
         }
         let slot = self.invent_with_bounds(slot, bounds, source)?;
         let is_plain = !matches!(slot.declared_type, Type::Character(_) | Type::Derived(_) | Type::Unknown);
-        if let Some((region, _)) = slot.input.filter(|_| is_plain) {
+        if let Some((region, _)) = slot.input
+            && is_plain
+        {
             self.world.regions[region].shared = shared.filter(|shared| self.may_have_relation(shared));
         }
         Ok(slot)
     }
 
+    /// Makes a slot an input. Invents its status and missing bounds now, and leaves its elements to their first use.
     pub(super) fn invent_with_bounds(
         &mut self,
         mut slot: Slot<'p>,
@@ -264,6 +284,7 @@ impl<'p> Machine<'p> {
             };
             bounds.push((lower, upper));
         }
+
         let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
             let is_long = self.world.inputs.scenario.stress == Some(Stress::LargeValues);
             Type::Character(if is_long { LONG_STRING_LENGTH } else { STRING_LENGTH })
@@ -277,11 +298,11 @@ impl<'p> Machine<'p> {
             slot.allocation =
                 if ends_chain { Status::known(false) } else { self.invent_status(&source.property(function, None)) };
         }
+
         slot.input = Some((self.world.regions.len(), slot.allocation.holds));
         self.world.execution.unshared.extend(source.unshared);
         let region = Region {
             view: Rc::clone(&view),
-
             source: source.clone(),
             is_written: false,
             is_initialised: false,
@@ -337,6 +358,7 @@ impl<'p> Machine<'p> {
         self.defined_value(region, &element).map_or_else(|| self.invent_value(&source, element, type_), Ok)
     }
 
+    /// Invents the value of one element, and records its origin: an input, the call that produced it, or both.
     pub(super) fn invent_value(&mut self, source: &Source, element: Element, type_: Type) -> Result<Value> {
         if let Type::Derived(key) = type_ {
             return self.invent_object(key, source.object(&element)).map(Value::from);
@@ -347,6 +369,7 @@ impl<'p> Machine<'p> {
         if let Data::Token(token) = data {
             self.world.tokens.name(token, source, &element);
         }
+
         let (position, is_element) = (element.position, !element.subscripts.is_empty());
         let mut trace = match source.salt {
             Some((_, call)) if id.is_none() && source.origin != Origin::Undeclared => call,
@@ -355,25 +378,33 @@ impl<'p> Machine<'p> {
                 self.join(input, salt.map_or(Trace::NONE, |(_, call)| call))
             }
         };
-        if let (Data::Real(number, _), false) = (&data, source.origin == Origin::Random) {
+        // A repair must not move the result of `call random_number(x)` out of its range.
+        if let Data::Real(number, _) = &data
+            && source.origin != Origin::Random
+        {
             let sample = Sample { variable: source.variable, value: number.float, position, is_element };
             trace = self.traces.add(Step::Real(sample), [trace, Trace::NONE]);
         }
         Ok(Value { data, trace })
     }
 
+    /// Invents a real, or the real (0) or imaginary (1) `part` of a complex number.
+    fn invent_real(&self, source: &Source, element: &Element, part: u64, kind: u8) -> Number {
+        let salt = source.salt.map(|(salt, _)| salt);
+        let key = mix(element.key, salt.map_or(part, |salt| mix(salt.exact, part)));
+        let number = self.world.inputs.real(source.variable, key, element);
+        let Some(salt) = salt else { return number.rounded(kind) };
+
+        // Arguments that differ by rounding give results that differ by rounding.
+        let epsilon = if kind == 4 { f32::EPSILON.into() } else { f64::EPSILON };
+        let float = number.float * (1.0 + (mix(salt.bits, key) % 64) as f64 * epsilon);
+        Number { float, exact: if float == 0.0 { number.exact } else { Exact::from_hash(key) } }.rounded(kind)
+    }
+
     /// Returns the value of an input that is not a record, and its id unless it is a real.
     pub(super) fn invent_data(&mut self, source: &Source, element: &Element, type_: Type) -> (Data, Option<InputId>) {
         let salt = source.salt.map(|(salt, _)| salt);
-        let real = |part: u64, kind: u8| {
-            let key = mix(element.key, salt.map_or(part, |salt| mix(salt.exact, part)));
-            let number = self.world.inputs.real(source.variable, key, element);
-            let Some(salt) = salt else { return number.rounded(kind) };
-            // Arguments that differ by rounding give results that differ by rounding.
-            let epsilon = if kind == 4 { f32::EPSILON.into() } else { f64::EPSILON };
-            let float = number.float * (1.0 + (mix(salt.bits, key) % 64) as f64 * epsilon);
-            Number { float, exact: if float == 0.0 { number.exact } else { Exact::from_hash(key) } }.rounded(kind)
-        };
+        let real = |part, kind| self.invent_real(source, element, part, kind);
         let kind = match type_ {
             Type::Real(kind) => return (Data::Real(real(0, kind), kind), None),
             Type::Complex(kind) => return (Data::Complex([real(0, kind), real(1, kind)], kind), None),
@@ -384,12 +415,16 @@ impl<'p> Machine<'p> {
             Type::Logical => InputKind::Logical,
             Type::Character(_) => InputKind::Text,
         };
+
         let mut id = self.world.inputs.input(source.variable, element.key, kind);
-        if let (Some(salt), Some(Stress::ChangedByCalls), false) =
-            (salt, self.world.inputs.scenario.stress, self.world.inputs.is_size(id))
+        // Such a value is usually a size or a switch. Calls change it in only one kind of run, and never change a size.
+        if let Some(salt) = salt
+            && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls)
+            && !self.world.inputs.is_size(id)
         {
             id = self.world.inputs.input(source.variable, mix(element.key, salt.exact), kind);
         }
+
         let data = match type_ {
             Type::Integer(kind) => {
                 let value = wrap_to_kind(self.world.inputs.value(id).into(), kind) as i64;

@@ -27,14 +27,18 @@ impl Machine<'_> {
             Event::Decision(outcome, condition) => self.learn_decision(outcome, condition),
             Event::Store(index, value) => self.add_to_digest(mix(index as u64, value)),
             Event::FirstStore(address) => {
-                self.region_at(address).into_iter().for_each(|region| self.world.regions[region].is_written = true)
+                if let Some(region) = self.region_at(address) {
+                    self.world.regions[region].is_written = true;
+                }
             }
             Event::Range(lower, upper, is_loop) => {
                 inputs.observe_range(self.forms.terms(lower.form), self.forms.terms(upper.form), is_loop)
             }
             Event::ShortLoop(extent) => inputs.observe_short_loop(self.forms.terms(extent.form), extent.value),
             Event::Subscript(index) => {
-                if let (&[(input, 1)], true) = (self.forms.terms(index.form), index.form.is_exact) {
+                if let &[(input, 1)] = self.forms.terms(index.form)
+                    && index.form.is_exact
+                {
                     inputs.observe_subscript(input);
                 }
             }
@@ -83,11 +87,14 @@ impl Machine<'_> {
             .iter()
             .flat_map(|view| &view.dimensions)
             .flat_map(|dimension| self.forms.terms(dimension.upper.form));
-        if let Some(status) = slot.allocation.input.filter(|_| terms.any(|term| self.world.inputs.is_bound(term.0))) {
+        if let Some(status) = slot.allocation.input
+            && terms.any(|&(input, _)| self.world.inputs.is_bound(input))
+        {
             self.world.inputs.observe_whole_assignment(status);
         }
     }
 
+    /// Learns the values at which a comparison changes its outcome, so that later runs can reach the other branch.
     fn learn_order(&mut self, [left, right]: [&Value; 2], promoted: &(Data, Data)) {
         let (inputs, are_constant) =
             (&mut *self.world.inputs, [left, right].map(|operand| self.traces.is_constant(operand.trace)));
@@ -108,8 +115,9 @@ impl Machine<'_> {
             ((Data::Text(first), Data::Text(second)), _) => {
                 for (variable, constant) in [(left.trace, second), (right.trace, first)] {
                     for input in self.traces.nearest_inputs(variable, STRING_SEARCH) {
-                        let id = self.world.execution.inputs[input as usize].id;
-                        id.into_iter().for_each(|id| inputs.observe_string(id, constant));
+                        if let Some(id) = self.world.execution.inputs[input as usize].id {
+                            inputs.observe_string(id, constant);
+                        }
                     }
                 }
             }
@@ -119,17 +127,18 @@ impl Machine<'_> {
 
     /// Records a table of initial values, and turns a constant that may shrink into an input.
     fn learn_static(&mut self, entity: Entity<'_>, slot: SlotId) {
-        let (declaration, view) = (entity.declaration(), self.memory.slots[slot].view.clone());
-        let Some(view) = view.filter(|_| declaration.is_initialised() && self.memory.slots[slot].input.is_none())
-        else {
+        if !entity.declaration().is_initialised() || self.memory.slots[slot].input.is_some() {
             return;
-        };
+        }
+        let Some(view) = self.memory.slots[slot].view.clone() else { return };
         if !view.dimensions.is_empty() {
-            view.dimensions
-                .iter()
-                .for_each(|dimension| self.world.inputs.keep_constants(self.forms.terms(dimension.upper.form)));
+            // The `n` in `real :: w(n) = [...]` must keep matching the number of values.
+            for dimension in &view.dimensions {
+                self.world.inputs.keep_constants(self.forms.terms(dimension.upper.form));
+            }
             return self.observe_table(entity.name(), &view);
         }
+
         let address = view.address(0);
         if let Some(&Data::Integer(Integer { value, form: Form::CONSTANT }, kind)) =
             self.memory.cell(address).map(|cell| &cell.value.data)

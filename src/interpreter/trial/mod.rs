@@ -142,8 +142,14 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
     Execution { halt, traces: machine.traces, steps: machine.steps, ..machine.world.execution }
 }
 
-/// Whether the other version has a component, whether that or a part of it has moved, and its layout there.
-type Counterpart = (bool, bool, Option<Rc<Layout>>);
+/// The relation between a component and the other version.
+struct Counterpart {
+    /// Whether the other version has the component too.
+    is_shared: bool,
+    /// Whether the component or a part of it has moved.
+    has_moved: bool,
+    layout: Option<Rc<Layout>>,
+}
 
 /// The state of a run on invented inputs, apart from that of the language.
 struct Invention<'p> {

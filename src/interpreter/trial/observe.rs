@@ -49,7 +49,7 @@ impl Observation {
         if let Some(callee) = &slot.procedure {
             self.add(source, Data::Text(callee.name.as_bytes().into()), trace, None);
         }
-        let dimensions = slot.view.iter().filter(|_| slot.allocation.holds).flat_map(|view| &view.dimensions);
+        let dimensions = slot.allocated_view().into_iter().flat_map(|view| &view.dimensions);
         for (position, dimension) in dimensions.enumerate().filter(|&(position, _)| !source.is_added(position)) {
             let [below, above] = source.margins(position);
             let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value + below };
@@ -65,14 +65,11 @@ impl Machine<'_> {
         let mut observation = Observation::default();
         for Root { source, slot, .. } in self.world.roots.clone() {
             self.observe_slot(slot, &source, &mut observation)?;
-            let region = self.memory.slots[slot].input.map(|(region, _)| region).filter(|_| source.is_undefined);
-            if region.is_some_and(|region| {
-                self.memory.filled_addresses(&self.world.regions[region].view).len()
-                    < self.world.regions[region].view.length()
-            }) {
+            if source.is_undefined && self.has_empty_cells(slot) {
                 self.record_hazard(|| format!("'{}' has become INTENT(OUT), but is only partly assigned", source.name));
             }
         }
+
         for Output { element, value, .. } in observation.surplus {
             let execution = &mut self.world.execution;
             execution.surplus_digest = mix(execution.surplus_digest, mix(element.key, value.data.fingerprint().exact));
@@ -80,10 +77,21 @@ impl Machine<'_> {
                 execution.sliced_array = Some(element.variable);
             }
         }
-        observation.outputs.iter_mut().for_each(|output| output.element.key = mix(output.element.key, call));
+
+        for output in &mut observation.outputs {
+            output.element.key = mix(output.element.key, call);
+        }
         self.world.execution.outputs.append(&mut observation.outputs);
+        // A second call has new arguments, but the same module, COMMON and saved variables.
         self.world.roots.retain(|root| root.storage.is_some());
         Ok(())
+    }
+
+    /// Returns whether a variable is an input with elements that were neither read nor assigned.
+    fn has_empty_cells(&self, slot: SlotId) -> bool {
+        let Some((region, _)) = self.memory.slots[slot].input else { return false };
+        let view = &self.world.regions[region].view;
+        self.memory.filled_addresses(view).len() < view.length()
     }
 
     /// Records the extents that place the elements of an explicit-shape argument in the caller's storage. Elements are
@@ -116,15 +124,16 @@ impl Machine<'_> {
     /// Adds the parts of a variable that are not its inputs any more.
     pub(super) fn observe_slot(&mut self, id: SlotId, source: &Source, observation: &mut Observation) -> Result<()> {
         let slot = self.memory.slots[id].clone();
-        let input = slot.input.filter(|_| !slot.is_reassociated);
-        if let Some((region, _)) = input {
+        if let Some(region) = slot.current_input() {
             return self.observe_input(region, source, observation);
         }
         if slot.is_reassociated {
-            source.counterparts().iter().for_each(|counterpart| observation.add_association(&slot, counterpart));
+            for counterpart in source.counterparts() {
+                observation.add_association(&slot, &counterpart);
+            }
         }
-        let Some(view) = slot.view.filter(|_| slot.allocation.holds) else { return Ok(()) };
-        self.observe_view(&view, source, observation)
+        let Some(view) = slot.allocated_view() else { return Ok(()) };
+        self.observe_view(view, source, observation)
     }
 
     fn observe_input(&mut self, region: usize, source: &Source, observation: &mut Observation) -> Result<()> {

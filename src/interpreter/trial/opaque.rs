@@ -22,7 +22,7 @@ use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
 use crate::program::{Effects, Entity, always_aborts};
 use crate::trace::{Step, Trace};
-use crate::value::{Data, Fingerprint, RecordId, Type};
+use crate::value::{Data, Fingerprint, Integer, RecordId, Type};
 
 /// The maximum number of calls of the first version with which one call is compared element by element.
 const MAX_CANDIDATES: usize = 40;
@@ -63,6 +63,28 @@ impl<'p> CallLog<'p> {
         std::mem::replace(count, *count + 1)
     }
 
+    /// Returns the salt and the label of a [`Call`] of the first version. `hash` is the [`digest`] of its arguments.
+    fn first_hashes(
+        &mut self,
+        name: &str,
+        arguments: &[Output],
+        hash: Fingerprint,
+        has_side_effects: bool,
+    ) -> (Fingerprint, u64) {
+        // A procedure with a state gives other results when it is called again.
+        let repetition = if has_side_effects { self.next_count(hash.exact) } else { 0 };
+        let salt = hash.mixed(Fingerprint::uniform(repetition));
+        if let Some(&label) = self.labels.get(&salt.exact) {
+            return (salt, label);
+        }
+
+        // The label must not depend on reals. It counts the calls with the same strings, such as `call get('nx', n)`.
+        let stable = digest(name, arguments, |data| matches!(data, Data::Text(_))).exact;
+        let label = mix(stable, self.next_count(mix(stable, 0)));
+        self.labels.insert(salt.exact, label);
+        (salt, label)
+    }
+
     /// Returns the earlier call that a call repeats, and how well their arguments agree.
     fn counterpart(&self, name: &str, [identity, hash]: [u64; 2], arguments: &[Output]) -> Option<(usize, Agreement)> {
         let earlier = self.earlier?;
@@ -100,6 +122,15 @@ fn digest_term(Output { element, value, initial }: &Output) -> Option<Fingerprin
     has_changed.then(|| Fingerprint::uniform(element.key).mixed(fingerprint))
 }
 
+/// An actual argument that a callee may change.
+struct Target<'p> {
+    referent: Referent<'p>,
+    /// The cells that the callee can reach, unless the argument has none.
+    view: Option<Rc<View>>,
+    source: Source,
+    dummy: Option<Dummy<'p>>,
+}
+
 impl<'p> Machine<'p> {
     /// Makes a call without executing the callee. `result` is an empty slot for the result of a function.
     pub(super) fn call_opaque(
@@ -109,52 +140,9 @@ impl<'p> Machine<'p> {
         result: Option<Slot<'p>>,
     ) -> Result<Option<Referent<'p>>> {
         let effects = callee.body.map(|body| self.program.effects(body));
-        let (dummies, library) = (callee.dummies(effects.as_deref()), library_procedure(&callee.name));
         let mut observation = Observation::default();
-        let mut targets = Vec::new();
-        for (index, actual) in actuals.iter().enumerate() {
-            let position = dummy_index(actual.keyword, index, dummies.iter().map(|dummy| dummy.name));
-            let dummy = position.and_then(|position| dummies.get(position));
-            let name = dummy
-                .map(|dummy| dummy.name)
-                .or(actual.keyword)
-                .map_or_else(|| format!("argument {}", index + 1), str::to_owned);
-            let source = Source::new(
-                actual.name.unwrap_or(&name),
-                position.map_or(hash_text(&name), |position| position as u64),
-            );
-            let takes_sequence = dummy.map_or(callee.takes_sequences, |dummy| dummy.is_array);
-            if dummy.is_some_and(|dummy| !dummy.is_used && !dummy.may_change) {
-                continue;
-            }
-            let declared = callee.body.zip(position).and_then(|(body, position)| *body.dummies().get(position)?);
-            let referent = self.shared_part(&actual.referent, declared)?;
-            let known_count = observation.outputs.len();
-            let view = self.observe_argument(&referent, takes_sequence, &source, &mut observation)?;
-            if let Some(view) = view.as_ref().filter(|_| dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out))) {
-                // The callee cannot use the values that are left in the argument.
-                observation.outputs.truncate(known_count);
-                observation.add(&source.property("size", None), Data::integer(view.length() as i64), Trace::NONE, None);
-            }
-            // Without an interface, nothing converts an argument whose kind has changed.
-            if let (None, true, Some((Type::Integer(kind) | Type::Real(kind), _))) =
-                (dummy, callee.takes_sequences, self.describe(&actual.referent))
-            {
-                observation.add(&source.property("kind", None), Data::integer(kind.into()), Trace::NONE, None);
-            }
-            let may_change = match (dummy, library) {
-                (Some(dummy), _) => dummy.may_change,
-                (None, Some(LibraryProcedure::ChangesOnly(positions))) => positions.contains(&index),
-                (None, _) => result.is_none() || library.is_some(),
-            };
-            if may_change && actual.is_definable {
-                targets.push((referent, view, source, dummy.copied()));
-            } else if let Some(whole) =
-                actual.undeclared_part.filter(|_| may_change).and_then(|parts| self.modelled_part(whole_parts(parts)))
-            {
-                targets.push((whole.clone(), Some(self.view_of(&whole)?), source, None));
-            }
-        }
+        let targets = self.observe_actuals(callee, effects.as_deref(), actuals, result.is_some(), &mut observation)?;
+        // Each `call random_number(x)` continues one sequence, so its results depend on its position.
         if &*callee.name == "random_number" {
             let position = self.world.calls.next_count(hash_text("random_number"));
             observation.add(
@@ -164,10 +152,14 @@ impl<'p> Machine<'p> {
                 None,
             );
         }
-        let is_known = effects
-            .as_ref()
-            .map_or(library.is_some() || !callee.takes_sequences || callee.is_pure(), |effects| !effects.is_incomplete);
+
+        // A missing procedure may use any module or COMMON variable, unless it is pure, intrinsic or in a library.
+        let is_known = match &effects {
+            Some(effects) => !effects.is_incomplete,
+            None => library_procedure(&callee.name).is_some() || !callee.takes_sequences || callee.is_pure(),
+        };
         let context = self.observe_variables(effects.as_deref(), is_known, &mut observation)?;
+
         let side_effects = match &effects {
             _ if callee.is_pure() && result.is_some() => SideEffects::None,
             Some(effects) if effects.is_impure || effects.is_incomplete => SideEffects::Ordered,
@@ -187,7 +179,8 @@ impl<'p> Machine<'p> {
         if effects.as_ref().map_or_else(|| always_aborts(&callee.name), |effects| effects.never_returns) {
             return Err(self.halt(HaltKind::Stop(1)));
         }
-        for (referent, view, source, dummy) in targets {
+
+        for Target { referent, view, source, dummy } in targets {
             self.change_argument(&referent, view, &call.result(&source), dummy)?;
         }
         self.change_variables(effects.as_deref(), is_known || callee.is_pure(), &call)?;
@@ -195,6 +188,72 @@ impl<'p> Machine<'p> {
         let (source, bounds) = (call.result(&Source::new("", u64::MAX)), vec![(None, None); slot.rank]);
         let slot = self.invent_with_bounds(slot, bounds, source)?;
         self.add_slot(slot).map(|slot| Some(Referent::Whole(slot)))
+    }
+
+    /// Adds the values that a callee can read through its arguments, and returns the arguments that it may change.
+    fn observe_actuals(
+        &mut self,
+        callee: &Callee<'p>,
+        effects: Option<&Effects>,
+        actuals: &[Actual<'p>],
+        is_function: bool,
+        observation: &mut Observation,
+    ) -> Result<Vec<Target<'p>>> {
+        let dummies = callee.dummies(effects);
+        let library = library_procedure(&callee.name);
+        let mut targets = Vec::new();
+        for (index, actual) in actuals.iter().enumerate() {
+            let position = dummy_index(actual.keyword, index, dummies.iter().map(|dummy| dummy.name));
+            let dummy = position.and_then(|position| dummies.get(position));
+            if dummy.is_some_and(|dummy| !dummy.is_used && !dummy.may_change) {
+                continue;
+            }
+
+            // The key is the position of the dummy argument, so `f(a, b)` agrees with `f(y=b, x=a)`.
+            let name = dummy.map(|dummy| dummy.name).or(actual.keyword);
+            let name = name.map_or_else(|| format!("argument {}", index + 1), str::to_owned);
+            let key = position.map_or(hash_text(&name), |position| position as u64);
+            let source = Source::new(actual.name.unwrap_or(&name), key);
+
+            let takes_sequence = dummy.map_or(callee.takes_sequences, |dummy| dummy.is_array);
+            let declared = callee.body.zip(position).and_then(|(body, position)| *body.dummies().get(position)?);
+            let referent = self.shared_part(&actual.referent, declared)?;
+            let known_count = observation.outputs.len();
+            let view = self.observe_argument(&referent, takes_sequence, &source, observation)?;
+            if let Some(view) = &view
+                && dummy.is_some_and(|dummy| dummy.intent == Some(Intent::Out))
+            {
+                // The callee cannot use the values that are left in the argument.
+                observation.outputs.truncate(known_count);
+                observation.add(&source.property("size", None), Data::integer(view.length() as i64), Trace::NONE, None);
+            }
+            // Without an interface, nothing converts an argument whose kind has changed.
+            if dummy.is_none()
+                && callee.takes_sequences
+                && let Some((Type::Integer(kind) | Type::Real(kind), _)) = self.describe(&actual.referent)
+            {
+                observation.add(&source.property("kind", None), Data::integer(kind.into()), Trace::NONE, None);
+            }
+
+            let may_change = match (dummy, library) {
+                (Some(dummy), _) => dummy.may_change,
+                (None, Some(LibraryProcedure::ChangesOnly(positions))) => positions.contains(&index),
+                // A missing function is taken to keep its arguments, unless it is one like `nf90_get_var(id, v, x)`.
+                (None, _) => !is_function || library.is_some(),
+            };
+            if !may_change {
+                continue;
+            }
+            if actual.is_definable {
+                targets.push(Target { referent, view, source, dummy: dummy.copied() });
+            } else if let Some(parts) = actual.undeclared_part {
+                // If the type of `g` is missing, `g%dx` has no cells, so `call f(g%dx)` changes all of `g`.
+                let Some(whole) = self.modelled_part(whole_parts(parts)) else { continue };
+                let view = Some(self.view_of(&whole)?);
+                targets.push(Target { referent: whole, view, source, dummy: None });
+            }
+        }
+        Ok(targets)
     }
 
     /// Returns the elements of an actual argument that both versions of its dummy argument have, in their old order.
@@ -223,7 +282,9 @@ impl<'p> Machine<'p> {
         self.world.salts.extend(changed.iter().map(|&storage| (storage, call.salt)));
         let is_known = is_known && !effects.is_some_and(|effects| effects.may_change_others);
         let changes_all = !is_known && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
-        self.world.unknown_change = changes_all.then_some(call.salt).or(self.world.unknown_change);
+        if changes_all {
+            self.world.unknown_change = Some(call.salt);
+        }
         for index in 0..self.world.roots.len() {
             let root = &self.world.roots[index];
             if root.storage.is_some_and(|storage| changed.contains(&storage) || changes_all && root.is_global) {
@@ -257,13 +318,14 @@ impl<'p> Machine<'p> {
                 return Ok(None);
             }
         }
+
         let mut view = self.view_of(referent)?;
         if takes_sequence && view.parent.is_some() {
             view = self.rest_of_array(&view);
         }
         // The callee sees positions, and not the caller's subscripts. A sequence has no shape either.
         let flat = (view.assumed_size.is_some() && view.is_contiguous()).then(|| {
-            let bounds = [(crate::value::Integer::constant(1), crate::value::Integer::constant(view.length() as i64))];
+            let bounds = [(Integer::constant(1), Integer::constant(view.length() as i64))];
             View { dimensions: View::contiguous(0, view.type_, &bounds).dimensions, ..View::clone(&view) }
         });
         let layout = Layout::by_position(None, view.dimensions.len());
@@ -271,10 +333,9 @@ impl<'p> Machine<'p> {
         let start = observation.outputs.len();
         self.observe_view(flat.as_ref().unwrap_or(&view), &source, observation)?;
         if !matches!(view.type_, Type::Derived(_)) && !view.dimensions.is_empty() {
-            observation.outputs[start..]
-                .iter_mut()
-                .zip(0..)
-                .for_each(|(output, index)| output.element.key = mix(source.key, index));
+            for (output, index) in observation.outputs[start..].iter_mut().zip(0..) {
+                output.element.key = mix(source.key, index);
+            }
         }
         Ok(Some(view))
     }
@@ -292,16 +353,19 @@ impl<'p> Machine<'p> {
         let is_mentioned = |storage: u64| mentioned.contains(&storage);
         for index in 0..self.world.roots.len() {
             let root = &self.world.roots[index];
-            let Some(storage) = root.storage.filter(|&storage| {
-                is_mentioned(storage) || !is_known && (root.source.unshared.is_none() || root.source.trail.is_some())
-            }) else {
+            let Some(storage) = root.storage else { continue };
+            let may_be_shared = root.source.unshared.is_none() || root.source.trail.is_some();
+            let is_observed = is_mentioned(storage) || !is_known && may_be_shared;
+            if !is_observed {
                 continue;
-            };
+            }
             let (slot, source) = (root.slot, root.source.clone());
             if !self.is_untouched(slot) {
                 self.observe_slot(slot, &source, if is_mentioned(storage) { observation } else { &mut others })?;
             }
         }
+
+        // An earlier call may have changed a variable that this run has not created. Its hash stands for the values.
         for (&storage, &(salt, trace)) in self.world.salts.iter().filter(|&(&storage, _)| is_mentioned(storage)) {
             observation.add(
                 &Source::new("a module or COMMON variable", mix(storage, hash_text("salt"))),
@@ -310,9 +374,12 @@ impl<'p> Machine<'p> {
                 None,
             );
         }
+
         let mut context = Context::new();
         for output in others.outputs.into_iter().filter(|output| output.element.unshared.is_none()) {
-            if let Some(term) = digest_term(&output).filter(|_| output.value.data.is_usable()) {
+            if let Some(term) = digest_term(&output)
+                && output.value.data.is_usable()
+            {
                 let (_, hash) = context.entry(output.element.name_hash).or_insert((output.element.variable, 0));
                 *hash = hash.wrapping_add(term.exact);
             }
@@ -333,24 +400,18 @@ impl<'p> Machine<'p> {
         let counterpart = self.world.calls.counterpart(name, [identity(hash, side_effects), hash.exact], &arguments);
         let (salt, label) = match counterpart.zip(self.world.calls.earlier) {
             Some(((index, agreement), earlier)) => {
-                self.world.calls.taken.extend(has_side_effects.then_some(index));
+                // A call without side effects may be repeated, so it can be the counterpart of several.
+                if has_side_effects {
+                    self.world.calls.taken.insert(index);
+                }
                 let Call { salt, label, .. } = earlier[index];
                 (if agreement == Agreement::Same { salt } else { Fingerprint { bits: hash.bits, ..salt } }, label)
             }
+            // The first version made no such call, so the results must differ from all of its results.
             None if self.world.calls.earlier.is_some() => (hash.mixed(Fingerprint::uniform(u64::MAX)), hash.exact),
-            None => {
-                // A procedure with a state gives other results when it is called again.
-                let salt = hash.mixed(Fingerprint::uniform(if has_side_effects {
-                    self.world.calls.next_count(hash.exact)
-                } else {
-                    0
-                }));
-                let stable = digest(name, &arguments, |data| matches!(data, Data::Text(_))).exact;
-                let label = self.world.calls.labels.get(&salt.exact).copied();
-                let label = label.unwrap_or_else(|| mix(stable, self.world.calls.next_count(mix(stable, 0))));
-                (salt, *self.world.calls.labels.entry(salt.exact).or_insert(label))
-            }
+            None => self.world.calls.first_hashes(name, &arguments, hash, has_side_effects),
         };
+
         let operands = self.join_all(arguments.iter().map(|output| output.value.trace));
         let (site, context_trace) = (self.site(), self.context());
         let step = Step::Call(site, self.world.execution.calls.len() as u32);
@@ -441,7 +502,13 @@ impl<'p> Machine<'p> {
     }
 
     fn change_record(&mut self, record: RecordId, source: &Source, visited: &mut FxHashSet<RecordId>) -> Result<()> {
-        let Some(salt) = source.salt.filter(|_| visited.insert(record)) else { return Ok(()) };
+        let Some(salt) = source.salt else { return Ok(()) };
+        // Pointers may form a cycle.
+        let is_new = visited.insert(record);
+        if !is_new {
+            return Ok(());
+        }
+
         let type_ = Rc::clone(&self.memory.records[record].type_);
         self.world.objects.entry(record).and_modify(|input| input.salt = Some(salt));
         self.nested(|machine| {
@@ -464,17 +531,16 @@ impl<'p> Machine<'p> {
         visited: &mut FxHashSet<RecordId>,
     ) -> Result<()> {
         let (slot, source) = (self.memory.slots[id].clone(), Source { salt: Some(salt), ..source.clone() });
-        let Some((region, _)) = slot.input.filter(|_| !slot.is_reassociated) else {
-            return slot
-                .view
-                .filter(|_| slot.allocation.holds)
-                .map_or(Ok(()), |view| self.change_view(&view, &source, false, visited));
+        let Some(region) = slot.current_input() else {
+            let Some(view) = slot.allocated_view() else { return Ok(()) };
+            return self.change_view(view, &source, false, visited);
         };
         self.world.regions[region].source.salt = Some(salt);
         for address in self.memory.filled_addresses(&self.world.regions[region].view) {
             match self.memory.cell(address).map(|cell| &cell.value.data) {
                 Some(&Data::Record(record, _)) => self.change_record(record, &source, visited)?,
                 data if data.is_none_or(|data| self.is_kept_by_calls(data)) => {}
+                // The next use invents the value again, from the new salt.
                 _ => *self.memory.cell_mut(address) = None,
             }
         }

@@ -22,7 +22,10 @@ use crate::value::{Data, Number, Operand, Type};
 impl<'p> Machine<'p> {
     fn probe_at(&self, id: ExpressionId) -> Option<Probe> {
         // A relation between inputs may consist of the same syntax as a changed statement.
-        self.world.probes?.operands.get(&id).copied().filter(|_| self.world.defining.is_empty())
+        if !self.world.defining.is_empty() {
+            return None;
+        }
+        self.world.probes?.operands.get(&id).copied()
     }
 
     /// Returns the step of this run's slip, if the slip is in this case of this operand.
@@ -52,11 +55,14 @@ impl<'p> Machine<'p> {
     /// Records a hazard if a watched statement skips an operand of `.and.` or `.or.` that could not be evaluated. A
     /// compiler may evaluate it.
     pub(super) fn check_skipped_operand(&mut self, operand: &'p Expression) {
-        let (names, mut has_call) = (&self.file.names, false);
         if self.world.slip.is_some() || self.world.probes.is_none_or(|probes| !probes.statements.contains(&self.site()))
         {
             return;
         }
+
+        // A function may have side effects, which could not be undone.
+        let names = &self.file.names;
+        let mut has_call = false;
         walk_subexpressions(operand, &mut |expression| {
             if let ExpressionKind::Reference(reference) = &expression.kind {
                 let classes = names.classify(&self.file.tree, self.statement, reference);
@@ -66,20 +72,26 @@ impl<'p> Machine<'p> {
         if has_call {
             return;
         }
-        let (probes, known_count) = (self.world.probes.take(), self.world.execution.violations.len());
-        let known = (
-            self.selectors.clone(),
-            self.world.boundary,
-            self.world.execution.forced_outcomes,
-            self.world.execution.calls.len(),
-        );
+
+        let probes = self.world.probes.take();
+        let selectors = self.selectors.clone();
+        let boundary = self.world.boundary;
+        let forced_outcomes = self.world.execution.forced_outcomes;
+        let violation_count = self.world.execution.violations.len();
+        let call_count = self.world.execution.calls.len();
+
         let has_fault = self.evaluate(operand).is_err_and(|halt| matches!(halt.kind, HaltKind::Fault(_)));
-        if self.world.execution.violations.drain(known_count..).count() > 0 || has_fault {
+        if self.world.execution.violations.len() > violation_count || has_fault {
             self.record_hazard(|| "an operand of .and. or .or. is valid only if another is evaluated first".to_owned());
         }
-        self.world.execution.calls.truncate(known.3);
-        (self.world.probes, self.selectors, self.world.boundary, self.world.execution.forced_outcomes) =
-            (probes, known.0, known.1, known.2);
+
+        // The run continues as if the operand had been skipped.
+        self.world.probes = probes;
+        self.selectors = selectors;
+        self.world.boundary = boundary;
+        self.world.execution.forced_outcomes = forced_outcomes;
+        self.world.execution.violations.truncate(violation_count);
+        self.world.execution.calls.truncate(call_count);
     }
 
     /// Records the value of an expression if it is watched, and returns the value with which the run continues.
@@ -115,7 +127,11 @@ impl<'p> Machine<'p> {
     /// Like [`Machine::probe_value`], for an expression that may be a variable.
     pub(super) fn probe_referent(&mut self, expression: &Expression, referent: Referent<'p>) -> Result<Referent<'p>> {
         let id = ExpressionId::from(expression);
-        let Some(probe) = self.probe_at(id).filter(|_| self.is_present(&referent)) else { return Ok(referent) };
+        let Some(probe) = self.probe_at(id) else { return Ok(referent) };
+        if !self.is_present(&referent) {
+            return Ok(referent);
+        }
+
         let type_ = self.describe(&referent).map(|(type_, _)| type_);
         let is_value = match &referent {
             Referent::Value(_) => true,
@@ -133,6 +149,7 @@ impl<'p> Machine<'p> {
         }
         let evaluation = self.world.execution.operands.entry(id).or_default();
         (evaluation.cases.outcomes[1], evaluation.is_real) = (true, type_.is_some_and(Type::is_floating));
+
         let Some(step) = self.slip_in(id, true) else { return Ok(referent) };
         Ok(match referent {
             Referent::Whole(slot) if type_.is_some() => {
@@ -140,6 +157,7 @@ impl<'p> Machine<'p> {
                 let view = slot.view.as_ref().map(|view| self.changed_copy(view, probe, step)).transpose()?;
                 Referent::Whole(self.add_slot(Slot { view, input: None, ..slot })?)
             }
+            // In `call f(a(3))`, the callee may use the rest of the array.
             Referent::Part(view) if view.parent.is_some() => {
                 let rest = self.rest_of_array(&view);
                 let copy = self.changed_copy(&rest, probe, step)?;

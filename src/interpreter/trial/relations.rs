@@ -16,7 +16,7 @@ use crate::execution::Element;
 use crate::machine::memory::{Slot, Storage, View};
 use crate::machine::variables::DeclaredBounds;
 use crate::program::{Entity, File, Program, TypeKey};
-use crate::value::{Data, Integer, Operand, RecordId, Value};
+use crate::value::{Data, Integer, Operand, RecordId, Type, Value};
 
 /// A module variable, a COMMON variable or a component of an invented object.
 #[derive(Clone, Debug)]
@@ -40,10 +40,11 @@ impl<'p> Machine<'p> {
 
     /// Returns whether a variable always has the initial value in its declaration, and a run should use that.
     pub(super) fn keeps_initial_value(&mut self, entity: Entity<'p>) -> bool {
-        let shared = self.shared(entity).filter(|shared| !shared.is_in_both_versions || self.is_one_sided(shared));
-        shared
-            .and_then(|shared| self.relation(&shared, &[]))
-            .is_some_and(|relation| relation.kind == RelationKind::Initial)
+        let Some(shared) = self.shared(entity) else { return false };
+        if shared.is_in_both_versions && !self.is_one_sided(&shared) {
+            return false;
+        }
+        self.relation(&shared, &[]).is_some_and(|relation| relation.kind == RelationKind::Initial)
     }
 
     /// Returns whether some element of a variable may have a relation.
@@ -75,6 +76,7 @@ impl<'p> Machine<'p> {
         if !shared.is_in_both_versions {
             return Some(relation);
         }
+
         // Invented values cover more cases than a constant, which a user of the program may edit or set.
         let is_constant_needed = || {
             self.is_one_sided(shared)
@@ -94,6 +96,7 @@ impl<'p> Machine<'p> {
         let (view, source) = (Rc::clone(&self.world.regions[region].view), self.world.regions[region].source.clone());
         let relation =
             self.relation(&shared, &element.subscripts).filter(|relation| relation.kind != RelationKind::Initial)?;
+
         let locate_all = |steps: &Vec<(Place, usize)>| {
             steps.iter().map(|(place, loops)| Some((self.program.locate(place)?, *loops))).collect::<Option<Vec<_>>>()
         };
@@ -105,23 +108,35 @@ impl<'p> Machine<'p> {
         if sequences.iter().flatten().any(is_running) || self.world.defining.contains(&source.name) {
             return None;
         }
-        let evaluate = |machine: &mut Self| {
-            for &(statement, loops) in sequences.first().into_iter().flatten().rev() {
-                let assigned =
-                    |machine: &mut Self| machine.assigned_value((region, &shared), loops, &element.subscripts);
-                if let Some(value) = machine.in_set_up(statement, assigned)? {
-                    let Value { data, trace } = machine.typed(value, view.type_)?;
-                    return Ok(Some(Value { data: machine.convert(data, view.type_)?, trace }));
-                }
-            }
-            Ok(None)
-        };
+
+        let assignments = sequences.first().map_or(&[][..], Vec::as_slice);
+        let evaluate =
+            |machine: &mut Self| machine.last_assigned_value(assignments, (region, &shared), element, view.type_);
         // A quotient of sizes, such as the points for each process, would make the grid vanish.
         let is_size = element.subscripts.is_empty() && relation.kind == RelationKind::Formula;
         self.as_definition(&source, evaluate)?.filter(|value| match &value.data {
             Data::Integer(integer, _) if is_size => integer.form.has_terms(),
             data => !matches!(data, Data::Undefined(_)),
         })
+    }
+
+    /// Returns the value of an element after some assignments, each with the number of loops around it. The last one
+    /// that includes the element decides, as in `w = 1; w(1) = 0.5`.
+    fn last_assigned_value(
+        &mut self,
+        assignments: &[(Located<'p>, usize)],
+        variable: (usize, &Shared),
+        element: &Element,
+        type_: Type,
+    ) -> Result<Option<Value>> {
+        for &(statement, loops) in assignments.iter().rev() {
+            let assigned = |machine: &mut Self| machine.assigned_value(variable, loops, &element.subscripts);
+            if let Some(value) = self.in_set_up(statement, assigned)? {
+                let Value { data, trace } = self.typed(value, type_)?;
+                return Ok(Some(Value { data: self.convert(data, type_)?, trace }));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns the value that the present assignment gives an element of a region, unless it does not assign that
@@ -138,6 +153,8 @@ impl<'p> Machine<'p> {
         };
         self.bind_object(target, shared)?;
         let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
+
+        // The loops are not run. For `z(k) = k*dz`, `k` takes the element's subscript, if that is in the loop's range.
         let headers = file.tree.constructs_around(id).take(loop_count).map(|construct| construct.headers[0]);
         let mut ranges = Vec::new();
         for (counter, first, last, step) in headers.flat_map(|id| file.tree.statements[id].kind.loop_controls()) {
@@ -153,6 +170,7 @@ impl<'p> Machine<'p> {
                 return Ok(None);
             }
         }
+
         let Some((position, shape)) = self.position_in_section(&view, subscripts, element)? else { return Ok(None) };
         let key = (region, file.site(id), self.world.regions[region].source.salt.map(|(_, call)| call));
         let values = match self.world.defined_arrays.get(&key) {
@@ -163,7 +181,10 @@ impl<'p> Machine<'p> {
             return self.not_modelled("a definition with another shape");
         }
         let value = values.element(position);
-        self.world.defined_arrays.extend((loop_count == 0).then_some((key, values)));
+        // Outside loops, the right side is the same for all elements.
+        if loop_count == 0 {
+            self.world.defined_arrays.insert(key, values);
+        }
         Ok(Some(value))
     }
 
@@ -181,8 +202,13 @@ impl<'p> Machine<'p> {
                 Some(ArgumentValue::Section(range)) if range.stride.is_none() => {
                     [&range.lower, &range.upper].map(Option::as_deref)
                 }
-                Some(ArgumentValue::Expression(subscript)) if self.integer(subscript)?.value == index => continue,
-                Some(ArgumentValue::Expression(_)) => return Ok(None),
+                Some(ArgumentValue::Expression(subscript)) => {
+                    let selected = self.integer(subscript)?.value;
+                    if selected != index {
+                        return Ok(None);
+                    }
+                    continue;
+                }
                 Some(_) => return self.not_modelled("a definition with a stride"),
             };
             let lower = lower.map_or(Ok(bounds.lower), |bound| self.integer(bound))?.value;
@@ -210,10 +236,11 @@ impl<'p> Machine<'p> {
         else {
             return;
         };
+
         for (dimension, bounds) in bounds.iter_mut().enumerate() {
             let [lower, upper] = [0, 1].map(|side| {
                 let evaluate = |machine: &mut Self| machine.allocated_bound(shared, site, statement, (dimension, side));
-                allocation.is_known[dimension][side].then(|| self.as_definition(source, evaluate))??
+                if allocation.is_known[dimension][side] { self.as_definition(source, evaluate).flatten() } else { None }
             });
             *bounds = (lower, upper);
             if let (Some(lower), Some(upper)) = *bounds {
@@ -238,6 +265,8 @@ impl<'p> Machine<'p> {
         let Some(bound) = item.and_then(|item| item.allocation_bounds()[side]) else {
             return Ok((side == 0).then_some(Integer::constant(1)));
         };
+
+        // After `call create(a, nx)`, the bound in `allocate (x(n))` needs the actual argument for `n`.
         let mut arguments = Vec::new();
         if let Some(AllocatingCall { place, array, dummies }) = &site.call {
             let Some(call) = self.program.locate(place) else { return Ok(None) };
@@ -246,9 +275,9 @@ impl<'p> Machine<'p> {
             };
             let actual = |position: usize| procedure.arguments().nth(position);
             self.in_set_up(call, |machine| {
-                actual(*array)
-                    .and_then(Argument::reference)
-                    .map_or(Ok(()), |array| machine.bind_object(array, shared))?;
+                if let Some(array) = actual(*array).and_then(Argument::reference) {
+                    machine.bind_object(array, shared)?;
+                }
                 for (name, value) in dummies.iter().filter_map(|(name, at)| Some((name, actual(*at)?.expression()?))) {
                     let dummy = file.tree.names.get(name).and_then(|name| file.names.symbol_at(id, name));
                     arguments.push((dummy, machine.evaluate(value)?.element(0)));
@@ -256,6 +285,7 @@ impl<'p> Machine<'p> {
                 Ok(())
             })?;
         }
+
         self.in_set_up((file, id), |machine| {
             machine.bind_object(object, shared)?;
             arguments.into_iter().try_for_each(|(dummy, value)| machine.bind_value(dummy, value))?;
@@ -279,7 +309,8 @@ impl<'p> Machine<'p> {
     /// Lets the `g` in a designator `g%dx` stand for the object of a component.
     fn bind_object(&mut self, designator: &Reference, shared: &Shared) -> Result<()> {
         let ([object, _], Some((record, key))) = (&designator.parts[..], shared.object) else { return Ok(()) };
-        let symbol = self.file.names.symbol_at(self.statement, object.name.name).filter(|_| object.lists.is_empty());
+        let symbol =
+            if object.lists.is_empty() { self.file.names.symbol_at(self.statement, object.name.name) } else { None };
         self.bind_value(symbol, Data::Record(record, key).into())
     }
 

@@ -18,7 +18,7 @@ use crate::execution::{CallKind, Halt, HaltKind, SideEffects};
 use crate::hash::{hash_text, mix};
 use crate::machine::calls::Dummy;
 use crate::machine::control::{Flow, leaving_flow};
-use crate::machine::memory::{SlotId, Storage};
+use crate::machine::memory::{SlotId, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
 use crate::program::{Entity, ProgramUnit};
 use crate::trace::Trace;
@@ -53,9 +53,9 @@ impl<'p> Machine<'p> {
 
     /// Skips the present statement with its construct. Returns `None` if their effects cannot be invented.
     pub(super) fn skip_statement(&mut self) -> Result<Option<Flow>> {
-        let (file, extent, Some(unit)) = (self.file, self.file.extent(self.statement), self.unit()) else {
-            return Ok(None);
-        };
+        let Some(unit) = self.unit() else { return Ok(None) };
+        let file = self.file;
+        let extent = file.extent(self.statement);
         let statements = Vec::from_iter(unit.statements().iter().copied().filter(|id| extent.contains(id)));
         let mut references = Vec::new();
         for &id in &statements {
@@ -67,6 +67,8 @@ impl<'p> Machine<'p> {
             return Ok(None);
         }
         let Some(call) = self.stand_in(unit, &statements, &references)? else { return Ok(None) };
+
+        // Each way out, such as `if (done) return`, gets an invented condition.
         for (number, exit) in (1..).zip(exits(unit, &statements)) {
             let Value { data, trace } = self.invent_outcome(&call, number)?;
             let is_taken = matches!(data, Data::Logical(true));
@@ -80,7 +82,9 @@ impl<'p> Machine<'p> {
 
     /// Skips a condition of the present statement, and returns its invented outcome.
     pub(super) fn skip_condition(&mut self, condition: &'p Expression) -> Result<Option<Value>> {
-        let (id, mut references, Some(unit)) = (self.statement, Vec::new(), self.unit()) else { return Ok(None) };
+        let Some(unit) = self.unit() else { return Ok(None) };
+        let id = self.statement;
+        let mut references = Vec::new();
         walk_subexpressions(condition, &mut |operand| {
             if let ExpressionKind::Reference(reference) = &operand.kind {
                 references.push((id, reference, Access::Read));
@@ -122,10 +126,12 @@ impl<'p> Machine<'p> {
         let (tree, first) = (&*self.file.tree, self.statement);
         let (mut observation, mut targets, mut has_hidden_state) = (Observation::default(), Vec::new(), false);
         let has_cray_pointer = |&id: &StatementId| matches!(tree.statements[id].kind, StatementKind::CrayPointer(_));
-        let Some(mentions) = self.mentions(references).filter(|_| !unit.statements().iter().any(has_cray_pointer))
-        else {
+        let Some(mentions) = self.mentions(references) else { return Ok(None) };
+        // After `pointer (p, x)`, the name `x` may stand for any variable.
+        if unit.statements().iter().any(has_cray_pointer) {
             return Ok(None);
-        };
+        }
+
         for (number, mention) in (1..).zip(mentions) {
             self.statement = mention.statement;
             let referent = self.modelled_part(mention.parts);
@@ -134,30 +140,29 @@ impl<'p> Machine<'p> {
                 referent.as_ref().is_some_and(|referent| !matches!(self.describe(referent), Some((Type::Unknown, _))));
             has_hidden_state |= !is_modelled;
             let Some(referent) = referent else { continue };
+
             let is_pointer =
                 matches!(referent, Referent::Whole(slot) if self.memory.slots[slot].storage == Storage::Pointer);
             let is_changed = mention.is_assigned || mention.is_passed && (is_pointer || !mention.has_intent_in);
             // The other version has the same variables in the same order, but may name them differently.
             let source = Source::new(&mention.name, mix(hash_text("mention"), number));
-            if let (Referent::Whole(slot), false) = (&referent, is_changed)
-                && self.observe_input_array(*slot, &source, &mut observation)?
-            {
-                continue;
+            if !is_changed && let Referent::Whole(slot) = referent {
+                let is_observed = self.observe_input_array(slot, &source, &mut observation)?;
+                if is_observed {
+                    continue;
+                }
             }
             // An assignment may not happen, so the old value of its target counts too.
             let view = self.observe_argument(&referent, false, &source, &mut observation)?;
-            for (position, dimension) in view.iter().flat_map(|view| view.dimensions.iter().enumerate()) {
-                for (name, bound) in [("lbound", dimension.lower), ("ubound", dimension.upper)] {
-                    observation.add(
-                        &source.property(name, Some(position)),
-                        Data::integer(bound.value),
-                        Trace::NONE,
-                        None,
-                    );
-                }
+            if let Some(view) = &view {
+                observe_bounds(view, &source, &mut observation);
             }
-            targets.extend(is_changed.then_some((referent, view, source, mention.is_assigned)));
+            if is_changed {
+                targets.push((referent, view, source, mention.is_assigned));
+            }
         }
+
+        // Both versions name the call after the position of the statement in the old version.
         let old = self.world.environment.old_site(self.site());
         let code = mix(old.file.index() as u64, old.statement.index() as u64);
         let effects = self.program.statement_effects(unit, statements);
@@ -169,6 +174,7 @@ impl<'p> Machine<'p> {
         let side_effects = if is_known && !effects.is_impure { SideEffects::Known } else { SideEffects::Ordered };
         let name = format!("{code:016x}");
         let call = self.record_call((&name, CallKind::Skipped), observation.outputs, context, side_effects);
+
         self.change_variables(Some(&effects), is_known, &call)?;
         for (referent, view, source, is_assigned) in targets {
             let intent = is_assigned.then_some(Intent::Out);
@@ -185,7 +191,10 @@ impl<'p> Machine<'p> {
     /// for any other variable.
     fn observe_input_array(&mut self, id: SlotId, source: &Source, observation: &mut Observation) -> Result<bool> {
         let slot = &self.memory.slots[id];
-        let Some((region, _)) = slot.input.filter(|_| slot.rank > 0 && !slot.is_reassociated) else { return Ok(false) };
+        if slot.rank == 0 {
+            return Ok(false);
+        }
+        let Some(region) = slot.current_input() else { return Ok(false) };
         let input = &self.world.regions[region].source;
         let (salt, trace) = input.salt.unwrap_or_default();
         observation.add(source, Data::Token(mix(input.key, salt.exact)), trace, None);
@@ -216,6 +225,7 @@ impl<'p> Machine<'p> {
             let Some(symbol) = file.names.symbol_at(statement, reference.parts[0].name.name) else { continue };
             let symbol = file.names.symbol(symbol);
             match (&symbol.kind, access) {
+                // These use variables that the statement does not name.
                 (SymbolKind::Namelist | SymbolKind::StatementFunction { .. }, _) => return None,
                 (_, Access::Deallocated | Access::Nullified)
                     if file.names.unknown_reason(&file.tree, statement, reference).is_none() =>
@@ -226,6 +236,7 @@ impl<'p> Machine<'p> {
                 (SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown, _) => {}
                 _ => continue,
             }
+
             let parts = whole_parts(&reference.parts);
             let name = Vec::from_iter(parts.iter().map(|part| file.text(part.name.name))).join("%");
             let is_assigned = access.requires_variable()
@@ -234,8 +245,8 @@ impl<'p> Machine<'p> {
                 || changed_arguments.contains(&reference.span());
             match mentions.iter_mut().find(|known| known.name == name) {
                 Some(known) => {
-                    (known.is_assigned, known.is_passed) =
-                        (known.is_assigned || is_assigned, known.is_passed || is_passed)
+                    known.is_assigned |= is_assigned;
+                    known.is_passed |= is_passed;
                 }
                 None => {
                     let has_intent_in = symbol.intent == Some(Intent::In);
@@ -247,14 +258,30 @@ impl<'p> Machine<'p> {
     }
 }
 
+/// Adds the bounds of an array, which decide the element that a skipped `a(i)` selects.
+fn observe_bounds(view: &View, source: &Source, observation: &mut Observation) {
+    for (position, dimension) in view.dimensions.iter().enumerate() {
+        for (name, bound) in [("lbound", dimension.lower), ("ubound", dimension.upper)] {
+            observation.add(&source.property(name, Some(position)), Data::integer(bound.value), Trace::NONE, None);
+        }
+    }
+}
+
 /// Returns the places outside some consecutive statements of a unit to which they may jump.
 fn exits(unit: ProgramUnit<'_>, statements: &[StatementId]) -> Vec<Flow> {
     let (tree, mut exits) = (&*unit.file.tree, Vec::new());
     let jumps = std::cell::LazyCell::new(|| Jumps::new(tree, unit.statements()));
     for &id in statements {
-        let returns = matches!(tree.statements[id].kind.executed_statement(), StatementKind::Return(_));
-        let labels = may_jump(tree, id).then(|| jumps.targets(id).map(Flow::Jump)).into_iter().flatten();
-        for flow in labels.chain(leaving_flow(tree, id)).chain(returns.then_some(Flow::Return)) {
+        let mut flows = Vec::new();
+        if may_jump(tree, id) {
+            flows.extend(jumps.targets(id).map(Flow::Jump));
+        }
+        flows.extend(leaving_flow(tree, id));
+        if let StatementKind::Return(_) = tree.statements[id].kind.executed_statement() {
+            flows.push(Flow::Return);
+        }
+
+        for flow in flows {
             let stays = matches!(flow, Flow::Jump(target) | Flow::Leave(target, _) if statements.contains(&target));
             if !stays && !exits.contains(&flow) {
                 exits.push(flow);

@@ -27,7 +27,9 @@ const RESULT: Dummy<'static> = Dummy {
 impl<'p> Machine<'p> {
     pub(super) fn record_stop(&mut self, code: Option<&Value>) {
         let mut observation = Observation::default();
-        code.iter().for_each(|code| observation.add(&Source::new("the code", 0), code.data.clone(), code.trace, None));
+        if let Some(code) = code {
+            observation.add(&Source::new("the code", 0), code.data.clone(), code.trace, None);
+        }
         self.record_call(("STOP", CallKind::Stop), observation.outputs, Context::new(), SideEffects::Known);
     }
 
@@ -43,10 +45,11 @@ impl<'p> Machine<'p> {
                 || statement.operation == IoOperation::Inquire && !matches!(keyword, "unit" | "file");
             match (keyword, self.namelist(value)) {
                 (_, Some(members)) => self.transfer_namelist(&members, is_output, &mut observation, &mut results)?,
-                ("fmt", _) => self
-                    .format_text(value)?
-                    .into_iter()
-                    .for_each(|text| observation.add(&source, text.data, text.trace, None)),
+                ("fmt", _) => {
+                    if let Some(text) = self.format_text(value)? {
+                        observation.add(&source, text.data, text.trace, None);
+                    }
+                }
                 // The jumps for errors are never taken, so changed statements that only they reach are not compared.
                 ("err" | "end" | "eor", _) => observation.add(&source, Data::Logical(true), Trace::NONE, None),
                 _ if matches!(value.kind, ExpressionKind::Star) => {}
@@ -59,6 +62,7 @@ impl<'p> Machine<'p> {
                 }
             }
         }
+
         // Items are numbered by element, so that an array agrees with an implied DO over its elements.
         let mut count = 0;
         self.for_each_item(&statement.items, &mut |machine, item| {
@@ -77,6 +81,8 @@ impl<'p> Machine<'p> {
             Ok(())
         })?;
         observation.add(&Source::new("the number of items", u64::MAX), Data::integer(count as i64), Trace::NONE, None);
+
+        // `print *, x` agrees with `write (*, *) x`.
         let name = if is_output { "WRITE".to_owned() } else { statement.operation.keywords().to_uppercase() };
         let side_effects = if is_internal { SideEffects::None } else { SideEffects::Ordered };
         let call = self.record_call((&name, CallKind::Transfer), observation.outputs, Context::new(), side_effects);
@@ -101,7 +107,9 @@ impl<'p> Machine<'p> {
                 (Referent::Whole(self.slot_of(symbol)?), Source::new(name, crate::hash::hash_text(name)));
             // A file need not give every member, so the values before a READ matter too.
             self.observe_argument(&referent, false, &source, observation)?;
-            results.extend((!is_output).then_some((referent, source)));
+            if !is_output {
+                results.push((referent, source));
+            }
         }
         Ok(())
     }

@@ -55,9 +55,11 @@ impl Tokens {
 impl<'p> Machine<'p> {
     /// Returns the input of a type that a token stands for, and any other value unchanged.
     pub(super) fn typed(&mut self, value: Value, type_: Type) -> Result<Value> {
-        let (&Data::Token(token), false) = (&value.data, matches!(type_, Type::Unknown | Type::Derived(_))) else {
+        let Data::Token(token) = value.data else { return Ok(value) };
+        if matches!(type_, Type::Unknown | Type::Derived(_)) {
             return Ok(value);
-        };
+        }
+
         let typed = match self.world.tokens.meanings.get(&token) {
             Some(Token::Operation(operator, operands, span)) if matches!(type_, Type::Integer(_) | Type::Real(_)) => {
                 let (operator, [left, right], span) = (*operator, operands.clone(), *span);
@@ -98,6 +100,7 @@ impl<'p> Machine<'p> {
         let Value { data: Data::Token(token), mut trace } = self.value_of(object.clone())?.element(0) else {
             return Ok(None);
         };
+
         let (whole, element) = self.world.tokens.designator(token);
         let whole = whole.object(&element);
         let source = component.map_or_else(|| whole.clone(), |name| whole.component(name, true, None));
@@ -121,6 +124,7 @@ impl<'p> Machine<'p> {
         let [left, right] = operands.map(|operand| operand.data.fingerprint().exact);
         let hash = match operator {
             _ if !operands.iter().all(is_number) || !operands.iter().any(is_token) => return None,
+            // The operands are sorted, so that `a + b` and `b + a` are the same token.
             BinaryOperator::Add => mix(mix(hash_text("+"), left.min(right)), left.max(right)),
             BinaryOperator::Multiply => mix(mix(hash_text("*"), left.min(right)), left.max(right)),
             BinaryOperator::Subtract => mix(mix(hash_text("-"), left), right),

@@ -55,24 +55,23 @@ impl<'p> World<'p> for Invention<'p> {
     }
 
     fn stray_subscript(machine: &mut Machine<'p>, subscript: Trace, distance: f64) {
-        let is_lenient = machine.world.inputs.is_lenient;
-        if let Some(violation) =
-            machine.world.execution.violations.last_mut().filter(|violation| is_lenient && !violation.remedy.is_general)
-        {
+        let Some(violation) = machine.world.execution.violations.last_mut() else { return };
+        // A lenient run does not adjust the sizes for a subscript that is not linear in them, such as `a(n*m)`.
+        if machine.world.inputs.is_lenient && !violation.remedy.is_general {
             violation.remedy.terms.clear();
         }
-        if let Some(violation) =
-            machine.world.execution.violations.last_mut().filter(|violation| violation.remedy.terms.is_empty())
-        {
+        // No integer input moves the subscript in `table(int(t/dt))`, but a repair of the reals may.
+        if violation.remedy.terms.is_empty() {
             violation.real_test = machine.traces.compare([subscript, Trace::NONE], distance);
         }
     }
 
     /// Invents the data, so that the run can show further violations. An element is undefined if no sizes avoid it.
     fn out_of_bounds(machine: &mut Machine<'p>, type_: Type, dimensions: &[Dimension]) -> Result<Rc<View>> {
-        let violation =
-            machine.world.execution.violations.last_mut().filter(|violation| violation.remedy.terms.is_empty());
-        if let Some(violation) = violation.filter(|_| dimensions.is_empty()) {
+        if dimensions.is_empty()
+            && let Some(violation) = machine.world.execution.violations.last_mut()
+            && violation.remedy.terms.is_empty()
+        {
             violation.is_tolerable = true;
             return machine.new_view(type_, &[]);
         }
@@ -212,10 +211,12 @@ impl<'p> World<'p> for Invention<'p> {
 
     fn ends_loop(machine: &mut Machine<'p>, iterations: u32, length: Option<i64>) -> bool {
         let site = machine.site();
-        let ends = machine.world.environment.max_iterations(site) == Some(iterations);
-        machine.world.execution.shortened_loop = machine.world.execution.shortened_loop.or(ends.then_some(site));
-        machine.world.execution.full_lengths.extend(length.filter(|_| ends));
-        ends
+        if machine.world.environment.max_iterations(site) != Some(iterations) {
+            return false;
+        }
+        machine.world.execution.shortened_loop.get_or_insert(site);
+        machine.world.execution.full_lengths.extend(length);
+        true
     }
 
     fn reverses_loop(machine: &mut Machine<'p>) -> bool {

@@ -56,12 +56,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             )
             .into());
         }
+
         let Some(Some(array)) = arguments.first() else { return self.not_modelled(name.to_uppercase()) };
         let (second, rank) = (arguments.get(1).and_then(Option::as_ref), array.shape().len());
         let dimension = named("dim")
             .map(|dimension| self.dimension_index(dimension, rank + usize::from(name == "spread")))
             .transpose()?;
         self.spend(array.elements().len())?;
+
         match (name, second, array.element(0)) {
             ("sum" | "product" | "maxval" | "minval" | "norm2", ..) => {
                 self.reduce(name, array, dimension, named("mask"), kind)
@@ -82,32 +84,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Ok(Operand::shaped(vec![array.shape()[1], array.shape()[0]], elements.collect(), array.type_()))
             }
             ("reshape", Some(shape), _) => self.reshape(array, shape, named("pad"), named("order")),
-            ("spread", ..) => {
-                let copies =
-                    named("ncopies").map_or(Ok(Integer::constant(0)), |copies| self.as_integer(&copies.element(0)))?;
-                let (mut shape, dimension) = (array.shape().to_vec(), dimension.unwrap_or(0));
-                shape.insert(dimension, Integer { value: copies.value.max(0), ..copies });
-                self.spend(count(&shape))?;
-                let (inner, block) = (count(&shape[..dimension]), count(&shape[..=dimension]));
-                let elements =
-                    (0..count(&shape)).map(|index| array.element(index % inner + inner * (index / block))).collect();
-                Ok(Operand::shaped(shape, elements, array.type_()))
-            }
+            ("spread", ..) => self.spread(array, dimension.unwrap_or(0), named("ncopies")),
             ("cshift" | "eoshift", Some(shift), _) if rank > 0 => {
                 self.shift(array, shift, (name == "eoshift").then(|| named("boundary")), dimension.unwrap_or(0))
             }
-            ("pack", Some(mask), _) => {
-                self.require_conformance(array.shape(), mask.shape())?;
-                let selected = self.selected(0..array.elements().len(), Some(mask))?;
-                let mut elements = Vec::from_iter(selected.into_iter().map(|position| array.element(position)));
-                elements
-                    .extend(named("vector").iter().flat_map(|vector| vector.elements()).skip(elements.len()).cloned());
-                Ok(Operand::shaped(
-                    vec![Integer { value: elements.len() as i64, form: Form::UNKNOWN }],
-                    elements,
-                    array.type_(),
-                ))
-            }
+            ("pack", Some(mask), _) => self.pack(array, mask, named("vector")),
             ("unpack", Some(mask), _) => {
                 let mut elements = Vec::from_iter(
                     (0..mask.elements().len()).filter_map(|position| Some(named("field")?.element(position))),
@@ -139,6 +120,30 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
+    fn spread(&mut self, array: &Operand, dimension: usize, copies: Option<&Operand>) -> Result<Operand> {
+        let copies = copies.map_or(Ok(Integer::constant(0)), |copies| self.as_integer(&copies.element(0)))?;
+        let mut shape = array.shape().to_vec();
+        shape.insert(dimension, Integer { value: copies.value.max(0), ..copies });
+        self.spend(count(&shape))?;
+
+        // Each block of the result repeats `inner` consecutive elements of the array.
+        let inner = count(&shape[..dimension]);
+        let block = count(&shape[..=dimension]);
+        let elements = (0..count(&shape)).map(|index| array.element(index % inner + inner * (index / block))).collect();
+        Ok(Operand::shaped(shape, elements, array.type_()))
+    }
+
+    fn pack(&mut self, array: &Operand, mask: &Operand, vector: Option<&Operand>) -> Result<Operand> {
+        self.require_conformance(array.shape(), mask.shape())?;
+        let selected = self.selected(0..array.elements().len(), Some(mask))?;
+        let mut elements = Vec::from_iter(selected.into_iter().map(|position| array.element(position)));
+        if let Some(vector) = vector {
+            elements.extend(vector.elements().iter().skip(elements.len()).cloned());
+        }
+        let length = Integer { value: elements.len() as i64, form: Form::UNKNOWN };
+        Ok(Operand::shaped(vec![length], elements, array.type_()))
+    }
+
     /// Returns the positions that a mask selects. The present statement then depends on the mask.
     fn selected(&mut self, positions: impl IntoIterator<Item = usize>, mask: Option<&Operand>) -> Result<Vec<usize>> {
         let Some(mask) = mask else { return Ok(positions.into_iter().collect()) };
@@ -148,11 +153,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.fault("a mask has an undefined element");
             };
             self.note_selector(trace);
-            selected.extend(holds.then_some(position));
+            if holds {
+                selected.push(position);
+            }
         }
         Ok(selected)
     }
 
+    /// Evaluates a reduction, such as SUM or ANY, in array element order. `kind` is that of the result of COUNT.
     fn reduce(
         &mut self,
         name: &str,
@@ -177,6 +185,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             _ => return self.not_modelled(format!("{} of this type", name.to_uppercase())),
         };
+
         let mut results = Vec::new();
         for line in lines.positions {
             let mut result = Value::from(start.clone());
@@ -194,6 +203,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                         data: Data::Integer(total.plus(holds.into()), kind),
                         trace: self.join(result.trace, value.trace),
                     },
+                    // One true element decides ANY, and one false element decides ALL. The result depends on it alone.
                     (_, Data::Logical(holds), _) if *holds == (name == "any") => break,
                     (_, _, Data::Logical(holds)) if *holds == (name == "any") && name != "count" => value,
                     (_, _, Data::Logical(_)) => Value { trace: self.join(result.trace, value.trace), ..result },
@@ -206,6 +216,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if name == "norm2" { self.elemental_intrinsic("sqrt", &[Some(result)], None) } else { Ok(result) }
     }
 
+    /// Evaluates MAXLOC, MINLOC, or FINDLOC of the `wanted` value.
     fn locate(
         &mut self,
         name: &str,
@@ -238,13 +249,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 trace = self.join(trace, rival.trace);
                 let is_better = match name {
                     "findloc" => found.is_none() && order == Some(Ordering::Equal),
-                    _ => {
-                        found.is_none()
-                            || order == Some(if name == "maxloc" { Ordering::Greater } else { Ordering::Less })
-                    }
+                    "maxloc" => found.is_none() || order == Some(Ordering::Greater),
+                    _ => found.is_none() || order == Some(Ordering::Less),
                 };
-                found = if is_better { Some(position) } else { found };
+                if is_better {
+                    found = Some(position);
+                }
             }
+
+            // The position becomes subscripts from 1, which are 0 if nothing was found.
             for axis in (0..array.shape().len()).filter(|&axis| dimension.is_none_or(|dimension| dimension == axis)) {
                 let subscript = found.map_or(0, |position| {
                     position / count(&array.shape()[..axis]) % array.shape()[axis].value as usize + 1
@@ -277,6 +290,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if type_ == Type::Logical {
             return self.not_modelled(format!("{} of logicals", name.to_uppercase()));
         }
+
         let (shape, length, span) = ([rows, columns].concat(), inner.value as usize, self.operation_span);
         self.spend(count(&shape).saturating_mul(length + 1))?;
         let mut elements = Vec::new();
@@ -325,6 +339,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 format!("RESHAPE needs {} elements, but has {}", needed.value, given.value)
             })?;
         }
+
         let mut elements = vec![Value::from(Data::Undefined(source.type_())); count(&shape)];
         for index in 0..elements.len() {
             let (mut rest, mut position) = (index, 0);
@@ -335,7 +350,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let value = pad
                 .zip(index.checked_sub(source.elements().len()))
                 .map_or_else(|| source.element(index), |(pad, index)| pad.element(index));
-            elements.get_mut(position).into_iter().for_each(|element| *element = value.clone());
+            if let Some(element) = elements.get_mut(position) {
+                *element = value;
+            }
         }
         Ok(Operand::shaped(shape, elements, source.type_()))
     }
@@ -358,10 +375,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let (distance, length) = (self.as_integer(&shift.element(index))?.value, line.len() as i64);
             for (step, &position) in (0_i64..).zip(line) {
                 let from = step.saturating_add(distance);
-                elements[position] = match boundary.filter(|_| !(0..length).contains(&from)) {
-                    None => array.element(line[from.rem_euclid(length) as usize]),
-                    Some(Some(boundary)) => boundary.element(index),
-                    Some(None) => self.convert(default.clone(), array.type_())?.into(),
+                let is_outside = !(0..length).contains(&from);
+                elements[position] = match boundary {
+                    Some(Some(boundary)) if is_outside => boundary.element(index),
+                    Some(None) if is_outside => self.convert(default.clone(), array.type_())?.into(),
+                    _ => array.element(line[from.rem_euclid(length) as usize]),
                 };
             }
         }

@@ -46,12 +46,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let Some(data) = data else {
                 return machine.not_modelled(format!("{} of these arguments", name.to_uppercase()));
             };
+
             let others = machine.join_all(values[1..].iter().map(|value| value.trace));
             let operands = [values[0].trace, others];
             Ok(match (name, values[0].data.type_(), data.type_().is_floating()) {
                 (_, Type::Real(_) | Type::Complex(_), false) => {
                     Value { data, trace: machine.traces.discretise(operands) }
                 }
+                // These may hide a change of an argument, as `aint(x)` and `real(z)` do, so their slopes are 0.
                 ("aint" | "anint" | "dim" | "mod" | "modulo", ..) | (_, Type::Complex(_), _) => {
                     machine.computed(data, operands, [0.0; 2], machine.operation_span)
                 }
@@ -109,6 +111,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 trace: self.join(first.trace, second.trace),
             });
         }
+
         self.comparison([first, second], false);
         let order = if matches!(one, Data::Undefined(_)) { Some(Ordering::Equal) } else { self.order(first, second)? };
         Ok(match order {
@@ -134,14 +137,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             "int" => Type::Integer(kind.unwrap_or(4)),
             "cmplx" if arguments.len() == 1 => Type::Complex(kind.unwrap_or(4)),
             "cmplx" | "complex" | "dprod" => {
-                let widest = if name == "dprod"
-                    || name == "complex" && arguments.iter().any(|part| part.type_() == Type::Real(8))
-                {
-                    8
-                } else {
-                    4
-                };
-                let kind = kind.unwrap_or(widest);
+                let has_double_part = arguments.iter().any(|part| part.type_() == Type::Real(8));
+                let is_double = name == "dprod" || name == "complex" && has_double_part;
+                let kind = kind.unwrap_or(if is_double { 8 } else { 4 });
                 let (Data::Real(x, _), Data::Real(y, _)) =
                     (self.convert(first, Type::Real(kind))?, self.convert(arguments[1].clone(), Type::Real(kind))?)
                 else {
@@ -178,6 +176,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let fields = if matches!(name, "iand" | "ior" | "ieor") { &integers[..] } else { &integers[..1] };
             fields.iter().for_each(|&field| W::observe(self, Event::BitField(field)));
         }
+
         let value = match (name, &values[..]) {
             ("char" | "achar", &[code]) => return Some(Data::Text([code as u8].into())),
             ("btest", &[value, position]) => {
@@ -194,6 +193,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {
             self.observe_tile_size(index, size);
         }
+
         let form = match integers[0].form {
             form if name == "abs" && values[0] >= 0 => form.approximate(),
             _ if integers.iter().all(|integer| integer.form == Form::CONSTANT) => Form::CONSTANT,
@@ -252,9 +252,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(super) fn mathematical_function(&mut self, name: &str, arguments: &[Number], kind: u8) -> Option<Number> {
         let floats: smallvec::SmallVec<[f64; 2]> = arguments.iter().map(|argument| argument.float).collect();
         let mut float = real_function(name, &floats, kind)?;
-        if let (&[x], true) = (&floats[..], float.is_nan()) {
+        if let [x] = floats[..]
+            && float.is_nan()
+        {
+            // `-x` is in the domain of SQRT and LOG, and `1/x` in that of ASIN and ACOS.
             let mut mirrored = [-x, 1.0 / x, -1.0 / x].into_iter().filter_map(|x| real_function(name, &[x], kind));
-            float = mirrored.find(|value| !value.is_nan()).filter(|_| W::mirrors(self, arguments[0])).unwrap_or(float);
+            if let Some(value) = mirrored.find(|value| !value.is_nan()) {
+                let is_mirrored = W::mirrors(self, arguments[0]);
+                if is_mirrored {
+                    float = value;
+                }
+            }
         }
         Some(Number { float, exact: function_value(name, arguments) })
     }

@@ -4,7 +4,7 @@ mod arrays;
 mod elemental;
 
 use camfort_source::Span;
-use camfort_syntax::intrinsics::{self, IntrinsicClass, largest_integer};
+use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, largest_integer};
 
 use super::calls::{Actual, Callee};
 use super::memory::{Slot, Status, Storage};
@@ -30,33 +30,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         else {
             return self.call_impure_intrinsic(name, actuals, is_function);
         };
-        let mut arguments = vec![None; row.arguments.len().max(actuals.len())];
-        for (index, actual) in actuals.into_iter().enumerate() {
-            let mut position = actual.keyword.and_then(|keyword| row.position(keyword)).unwrap_or(index);
-            // In `sum(a, mask)`, the mask stands in the place of DIM.
-            let is_mask = matches!(self.describe(&actual.referent), Some((Type::Logical, _)));
-            if is_mask && row.position("dim") == Some(position) {
-                position = row.position("mask").unwrap_or(position);
-            }
-            arguments[position] =
-                Some(actual.referent).filter(|referent| row.name == "present" || self.is_present(referent));
-        }
+
+        let mut arguments = self.intrinsic_arguments(row, actuals);
         if row.arguments.iter().zip(&arguments).any(|(dummy, argument)| !dummy.is_optional && argument.is_none()) {
             return self.fault(format!("an argument of {} is missing", name.to_uppercase()));
         }
-        let kind = match row.position("kind").and_then(|position| arguments[position].take()) {
-            Some(kind) => {
-                let kind = self.value_of(kind)?.element(0);
-                let kind = self.as_integer(&kind)?;
-                let kind = if kind.form.has_terms() { 8 } else { kind.value };
-                Some(if matches!(kind, 1 | 2 | 4 | 8) {
-                    kind as u8
-                } else {
-                    return self.not_modelled(format!("the kind {kind}"));
-                })
-            }
-            None => (name == "dcmplx").then_some(8),
+        let kind_argument = row.position("kind").and_then(|position| arguments[position].take());
+        let kind = match kind_argument {
+            Some(argument) => Some(self.requested_kind(argument)?),
+            None if name == "dcmplx" => Some(8),
+            None => None,
         };
+
         if row.name == "null" {
             return self
                 .add_slot(Slot::empty(Type::Unknown, 0, Storage::Pointer))
@@ -89,6 +74,35 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(Some(Referent::Value(value)))
     }
 
+    /// Returns the actual arguments in the order of the dummy arguments. An absent one is `None`, except for PRESENT.
+    fn intrinsic_arguments(&self, row: &Intrinsic, actuals: Vec<Actual<'p>>) -> Vec<Option<Referent<'p>>> {
+        let mut arguments = vec![None; row.arguments.len().max(actuals.len())];
+        for (index, actual) in actuals.into_iter().enumerate() {
+            let mut position = actual.keyword.and_then(|keyword| row.position(keyword)).unwrap_or(index);
+            // In `sum(a, mask)`, the mask stands in the place of DIM.
+            let is_mask = matches!(self.describe(&actual.referent), Some((Type::Logical, _)));
+            if is_mask && row.position("dim") == Some(position) {
+                position = row.position("mask").unwrap_or(position);
+            }
+            let is_passed = row.name == "present" || self.is_present(&actual.referent);
+            arguments[position] = is_passed.then_some(actual.referent);
+        }
+        arguments
+    }
+
+    /// Evaluates a KIND argument. An invented one, such as an undeclared `wp` in `real(i, wp)`, counts as 8.
+    fn requested_kind(&mut self, argument: Referent<'p>) -> Result<u8> {
+        let value = self.value_of(argument)?.element(0);
+        let kind = self.as_integer(&value)?;
+        if kind.form.has_terms() {
+            return Ok(8);
+        }
+        match kind.value {
+            1 | 2 | 4 | 8 => Ok(kind.value as u8),
+            other => self.not_modelled(format!("the kind {other}")),
+        }
+    }
+
     fn call_impure_intrinsic(
         &mut self,
         name: &str,
@@ -101,8 +115,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 let (&Referent::Whole(from), &Referent::Whole(to)) = (&from.referent, &to.referent) else {
                     return self.not_modelled("this MOVE_ALLOC");
                 };
-                let Slot { view, allocation, .. } = self.memory.slots[from].clone();
-                self.associate(to, view.filter(|_| allocation.holds), allocation.trace);
+                let moved = &self.memory.slots[from];
+                self.associate(to, moved.allocated_view().cloned(), moved.allocation.trace);
                 self.associate(from, None, Trace::NONE);
                 Ok(None)
             }
@@ -130,7 +144,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     fn query(&mut self, status: Status) -> Operand {
-        status.input.into_iter().for_each(|input| W::observe(self, Event::Query(input)));
+        if let Some(input) = status.input {
+            W::observe(self, Event::Query(input));
+        }
         Operand::Scalar(Value { data: Data::Logical(status.holds), trace: status.trace })
     }
 
@@ -148,7 +164,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             {
                 let is_null = matches!(target, Referent::Whole(target) if !self.memory.slots[target].allocation.holds);
                 let mut status = Status { holds: false, ..slot.allocation };
-                if let Some(pointee) = slot.view.filter(|_| slot.allocation.holds && !is_null) {
+                if let Some(pointee) = slot.allocated_view()
+                    && !is_null
+                {
                     let other = self.view_of(&target)?;
                     self.spend(pointee.length())?;
                     status.holds = pointee.length() == other.length()
@@ -195,6 +213,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             "size" | "shape" => self.shape(&view),
             _ => {
                 let bound = |axis: &super::memory::Dimension| match (name, axis.length()) {
+                    // An empty dimension has the bounds 1:0, whatever its declaration.
                     (_, 0) => Integer::constant((name == "lbound").into()),
                     ("lbound", _) => axis.lower,
                     _ => axis.upper,

@@ -1,0 +1,194 @@
+//! Associates dummy arguments with their actual arguments (Fortran 2023, 15.5.2).
+
+use std::rc::Rc;
+
+use camfort_syntax::{DimensionSpec, Intent};
+
+use super::memory::{Dimension, Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
+use super::references::Referent;
+use super::{Machine, Result, World};
+use crate::program::{Declaration, Entity, TypeKey};
+use crate::trace::Trace;
+use crate::value::{Integer, Type};
+
+impl<'p, W: World<'p>> Machine<'p, W> {
+    /// Associates a dummy argument with its actual argument, which is `None` if it was omitted.
+    pub(crate) fn bind_argument(
+        &mut self,
+        dummy: Entity<'p>,
+        declaration: &Declaration<'p>,
+        actual: Option<Referent<'p>>,
+    ) -> Result<SlotId> {
+        let (symbol, mut slot) = (dummy.symbol(), self.entity_slot(dummy, declaration)?);
+        let given =
+            if let Some(Referent::Whole(id)) = actual { Some((id, self.memory.slots[id].clone())) } else { None };
+        let view = match (actual, given) {
+            (None, _) => return self.add_slot(Slot { presence: Status::known(false), ..slot }),
+            (Some(Referent::Procedure(callee)), _) => {
+                return self.add_slot(Slot { procedure: Some(callee), allocation: Status::known(true), ..slot });
+            }
+            (_, Some((id, given))) if slot.storage != Storage::Fixed && given.storage != Storage::Fixed => {
+                if !given.allocation.holds && !symbol.is_pointer && !symbol.is_allocatable {
+                    return self.add_slot(Slot { presence: given.allocation, ..given });
+                }
+                if symbol.intent == Some(Intent::Out) && slot.storage == Storage::Allocatable && given.presence.holds {
+                    self.associate(id, None, Trace::NONE);
+                }
+                return Ok(id);
+            }
+            (Some(referent), Some((_, given))) if symbol.is_optional => {
+                // A variable that is not allocated counts as an absent argument.
+                slot.presence = if given.presence.holds && given.storage != Storage::Fixed {
+                    given.allocation
+                } else {
+                    given.presence
+                };
+                match given.view {
+                    _ if slot.presence.holds => self.view_of(&referent)?,
+                    Some(view) if slot.presence.input.is_some() => view,
+                    _ => return self.add_slot(slot),
+                }
+            }
+            (Some(referent), _) => self.named_view(&referent, dummy.name())?,
+        };
+
+        let mut view = self.associated_view(dummy, declaration, &slot, &view)?;
+        if symbol.is_value {
+            let (value, copy) = (self.load_all(&view)?, self.new_view(view.type_, &view.bounds())?);
+            self.initialise_all(&copy, &value)?;
+            view = copy;
+        }
+        if let (Some(Intent::Out), Type::Derived(key), true) = (symbol.intent, view.type_, slot.presence.holds) {
+            self.reset_objects(&view, key)?;
+        }
+        slot.allocation = Status { trace: self.context(), ..Status::known(true) };
+        self.add_slot(Slot { view: Some(view), ..slot })
+    }
+
+    /// Gives the components of INTENT(OUT) objects their default values, and deallocates the allocatable ones.
+    pub(crate) fn reset_objects(&mut self, view: &View, key: TypeKey) -> Result<()> {
+        let (type_, fresh) = (self.record_type(key)?, self.new_record(key)?);
+        for (position, component) in type_.components.iter().enumerate() {
+            let default = self.component(fresh, position)?;
+            for index in 0..view.length() {
+                let slot = self.component_of_element(view, index, position)?;
+                let Slot { storage, declared_type, view: component_view, .. } = self.memory.slots[slot].clone();
+                match (storage, declared_type, component_view) {
+                    // The standard makes such a pointer undefined, but compilers keep it and programs rely on that.
+                    (Storage::Pointer, ..) if !component.declaration.is_nullified => {}
+                    (Storage::Allocatable | Storage::Pointer, ..) => self.associate(slot, None, Trace::NONE),
+                    _ if component.declaration.is_initialised() => {
+                        self.assign_referent(Referent::Whole(slot), Referent::Whole(default))?
+                    }
+                    (_, Type::Derived(inner), Some(component_view)) => {
+                        self.nested(|machine| machine.reset_objects(&component_view, inner))?
+                    }
+                    _ => {}
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the cells of an actual argument with the type and bounds of its dummy argument.
+    fn associated_view(
+        &mut self,
+        dummy: Entity<'p>,
+        declaration: &Declaration<'p>,
+        slot: &Slot<'p>,
+        actual: &Rc<View>,
+    ) -> Result<Rc<View>> {
+        let mut view = View::clone(actual);
+        match (slot.declared_type, actual.type_) {
+            (Type::Character(UNKNOWN_LENGTH), Type::Character(_)) | (Type::Unknown, _) => {}
+            (Type::Derived(_), Type::Derived(_)) if slot.is_polymorphic => {}
+            (Type::Derived(_), Type::Derived(_)) => view.type_ = slot.declared_type,
+            (Type::Character(length), Type::Character(given)) if length < given && slot.rank == 0 => {
+                (view.type_, view.substring) = (slot.declared_type, actual.substring.or(Some((0, given))));
+            }
+            (declared, given) if declared == given || actual.length() == 0 => {}
+            _ => {
+                return self
+                    .not_modelled(format!("an argument of another type than the dummy argument '{}'", dummy.name()));
+            }
+        }
+
+        let (declared, one) = (self.declared_bounds(declaration)?, Integer::constant(1));
+        let Some(last) = declaration.shape.and_then(|shape| shape.dimensions.last()) else {
+            let scalar = if actual.dimensions.is_empty() { view } else { view.element(0) };
+            return Ok(Rc::new(View { parent: None, ..scalar }));
+        };
+        if let DimensionSpec::Colon(_) = last {
+            if declared.len() != actual.dimensions.len() {
+                return self.fault(format!("the argument for '{}' has another rank", dummy.name()));
+            }
+            // A pointer or an allocatable array keeps its bounds. An assumed shape, `a(0:)`, keeps only its extents.
+            if slot.storage != Storage::Fixed {
+                return Ok(Rc::new(view));
+            }
+            for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(declared) {
+                let (lower, extent) = (lower.unwrap_or(one), self.forms.extent(dimension.lower, dimension.upper));
+                *dimension = Dimension { lower, upper: self.upper_bound(lower, extent), ..*dimension };
+            }
+            return Ok(Rc::new(view));
+        }
+
+        // Any other array is a sequence of elements, which `call f(a(3))` starts within the actual array.
+        let sequence = if actual.dimensions.is_empty() { self.rest_of_array(&view) } else { Rc::new(view) };
+        let size = self.size(&sequence);
+        let bounds = Vec::from_iter(
+            declared.into_iter().map(|(lower, upper)| (lower.unwrap_or(one), upper.or(lower).unwrap_or(one))),
+        );
+        let mut view = View {
+            list: sequence.list.clone(),
+            substring: sequence.substring,
+            ..View::contiguous(sequence.offset, sequence.type_, &bounds)
+        };
+        if !sequence.is_contiguous() {
+            self.spend(sequence.length())?;
+            (view.list, view.offset) = (Some((0..sequence.length()).map(|index| sequence.address(index)).collect()), 0);
+        }
+        self.fit_to_argument(dummy, last, view, actual, size)
+    }
+
+    /// Checks that the `view` of a dummy array fits into the `size` elements that its actual argument supplies, or else
+    /// ends its `last` dimension with those elements.
+    fn fit_to_argument(
+        &mut self,
+        dummy: Entity<'p>,
+        last: &DimensionSpec,
+        mut view: View,
+        actual: &View,
+        size: Integer,
+    ) -> Result<Rc<View>> {
+        let needed = self.size(&view);
+        let rank = view.dimensions.len();
+        // Old code declares `a(1)` and means `a(*)`.
+        let is_placeholder = dummy.symbol().is_placeholder_bound(rank - 1);
+        let is_assumed_size =
+            matches!(last, DimensionSpec::Star(_)) || is_placeholder && (W::CHECKS_ARGUMENT_SIZES || rank == 1);
+        if !is_assumed_size && needed.value <= size.value {
+            return Ok(Rc::new(view));
+        }
+
+        if !is_assumed_size && W::CHECKS_ARGUMENT_SIZES {
+            // The extents give linear constraints, whereas their products do not.
+            let is_alike = view.dimensions.len() == actual.dimensions.len();
+            let sizes = if is_alike {
+                self.shape(&view).into_iter().zip(self.shape(actual)).collect()
+            } else {
+                vec![(needed, size)]
+            };
+            for (required, given) in sizes {
+                self.require_order(required, given, || {
+                    format!("'{}' needs {} elements, but its argument has {}", dummy.name(), needed.value, size.value)
+                })?;
+            }
+        } else if let Some(dimension) = view.dimensions.last_mut() {
+            let extent = (size.value.max(0) as u64).div_ceil(dimension.stride.max(1) as u64);
+            dimension.upper = dimension.lower.plus(extent as i64 - 1);
+            view.assumed_size = Some(size);
+        }
+        Ok(Rc::new(view))
+    }
+}
