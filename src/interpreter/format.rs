@@ -67,7 +67,8 @@ fn decimal(value: f64, digits: usize) -> (String, i32) {
 
 /// Formats a number with an exponent, with one digit before the point or else with a zero there.
 fn scientific(value: f64, digits: usize, has_leading_digit: bool, exponent_digits: Option<usize>) -> String {
-    let ((mantissa, exponent), sign) = (decimal(value, digits), if value.is_sign_negative() { "-" } else { "" });
+    let (mantissa, exponent) = decimal(value, digits);
+    let sign = if value.is_sign_negative() { "-" } else { "" };
     let (mantissa, exponent) = if has_leading_digit {
         (format!("{}.{}", &mantissa[..1], &mantissa[1..]), exponent)
     } else {
@@ -158,7 +159,8 @@ impl Writer {
 
 /// Formats one item. Returns `None` if the edit descriptor is not supported for it.
 fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
-    let (width, digits) = (edit.width.map(|width| width as usize), edit.digits as usize);
+    let width = edit.width.map(|width| width as usize);
+    let digits = edit.digits as usize;
     if width.unwrap_or(0).max(digits).max(edit.exponent_digits.unwrap_or(0) as usize) > 1000 {
         return None;
     }
@@ -185,8 +187,8 @@ fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
         (b'f' | b'e' | b'd', Data::Real(number, _)) if !number.float.is_finite() => not_finite(number.float).to_owned(),
         (b'f', Data::Real(number, _)) => format!("{:.digits$}{}", number.float, if digits == 0 { "." } else { "" }),
         (b'e' | b'd', Data::Real(number, _)) if width.is_some() && matches!(edit.variant, None | Some(b's')) => {
-            let (is_scientific, exponent_digits) =
-                (edit.variant.is_some(), edit.exponent_digits.map(|digits| digits as usize));
+            let is_scientific = edit.variant.is_some();
+            let exponent_digits = edit.exponent_digits.map(|digits| digits as usize);
             let text = scientific(number.float, digits + usize::from(is_scientific), is_scientific, exponent_digits);
             if edit.letter == b'd' { text.replace('E', "D") } else { text }
         }

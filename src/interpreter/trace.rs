@@ -150,7 +150,8 @@ impl Traces {
 
     /// Returns the first `limit` comparisons of reals that depend on the values of the steps that `is_source` accepts.
     pub fn dependent_comparisons(&self, is_source: &dyn Fn(&Step) -> bool, limit: usize) -> Vec<Trace> {
-        let (mut depends, mut comparisons) = (vec![false; self.nodes.len()], Vec::new());
+        let mut depends = vec![false; self.nodes.len()];
+        let mut comparisons = Vec::new();
         for (index, (step, operands)) in self.nodes.iter().enumerate().skip(1) {
             // The second operand of a statement holds its branches and subscripts, and not its value.
             let count = if step.site().is_some() { 1 } else { 2 };

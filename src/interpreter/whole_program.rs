@@ -53,8 +53,8 @@ pub fn initial_values<'p>(
         Holder::Variable(entity) => entity.owner()?,
         Holder::Type(type_) => type_.owner(),
     };
-    let (mut machine, mut values) =
-        (Machine::new(program, owner, Console::default(), Traces::default(), BUDGET), Vec::new());
+    let mut machine = Machine::new(program, owner, Console::default(), Traces::default(), BUDGET);
+    let mut values = Vec::new();
     let result = match holder {
         Holder::Variable(entity) => {
             machine.static_slot(entity).and_then(|slot| machine.add_values(slot, components, &mut values))
@@ -83,7 +83,8 @@ impl<'p> Machine<'p, Console> {
     /// Executes a statement of a whole program, which may only write to standard output or to a string.
     fn print(&mut self, statement: &'p InputOutput) -> Result<()> {
         let (unit, is_internal) = self.unit_of(&self.specifiers(statement))?;
-        let (mut format, mut advances) = (None, true);
+        let mut format = None;
+        let mut advances = true;
         for (keyword, value) in self.specifiers(statement) {
             match keyword {
                 "unit" => {}

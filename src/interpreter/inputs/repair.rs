@@ -57,7 +57,9 @@ impl Adjustments {
 impl Traces {
     /// Returns the repairs that may each change the outcome of a condition, the most promising first.
     pub fn repairs(&self, condition: Trace) -> Vec<Repair> {
-        let (mut queue, mut next, mut repairs) = (vec![condition], 0, Vec::new());
+        let mut queue = vec![condition];
+        let mut next = 0;
+        let mut repairs = Vec::new();
         while next < queue.len().min(MAX_NODES) && repairs.len() < MAX_CHOICES * MAX_CHOICES {
             match *self.node(queue[next]) {
                 (Step::Comparison(change), operands) => repairs.extend(self.newton_steps(operands, change)),
@@ -74,7 +76,8 @@ impl Traces {
 
     /// Returns the repairs that change the difference of two values by `change`.
     fn newton_steps(&self, [left, right]: [Trace; 2], change: f64) -> Vec<Repair> {
-        let (mut pending, mut variables) = (BTreeMap::from([(left, 1.0)]), BTreeMap::<u64, Vec<(Sample, f64)>>::new());
+        let mut variables = BTreeMap::<u64, Vec<(Sample, f64)>>::new();
+        let mut pending = BTreeMap::from([(left, 1.0)]);
         *pending.entry(right).or_default() -= 1.0;
         // The newest node comes first, so all its uses have been added to its derivative.
         for _ in 0..MAX_NODES {
@@ -111,8 +114,8 @@ fn newton_step(samples: &[(Sample, f64)], change: f64) -> Option<(f64, Repair)> 
         samples.iter().map(|(sample, derivative)| term(sample, *derivative)).sum::<f64>()
     };
     let &(sample, largest) = samples.iter().max_by(|one, other| one.1.abs().total_cmp(&other.1.abs()))?;
-    let (total, unchanged) =
-        (sum(&|_, derivative| derivative), Repair { variable: sample.variable, factor: 1.0, shift: 0.0, slope: 0.0 });
+    let total = sum(&|_, derivative| derivative);
+    let unchanged = Repair { variable: sample.variable, factor: 1.0, shift: 0.0, slope: 0.0 };
 
     let repair = if total.abs() < 0.1 * largest.abs() {
         // The comparison is one of neighbours, so the array must ascend or descend everywhere.

@@ -65,7 +65,8 @@ impl Role {
     }
 
     pub(super) fn settle(&mut self) {
-        (self.settled_class, self.settled_strings) = (self.class(), self.strings.len());
+        self.settled_class = self.class();
+        self.settled_strings = self.strings.len();
     }
 
     pub(super) fn is_unsettled(&self) -> bool {
@@ -84,7 +85,8 @@ impl Inputs {
 
     /// Returns the value that an input has unless a constraint moves it.
     pub(super) fn usual_value(&self, id: InputId) -> i64 {
-        let (input, seed) = (&self.table[id], self.scenario.seed);
+        let input = &self.table[id];
+        let seed = self.scenario.seed;
         let role = self.roles.get(&input.variable);
         let chosen = self.scenario.pinned.get(&id).or_else(|| self.scenario.uniform.get(&input.variable));
         match (self.scenario.stress, chosen) {
@@ -129,7 +131,8 @@ impl Inputs {
     /// Returns the value of an integer that is neither a size nor compared with constants. It varies as the reals do.
     fn plain_integer(&self, key: u64, moduli: &[(i64, i64)]) -> i64 {
         let hash = mix(self.scenario.real_seed, key);
-        let (small, choice) = ((hash % 5) as i64 + 1, (hash >> 32) as usize);
+        let small = (hash % 5) as i64 + 1;
+        let choice = (hash >> 32) as usize;
         match (self.scenario.reals, moduli.get(choice % moduli.len().max(1))) {
             _ if self.scenario.stress == Some(Stress::LargeValues) => LARGE_INTEGER + (hash >> 40) as i64,
             (Reals::Signed, _) => 1 - small,
@@ -226,7 +229,8 @@ impl Inputs {
         let coefficient =
             |terms: &[(InputId, i64)], input| terms.iter().find(|term| term.0 == input).map_or(0, |term| term.1);
         for &(input, _) in lower.iter().chain(upper) {
-            let (below, above) = (coefficient(lower, input).signum(), coefficient(upper, input).signum());
+            let below = coefficient(lower, input).signum();
+            let above = coefficient(upper, input).signum();
             let role = self.role(input);
             // The input only shifts the range, as `k` does in `a(k+1:k+3)`.
             if below == above {
@@ -255,7 +259,8 @@ impl Inputs {
 
     /// Records that an input is a subscript.
     pub(crate) fn observe_subscript(&mut self, input: InputId) {
-        let (rank, is_scalar) = (self.subscript_count, !self.table[input].is_element);
+        let rank = self.subscript_count;
+        let is_scalar = !self.table[input].is_element;
         let role = self.role(input);
         if role.subscript_rank.is_none() && !role.is_in_range {
             role.subscript_rank = Some(rank);

@@ -102,8 +102,10 @@ impl Scenario {
     /// Invents a real. `variable` and `key` are hashes of the variable's name and of the element, and `constants`
     /// are the thresholds of the code.
     pub(crate) fn real(&self, variable: u64, key: u64, element: &Element, constants: &[Number]) -> Number {
-        let (hash, is_array) = (mix(self.real_seed, key), !element.subscripts.is_empty());
-        let (unit, choice) = ((hash >> 11) as f64 / (1_u64 << 53) as f64, mix(hash, 0) as usize);
+        let hash = mix(self.real_seed, key);
+        let is_array = !element.subscripts.is_empty();
+        let unit = (hash >> 11) as f64 / (1_u64 << 53) as f64;
+        let choice = mix(hash, 0) as usize;
         // Scalars are often divisors, such as a time step, so they are not made zero.
         Number::from_float(match self.reals {
             _ if element.origin == Origin::Random => (unit * 65536.0).floor() / 65536.0,

@@ -17,7 +17,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn associate(&mut self, id: SlotId, view: Option<Rc<View>>, origin: Trace) {
         let allocation = Status { trace: self.statement_trace(origin), ..Status::known(view.is_some()) };
         let slot = &mut self.memory.slots[id];
-        (slot.view, slot.procedure, slot.allocation, slot.is_reassociated) = (view, None, allocation, true);
+        slot.view = view;
+        slot.procedure = None;
+        slot.allocation = allocation;
+        slot.is_reassociated = true;
     }
 
     /// Returns the variable of an object, and the list after it, which holds bounds.
@@ -112,8 +115,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn deallocate(&mut self, objects: &'p [Reference], options: &'p Options) -> Result<()> {
         for object in objects {
             let (id, _) = self.object(object)?;
-            let (allocation, message) =
-                (self.memory.slots[id].allocation, "a variable is deallocated although it is not allocated");
+            let allocation = self.memory.slots[id].allocation;
+            let message = "a variable is deallocated although it is not allocated";
             if !allocation.holds && (allocation.input.is_none() || self.option(options, "stat").is_some()) {
                 return self.report_status(options, Some(message));
             }
@@ -132,7 +135,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn assign_pointer(&mut self, pointer: &'p Reference, target: &'p Expression) -> Result<()> {
-        let (target, (id, list)) = (self.refer_expression(target)?, self.object(pointer)?);
+        let target = self.refer_expression(target)?;
+        let (id, list) = self.object(pointer)?;
         self.point(id, target, list)
     }
 
@@ -164,7 +168,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         self.associate(id, view.map(Rc::new), status.map_or(Trace::NONE, |status| status.trace));
         let slot = &mut self.memory.slots[id];
         slot.allocation.holds = status.map_or(slot.allocation.holds || procedure.is_some(), |status| status.holds);
-        (slot.allocation.input, slot.procedure) = (status.and_then(|status| status.input), procedure);
+        slot.allocation.input = status.and_then(|status| status.input);
+        slot.procedure = procedure;
         Ok(())
     }
 
@@ -176,13 +181,15 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             // `p(0:) => a` keeps the shape.
             for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(bounds) {
                 let shift = self.forms.difference(dimension.lower, lower);
-                (dimension.lower, dimension.upper) = (lower, self.forms.difference(dimension.upper, shift));
+                dimension.lower = lower;
+                dimension.upper = self.forms.difference(dimension.upper, shift);
             }
             return Ok(());
         };
 
         // `p(1:n, 1:m) => a` takes the elements in array element order.
-        let (size, length) = (self.size(view), view.length());
+        let size = self.size(view);
+        let length = view.length();
         self.spend(length)?;
         let sequence = View::listed((0..length).map(|index| view.address(index)).collect(), view.type_, &[]);
         *view = View { list: sequence.list, substring: view.substring, ..View::contiguous(0, view.type_, &explicit) };

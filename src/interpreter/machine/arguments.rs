@@ -19,7 +19,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         declaration: &Declaration<'p>,
         actual: Option<Referent<'p>>,
     ) -> Result<SlotId> {
-        let (symbol, mut slot) = (dummy.symbol(), self.entity_slot(dummy, declaration)?);
+        let symbol = dummy.symbol();
+        let mut slot = self.entity_slot(dummy, declaration)?;
         let given =
             if let Some(Referent::Whole(id)) = actual { Some((id, self.memory.slots[id].clone())) } else { None };
         let view = match (actual, given) {
@@ -54,7 +55,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
         let mut view = self.associated_view(dummy, declaration, &slot, &view)?;
         if symbol.is_value {
-            let (value, copy) = (self.load_all(&view)?, self.new_view(view.type_, &view.bounds())?);
+            let value = self.load_all(&view)?;
+            let copy = self.new_view(view.type_, &view.bounds())?;
             self.initialise_all(&copy, &value)?;
             view = copy;
         }
@@ -67,7 +69,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Gives the components of INTENT(OUT) objects their default values, and deallocates the allocatable ones.
     pub(crate) fn reset_objects(&mut self, view: &View, key: TypeKey) -> Result<()> {
-        let (type_, fresh) = (self.record_type(key)?, self.new_record(key)?);
+        let type_ = self.record_type(key)?;
+        let fresh = self.new_record(key)?;
         for (position, component) in type_.components.iter().enumerate() {
             let default = self.component(fresh, position)?;
             for index in 0..view.length() {
@@ -104,7 +107,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Type::Derived(_), Type::Derived(_)) if slot.is_polymorphic => {}
             (Type::Derived(_), Type::Derived(_)) => view.type_ = slot.declared_type,
             (Type::Character(length), Type::Character(given)) if length < given && slot.rank == 0 => {
-                (view.type_, view.substring) = (slot.declared_type, actual.substring.or(Some((0, given))));
+                view.type_ = slot.declared_type;
+                view.substring = actual.substring.or(Some((0, given)));
             }
             (declared, given) if declared == given || actual.length() == 0 => {}
             _ => {
@@ -113,7 +117,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
         }
 
-        let (declared, one) = (self.declared_bounds(declaration)?, Integer::constant(1));
+        let declared = self.declared_bounds(declaration)?;
+        let one = Integer::constant(1);
         let Some(last) = declaration.shape.and_then(|shape| shape.dimensions.last()) else {
             let scalar = if actual.dimensions.is_empty() { view } else { view.element(0) };
             return Ok(Rc::new(View { parent: None, ..scalar }));
@@ -127,7 +132,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return Ok(Rc::new(view));
             }
             for (dimension, (lower, _)) in view.dimensions.iter_mut().zip(declared) {
-                let (lower, extent) = (lower.unwrap_or(one), self.forms.extent(dimension.lower, dimension.upper));
+                let lower = lower.unwrap_or(one);
+                let extent = self.forms.extent(dimension.lower, dimension.upper);
                 *dimension = Dimension { lower, upper: self.upper_bound(lower, extent), ..*dimension };
             }
             return Ok(Rc::new(view));
@@ -146,7 +152,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         };
         if !sequence.is_contiguous() {
             self.spend(sequence.length())?;
-            (view.list, view.offset) = (Some((0..sequence.length()).map(|index| sequence.address(index)).collect()), 0);
+            view.list = Some((0..sequence.length()).map(|index| sequence.address(index)).collect());
+            view.offset = 0;
         }
         self.fit_to_argument(dummy, last, view, actual, size)
     }

@@ -7,7 +7,7 @@ use camfort_syntax::*;
 
 use super::calls::Actual;
 use super::loops::Indices;
-use super::memory::{SlotId, Storage, UNKNOWN_LENGTH, View, bounds_from_one};
+use super::memory::{SlotId, Storage, View, bounds_from_one};
 use super::references::Referent;
 use super::world::Event;
 use super::{Machine, Result, World};
@@ -157,8 +157,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match kind {
             _ if W::omits(self) => Ok(*self.file.extent(id).end()),
             StatementKind::Assignment { target, value } => {
-                let (value, target) = (self.evaluate(value)?, self.refer(&target.parts)?);
-                let (value, view) = (self.detach(value)?, self.view_of(&target)?);
+                let value = self.evaluate(value)?;
+                let target = self.refer(&target.parts)?;
+                let value = self.detach(value)?;
+                let view = self.view_of(&target)?;
                 self.store_all(&view, &value, mask).map(|()| id)
             }
             StatementKind::Where { mask: condition, action } => {
@@ -204,7 +206,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 for indices in outer {
                     self.selectors.clear();
                     self.set_indices(indices);
-                    let (value, target) = (self.evaluate(value)?, self.refer(&target.parts)?);
+                    let value = self.evaluate(value)?;
+                    let target = self.refer(&target.parts)?;
                     assignments.push((self.view_of(&target)?, self.detach(value)?, self.context()));
                 }
                 for (view, value, context) in assignments {

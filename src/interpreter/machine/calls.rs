@@ -112,10 +112,8 @@ impl<'p> Callee<'p> {
         }
         let dummies = self.interface.iter().flat_map(|(_, interface)| &interface.dummies).map(|dummy| {
             let attributes = dummy.attributes;
-            let (may_change, may_be_allocated) = (
-                !attributes.value && attributes.intent != Some(Intent::In),
-                attributes.allocatable || attributes.pointer,
-            );
+            let may_change = !attributes.value && attributes.intent != Some(Intent::In);
+            let may_be_allocated = attributes.allocatable || attributes.pointer;
             Dummy {
                 name: &dummy.name,
                 intent: attributes.intent,
@@ -331,14 +329,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         actuals: Vec<Actual<'p>>,
         is_function: bool,
     ) -> Result<Option<Referent<'p>>> {
-        let (mut views, mut shape, mut length) = (Vec::new(), Vec::new(), 0);
+        let mut views = Vec::new();
+        let mut shape = Vec::new();
+        let mut length = 0;
         for actual in &actuals {
             let view =
                 if self.is_present_array(&actual.referent) { Some(self.view_of(&actual.referent)?) } else { None };
             if let Some(view) = &view {
                 let argument_shape = self.shape(view);
                 self.require_conformance(&shape, &argument_shape)?;
-                (shape, length) = (argument_shape, view.length());
+                shape = argument_shape;
+                length = view.length();
             }
             views.push(view);
         }
@@ -372,7 +373,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         actuals: Vec<Actual<'p>>,
     ) -> Result<Option<Referent<'p>>> {
         let signature = self.program.signature(body);
-        let (dummies, mut arguments) = (signature.dummies(), FxHashMap::default());
+        let dummies = signature.dummies();
+        let mut arguments = FxHashMap::default();
         for (position, actual) in actuals.into_iter().enumerate() {
             let names = dummies.iter().map(|dummy| dummy.map_or("*", Entity::name));
             let dummy = dummy_index(actual.keyword, position, names).and_then(|index| *dummies.get(index)?);

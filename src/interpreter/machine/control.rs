@@ -43,7 +43,8 @@ pub(crate) enum Flow {
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn run_statements(&mut self, unit: ProgramUnit<'p>) -> Result<()> {
-        let (file, tree) = (unit.file, &*unit.file.tree);
+        let file = unit.file;
+        let tree = &*unit.file.tree;
         let end = tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last);
         let Some(mut next) = unit.statements().iter().copied().find(|&id| file.is_executable(id)) else {
             return Ok(());
@@ -100,10 +101,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let Some(flow) = W::replace_statement(self)? {
             return Ok(flow);
         }
-        let (open_count, control) = (open.len(), self.control);
+        let open_count = open.len();
+        let control = self.control;
         self.execute(id, &self.file.tree.statements[id].kind, open).or_else(|halt| {
             open.truncate(open_count);
-            (self.statement, self.control) = (id, control);
+            self.statement = id;
+            self.control = control;
             W::recover(self, halt)
         })
     }
@@ -133,7 +136,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns the statement after `finished`, which is the start of the next iteration if `finished` ends a loop.
     fn advance(&mut self, finished: StatementId, open: &mut Vec<OpenConstruct<'p>>) -> Result<StatementId> {
         while let Some(mut construct) = open.pop_if(|construct| construct.last == finished) {
-            (self.statement, self.control) = (construct.first, construct.inner_control);
+            self.statement = construct.first;
+            self.control = construct.inner_control;
             self.selectors.clear();
             let repeats = self.repeat(&mut construct)?;
             if repeats {
@@ -262,7 +266,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         action: &'p StatementKind,
         open: &mut Vec<OpenConstruct<'p>>,
     ) -> Result<Flow> {
-        let (outer, (holds, trace)) = (self.control, self.condition(condition)?);
+        let outer = self.control;
+        let (holds, trace) = self.condition(condition)?;
         self.control = self.decide(holds, trace);
         let flow = if holds { self.execute(id, action, open)? } else { Flow::After(id) };
         // The statements after a conditional jump depend on it, even if it was not taken.
@@ -321,7 +326,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         kind: &'p StatementKind,
         open: &mut Vec<OpenConstruct<'p>>,
     ) -> Result<Flow> {
-        let (construct, tree) = (self.open(id, open)?, &*self.file.tree);
+        let construct = self.open(id, open)?;
+        let tree = &*self.file.tree;
         let selector = match kind {
             StatementKind::SelectCase(selector) => Some(self.scalar(selector)?),
             StatementKind::SelectType(selector) => return self.choose_type_guard(construct, selector),
@@ -378,7 +384,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     fn choose_type_guard(&mut self, construct: &'p Construct, selector: &'p Selector) -> Result<Flow> {
-        let (tree, referent) = (&*self.file.tree, self.refer_expression(&selector.selector)?);
+        let tree = &*self.file.tree;
+        let referent = self.refer_expression(&selector.selector)?;
         let actual = self.view_of(&referent)?.type_;
         let ancestry = match actual {
             Type::Derived(key) => {
@@ -418,7 +425,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Binds an associate name in the block after a header.
     fn associate_name(&mut self, header: StatementId, name: Name, selector: &Referent<'p>) -> Result<()> {
-        let (view, names) = (self.view_of(selector)?, &self.file.names);
+        let view = self.view_of(selector)?;
+        let names = &self.file.names;
         let symbol = names.symbol_at(header + 1, name).filter(|&symbol| names.symbol(symbol).scope != self.scope());
         let Some(symbol) = symbol.filter(|&symbol| {
             matches!(names.symbol(symbol).kind, camfort_semantics::names::SymbolKind::AssociateName { .. })

@@ -202,8 +202,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     fn array_constructor(&mut self, type_spec: Option<&'p TypeSpec>, items: &'p [Expression]) -> Result<Operand> {
-        let (mut type_, mut elements) =
-            (type_spec.map(|type_spec| self.type_of_spec(type_spec, None)).transpose()?, Vec::new());
+        let mut type_ = type_spec.map(|type_spec| self.type_of_spec(type_spec, None)).transpose()?;
+        let mut elements = Vec::new();
         let mut length = Integer::constant(0);
         self.for_each_item(items, &mut |machine, item| {
             let operand = machine.evaluate(item)?;
@@ -222,7 +222,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if let [Expression { kind: ExpressionKind::ImpliedDo(implied), .. }] = items
             && implied.step.is_none()
         {
-            let (lower, upper) = (self.integer(&implied.lower)?, self.integer(&implied.upper)?);
+            let lower = self.integer(&implied.lower)?;
+            let upper = self.integer(&implied.upper)?;
             let count = self.forms.extent(lower, upper);
             length.form = if count.value == elements.len() as i64 { count.form } else { count.form.approximate() };
         }

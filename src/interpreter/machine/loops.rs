@@ -107,7 +107,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         upper: &'p Expression,
         step: Option<&'p Expression>,
     ) -> Result<Counter> {
-        let (first, limit) = (self.integer(lower)?, self.integer(upper)?);
+        let first = self.integer(lower)?;
+        let limit = self.integer(upper)?;
         let step = step.map_or(Ok(Integer::constant(1)), |step| self.integer(step))?;
         let (count, last) = self.iterations(first, limit, step, true)?;
         Ok(Counter { first, last, step: step.value, count: count.value, done: 0 })
@@ -231,7 +232,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         header: &'p ConcurrentHeader,
         outer: &[Indices],
     ) -> Result<(Hidden, Vec<Indices>)> {
-        let (mut hidden, mut all_indices) = (Hidden::new(), Vec::new());
+        let mut hidden = Hidden::new();
+        let mut all_indices = Vec::new();
         let variables = header
             .controls
             .iter()
@@ -286,8 +288,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 visit(self, item)?;
                 continue;
             };
-            let (counter, mut hidden) =
-                (self.counter(&implied.lower, &implied.upper, implied.step.as_ref())?, Hidden::new());
+            let counter = self.counter(&implied.lower, &implied.upper, implied.step.as_ref())?;
+            let mut hidden = Hidden::new();
             let (address, kind) = self.bind_index(implied.variable.name, &mut hidden)?;
             for index in counter {
                 self.spend(1)?;

@@ -62,7 +62,8 @@ pub(crate) struct View {
 impl View {
     /// Creates a view of consecutive positions.
     pub(crate) fn contiguous(offset: i64, type_: Type, bounds: &[(Integer, Integer)]) -> View {
-        let (mut dimensions, mut stride) = (Vec::new(), 1);
+        let mut dimensions = Vec::new();
+        let mut stride = 1;
         for &(lower, upper) in bounds {
             let dimension = Dimension { lower, upper, stride };
             stride = stride.saturating_mul(dimension.length());
@@ -243,7 +244,8 @@ impl Memory<'_> {
 
     /// Returns the addresses in a contiguous view whose cells have a value.
     pub(crate) fn filled_addresses(&self, view: &View) -> Vec<usize> {
-        let (start, length) = (view.offset as usize, view.length());
+        let start = view.offset as usize;
+        let length = view.length();
         let pages = (start / PAGE..(start + length).div_ceil(PAGE).min(self.pages.len()))
             .filter(|&page| self.pages[page].is_some());
         let addresses = pages.flat_map(|page| (page * PAGE).max(start)..((page + 1) * PAGE).min(start + length));

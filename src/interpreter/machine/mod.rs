@@ -186,17 +186,21 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let Machine { frame, file, statement, control, .. } = *self;
         let frame_count = self.frames.len();
         let callee_count = self.callees.len();
-        let (selectors, expects_integer) =
-            (std::mem::take(&mut self.selectors), std::mem::take(&mut self.expects_integer));
+        let selectors = std::mem::take(&mut self.selectors);
+        let expects_integer = std::mem::take(&mut self.expects_integer);
 
         self.depth += 1;
         let result = action(self);
         self.depth -= 1;
 
-        (self.frame, self.file, self.statement, self.control) = (frame, file, statement, control);
+        self.frame = frame;
+        self.file = file;
+        self.statement = statement;
+        self.control = control;
         self.frames.truncate(frame_count);
         self.callees.truncate(callee_count);
-        (self.selectors, self.expects_integer) = (selectors, expects_integer);
+        self.selectors = selectors;
+        self.expects_integer = expects_integer;
         result
     }
 
@@ -217,7 +221,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn enter(&mut self, frame: Frame<'p>) {
-        (self.frame, self.file) = (self.frames.len(), frame.file);
+        self.frame = self.frames.len();
+        self.file = frame.file;
         self.frames.push(frame);
     }
 
@@ -249,7 +254,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Adds a node for an execution of the present statement.
     pub(crate) fn statement_trace(&mut self, operand: Trace) -> Trace {
-        let (step, context) = (Step::Statement(self.site()), self.context());
+        let step = Step::Statement(self.site());
+        let context = self.context();
         self.traces.add(step, [operand, context])
     }
 

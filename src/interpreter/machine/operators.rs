@@ -56,7 +56,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         span: Span,
     ) -> Result<Operand> {
         let types = [self.operand_type(operator, right.type_()), self.operand_type(operator, left.type_())];
-        let (left, right) = (self.typed_operand(left, types[0])?, self.typed_operand(right, types[1])?);
+        let left = self.typed_operand(left, types[0])?;
+        let right = self.typed_operand(right, types[1])?;
         let is_numeric = |type_: Type| matches!(type_, Type::Integer(_) | Type::Real(_) | Type::Complex(_));
         if let (BinaryOperator::Defined(name), Type::Logical) = (operator, left.type_())
             && self.file.text(name) == "xor"
@@ -352,7 +353,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 fn reversing_change(left: f64, right: f64, is_equality: bool) -> f64 {
     /// The margin that takes all the usual inputs of an array across a threshold, if one of them is at it.
     const SPREAD: f64 = 1.5;
-    let (difference, smaller) = (left - right, left.abs().min(right.abs()));
+    let difference = left - right;
+    let smaller = left.abs().min(right.abs());
     let margin = SPREAD.min(0.5 * if smaller > 0.0 { smaller } else { difference.abs() });
     match difference {
         0.0 => 0.5_f64.max(0.01 * left.abs()),
@@ -400,12 +402,14 @@ fn complex_operation(
 fn complex_power(base: [Number; 2], exponent: i64, kind: u8) -> [Number; 2] {
     let one = [Number::from_float(1.0), Number::from_float(0.0)];
     let mut square = if exponent < 0 { complex_operation(Divide, one, base, kind) } else { base };
-    let (mut result, mut remaining) = (one, exponent.unsigned_abs());
+    let mut result = one;
+    let mut remaining = exponent.unsigned_abs();
     while remaining > 0 {
         if remaining % 2 == 1 {
             result = complex_operation(Multiply, result, square, kind);
         }
-        (square, remaining) = (complex_operation(Multiply, square, square, kind), remaining / 2);
+        square = complex_operation(Multiply, square, square, kind);
+        remaining /= 2;
     }
     result
 }

@@ -28,7 +28,8 @@ impl<'p> Passing<'p> {
     }
 
     fn arguments(self, callee: &Callee<'p>, object: &Referent<'p>, others: &[Actual<'p>]) -> Vec<Actual<'p>> {
-        let (mut actuals, object) = (others.to_vec(), Actual::positional(object.clone()));
+        let mut actuals = others.to_vec();
+        let object = Actual::positional(object.clone());
         match self {
             Passing::First => actuals.insert(0, object),
             Passing::Named(name) => {
@@ -50,7 +51,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         list: Option<&'p ArgumentList>,
         is_function: bool,
     ) -> Result<Option<Referent<'p>>> {
-        let (actuals, name, kind) = (self.actuals(list)?, entity.name(), &entity.symbol().kind);
+        let actuals = self.actuals(list)?;
+        let name = entity.name();
+        let kind = &entity.symbol().kind;
         let span = list.map_or(self.file.tree.statements[self.statement].span, |list| list.span);
         let is_overloaded = matches!(kind, SymbolKind::Generic { .. } | SymbolKind::DerivedType);
         if is_overloaded {
@@ -93,7 +96,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the specific procedure of a generic name that accepts these arguments.
     fn specific(&mut self, generic: &str, actuals: &[Actual<'p>]) -> Option<Callee<'p>> {
-        let (file, scope) = (self.file, self.scope());
+        let file = self.file;
+        let scope = self.scope();
         let specifics = file.names.specifics(&file.tree, scope, generic).procedures;
         let accepts = |machine: &mut Self, interface: Option<&'p ProcedureInterface>, elementally: bool| {
             interface.is_some_and(|interface| machine.accepts(file, interface, actuals, elementally))
@@ -186,10 +190,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             | (BaseType::Character, Type::Character(_))
             | (BaseType::Logical, Type::Logical) => true,
             (BaseType::Derived(id) | BaseType::Class(id), Type::Derived(key)) => {
-                let (name, count) = (
-                    file.names.derived_type(id).map(|table| table.name.as_str()),
-                    if matches!(declared.base, BaseType::Class(_)) { usize::MAX } else { 1 },
-                );
+                let name = file.names.derived_type(id).map(|table| table.name.as_str());
+                let count = if matches!(declared.base, BaseType::Class(_)) { usize::MAX } else { 1 };
                 self.record_type(key)
                     .is_ok_and(|type_| type_.ancestry.iter().take(count).any(|type_| Some(type_.name()) == name))
             }
@@ -227,7 +229,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 .declared_callee(type_, file.text(abstract_interface.or(binding.target).unwrap_or(binding.name).name));
             // A deferred binding has an interface but no body.
             if abstract_interface.is_some() {
-                (callee.name, callee.body) = (file.text(binding.name.name).into(), None);
+                callee.name = file.text(binding.name.name).into();
+                callee.body = None;
             }
             bindings.push((callee, Passing::new(attributes, file)));
         }
@@ -236,7 +239,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Returns the procedure that a name denotes beside the definition of a type.
     fn declared_callee(&mut self, type_: DerivedType<'p>, name: &'p str) -> Callee<'p> {
-        let (file, scope) = (type_.file, type_.owner().scope());
+        let file = type_.file;
+        let scope = type_.owner().scope();
         let callee = self.callee_in_scope(file, scope, name);
         self.with_interface(
             callee,
@@ -257,7 +261,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         list: Option<&'p ArgumentList>,
         is_function: bool,
     ) -> Result<Option<Referent<'p>>> {
-        let (view, others) = (self.view_of(object)?, self.actuals(list)?);
+        let view = self.view_of(object)?;
+        let others = self.actuals(list)?;
         let Type::Derived(key) = view.type_ else {
             if is_function
                 && !others.is_empty()

@@ -112,7 +112,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             machine.control = selectors;
             for position in 0..count {
                 machine.spend(1)?;
-                let (from, to) = (machine.component(source, position)?, machine.component(target, position)?);
+                let from = machine.component(source, position)?;
+                let to = machine.component(target, position)?;
                 let Slot { storage, allocation, .. } = machine.memory.slots[from];
                 match storage {
                     Storage::Pointer => machine.point(to, Referent::Whole(from), None)?,
@@ -150,7 +151,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Evaluates a structure constructor.
     pub(crate) fn construct(&mut self, key: TypeKey, actuals: Vec<super::calls::Actual<'p>>) -> Result<Referent<'p>> {
-        let (type_, record) = (self.record_type(key)?, self.new_record(key)?);
+        let type_ = self.record_type(key)?;
+        let record = self.new_record(key)?;
         for (index, actual) in actuals.into_iter().enumerate() {
             let position = actual.keyword.map_or(Some(index), |keyword| type_.positions.get(keyword).copied());
             let Some(position) = position.filter(|&position| position < type_.components.len()) else {

@@ -87,7 +87,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Evaluates the first name of a reference. A function takes its arguments from `lists`.
     fn refer_name(&mut self, name: Name, lists: &mut &'p [ArgumentList]) -> Result<Referent<'p>> {
-        let (file, text) = (self.file, self.file.text(name));
+        let file = self.file;
+        let text = self.file.text(name);
         let Some(id) = file.names.symbol_at(self.statement, name) else {
             return self.not_modelled(format!("the name '{text}'"));
         };
@@ -172,7 +173,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         subscripts: Option<&'p ArgumentList>,
     ) -> Result<Rc<View>> {
         self.spend(view.length())?;
-        let (mut addresses, mut element_type) = (Vec::new(), Type::Unknown);
+        let mut addresses = Vec::new();
+        let mut element_type = Type::Unknown;
         for index in 0..view.length() {
             let slot = self.component_of_element(view, index, position)?;
             let mut part = self.named_view(&Referent::Whole(slot), name)?;
@@ -261,7 +263,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         else {
             return self.not_modelled("an element of an array whose declaration is missing");
         };
-        let (one, end) = (Integer::constant(1), Integer::constant(length.into()));
+        let one = Integer::constant(1);
+        let end = Integer::constant(length.into());
         let lower = range.lower.as_ref().map_or(Ok(one), |lower| self.integer(lower))?;
         let upper = range.upper.as_ref().map_or(Ok(end), |upper| self.integer(upper))?;
         let message =
@@ -314,7 +317,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ArgumentValue::Section(range) => range,
             ArgumentValue::Expression(expression) => {
                 let operand = self.expecting_integer(|machine| machine.evaluate(expression))?;
-                let (mut indices, mut is_valid) = (Vec::new(), true);
+                let mut indices = Vec::new();
+                let mut is_valid = true;
                 for value in operand.elements() {
                     let index = self.as_integer(value)?;
                     W::observe(self, Event::Subscript(index));
@@ -357,7 +361,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ));
         }
 
-        let (mut offset, mut dimensions, mut vectors, mut is_valid) = (view.offset, Vec::new(), Vec::new(), true);
+        let mut offset = view.offset;
+        let mut dimensions = Vec::new();
+        let mut vectors = Vec::new();
+        let mut is_valid = true;
         for (position, (item, bounds)) in list.items.iter().zip(&view.dimensions).enumerate() {
             let (selection, is_in_bounds) = self.selection(view, position, item, name)?;
             is_valid &= is_in_bounds;

@@ -142,14 +142,16 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns a variable that occupies the first cells of another one of the same type.
     fn overlay(&mut self, declaration: &Declaration<'p>, storage: &View) -> Result<SlotId> {
         let view = View::contiguous(storage.offset, storage.type_, &self.explicit_bounds(declaration)?);
-        let (needed, given) = (self.size(&view), self.size(storage));
+        let needed = self.size(&view);
+        let given = self.size(storage);
         self.require_order(needed, given, || "a variable is larger than the storage that it shares".to_owned())?;
         self.add_slot(Slot::fixed(Rc::new(view)))
     }
 
     /// Returns the variable of a COMMON block at the position of `entity`.
     fn common_slot(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
-        let (file, block) = (entity.file, entity.common_block().unwrap_or_default());
+        let file = entity.file;
+        let block = entity.common_block().unwrap_or_default();
         let mut position = 0..0_i64;
         let statements = entity.owner().map_or(&[][..], |owner| owner.statements());
         let groups = statements.iter().filter_map(|&id| match &file.tree.statements[id].kind {
@@ -450,7 +452,8 @@ fn is_static(entity: Entity<'_>) -> bool {
 /// Returns the variable that holds the storage of a variable in an EQUIVALENCE statement. Returns `None` unless
 /// all variables of the set have one numeric type and no initial values, start together, and are in no other set.
 fn equivalence_owner(entity: Entity<'_>) -> Option<Entity<'_>> {
-    let (file, symbol) = (entity.file, entity.symbol());
+    let file = entity.file;
+    let symbol = entity.symbol();
     if !symbol.is_equivalenced {
         return None;
     }

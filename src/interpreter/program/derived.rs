@@ -72,7 +72,8 @@ impl<'p> DerivedType<'p> {
 
     /// Returns the functions of the generic interface that has the type's name.
     pub(crate) fn constructors(self) -> Vec<&'p str> {
-        let (file, tree) = (self.file, &*self.file.tree);
+        let file = self.file;
+        let tree = &*self.file.tree;
         let mut names = Vec::new();
         for &id in self.owner().statements() {
             let header = tree.constructs_around(id).next().map(|construct| &tree.statements[construct.headers[0]].kind);

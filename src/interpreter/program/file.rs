@@ -96,7 +96,9 @@ impl<'p> Declaration<'p> {
 impl File {
     pub(crate) fn new(id: FileId, tree: Arc<Tree>, names: Resolved) -> File {
         let mut declarations: FxHashMap<_, SmallVec<_>> = FxHashMap::default();
-        let (mut units, mut types, mut labels) = (FxHashMap::default(), FxHashMap::default(), FxHashMap::default());
+        let mut units = FxHashMap::default();
+        let mut types = FxHashMap::default();
+        let mut labels = FxHashMap::default();
         for (id, statement) in tree.statements.iter_enumerated() {
             let scope = names.scope_of(id);
             for name in declared_names(&tree, &statement.kind) {
@@ -232,7 +234,8 @@ impl File {
                     result.values = value.map_or(&[], std::slice::from_ref);
                 }
                 StatementKind::Function(function) => {
-                    (result.type_spec, result.length) = (function.result_type.as_ref(), function.length.as_ref());
+                    result.type_spec = function.result_type.as_ref();
+                    result.length = function.length.as_ref();
                 }
                 StatementKind::Data(_) => result.has_data = true,
                 _ => {}

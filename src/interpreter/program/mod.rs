@@ -259,7 +259,8 @@ impl<'p> Program<'p> {
     /// Returns the unit that declares the arguments of a procedure. That is the procedure itself, unless it is a
     /// separate module procedure that takes them from its interface.
     pub fn signature<'a>(&'a self, procedure: ProgramUnit<'a>) -> ProgramUnit<'a> {
-        let (tree, name) = (&procedure.file.tree, procedure.name());
+        let tree = &procedure.file.tree;
+        let name = procedure.name();
         let interface_in = |file: &'a File| {
             let units = file.tree.units.indices().map(|id| ProgramUnit { file, id });
             units

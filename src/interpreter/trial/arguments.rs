@@ -33,7 +33,8 @@ impl<'p> Machine<'p> {
             return self.bind_argument(entity, declaration, Some(actual));
         }
 
-        let (symbol, source) = (entity.symbol(), self.argument_source(entity, declaration, call));
+        let symbol = entity.symbol();
+        let source = self.argument_source(entity, declaration, call);
         let mut slot = self.entity_slot(entity, declaration)?;
         slot = if matches!(symbol.kind, SymbolKind::Variable) {
             let bounds = self.argument_bounds(entity, declaration, role, call)?;
@@ -119,10 +120,12 @@ impl<'p> Machine<'p> {
     }
 
     fn argument_source(&self, entity: Entity<'p>, declaration: &Declaration<'p>, call: u64) -> Source {
-        let (symbol, role) = (entity.symbol(), self.role(entity));
+        let symbol = entity.symbol();
+        let role = self.role(entity);
         let mut source = Source::new(entity.name(), role.map_or_else(|| hash_text(entity.name()), |role| role.key));
         source.unshared = role.filter(|role| role.is_unshared).map(|role| role.key);
-        (source.layout, source.is_undefined) = (self.layout_of(entity), self.becomes_undefined(entity));
+        source.layout = self.layout_of(entity);
+        source.is_undefined = self.becomes_undefined(entity);
         self.follow_move(entity, &mut source);
         if call > 0 {
             source.key = mix(source.key, call);

@@ -48,7 +48,8 @@ impl<'p> Machine<'p> {
             let mut frame = Frame::without_unit(&assumption.file);
             let entry = machine.program.signature(machine.world.entry);
             // Frame 1 has the arguments of the tested procedure.
-            (machine.frame, machine.file) = (1, entry.file);
+            machine.frame = 1;
+            machine.file = entry.file;
             let mut symbols = Vec::new();
             walk_subexpressions(expression, &mut |operand| {
                 if let ExpressionKind::Reference(reference) = &operand.kind {

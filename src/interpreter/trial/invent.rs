@@ -80,10 +80,8 @@ impl<'p> Machine<'p> {
 
     /// Invents a module variable or a saved variable.
     pub(super) fn invent_static(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
-        let (is_shared, moved) = (
-            self.world.environment.shares_variable(entity),
-            self.world.environment.find_move(&entity.qualified_name()),
-        );
+        let is_shared = self.world.environment.shares_variable(entity);
+        let moved = self.world.environment.find_move(&entity.qualified_name());
         let is_local = !entity.symbol().use_associated && !moved.is_some_and(|moved| moved.is_input);
         let is_constant = declaration.is_initialised()
             && match entity.owner() {
@@ -178,7 +176,8 @@ impl<'p> Machine<'p> {
 
     /// Returns the name of a component of the object with the name `parent`.
     pub(super) fn component_source(&self, parent: &Source, type_: &RecordType<'p>, position: usize) -> Source {
-        let (component, environment) = (&type_.components[position], self.world.environment);
+        let component = &type_.components[position];
+        let environment = self.world.environment;
         let path = || format!("{}%{}", component.owner.name(), component.name);
         let mut counterparts = self.world.counterparts.borrow_mut();
         let Counterpart { is_shared, has_moved, layout } =
@@ -213,7 +212,8 @@ impl<'p> Machine<'p> {
         position: usize,
         slot: Option<&Slot<'p>>,
     ) -> Result<Option<Slot<'p>>> {
-        let (type_, object) = (Rc::clone(&self.memory.records[record].type_), self.world.objects.get(&record));
+        let type_ = Rc::clone(&self.memory.records[record].type_);
+        let object = self.world.objects.get(&record);
         let Some(source) = object.map(|object| self.component_source(object, &type_, position)) else {
             return Ok(None);
         };
@@ -316,8 +316,8 @@ impl<'p> Machine<'p> {
 
     /// Invents the upper bound of a dimension whose lower bound is known.
     fn invent_upper_bound(&mut self, source: &Source, dimension: usize, lower: Integer, storage: Storage) -> Integer {
-        let (kind, is_extent) =
-            (InputKind::UpperBound(source.shared_position(dimension) as u8), source.is_shifted(dimension));
+        let kind = InputKind::UpperBound(source.shared_position(dimension) as u8);
+        let is_extent = source.is_shifted(dimension);
         let bound =
             self.invent_integer(&source.property(if is_extent { "size" } else { "ubound" }, Some(dimension)), kind);
         if storage != Storage::Fixed {
@@ -345,8 +345,9 @@ impl<'p> Machine<'p> {
 
     pub(super) fn invent_element(&mut self, region: usize, address: usize) -> Result<Value> {
         let Region { view, source, .. } = &self.world.regions[region];
-        let (element, type_, source) =
-            (source.element(view, address - view.offset as usize), view.type_, source.clone());
+        let element = source.element(view, address - view.offset as usize);
+        let type_ = view.type_;
+        let source = source.clone();
         if element.surplus == Some(Surplus::Slice) {
             self.world.execution.sliced_array = Some(Rc::clone(&source.name));
         }
@@ -370,7 +371,8 @@ impl<'p> Machine<'p> {
             self.world.tokens.name(token, source, &element);
         }
 
-        let (position, is_element) = (element.position, !element.subscripts.is_empty());
+        let position = element.position;
+        let is_element = !element.subscripts.is_empty();
         let mut trace = match source.salt {
             Some((_, call)) if id.is_none() && source.origin != Origin::Undeclared => call,
             salt => {

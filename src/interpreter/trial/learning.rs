@@ -18,7 +18,8 @@ const STRING_SEARCH: usize = 24;
 impl Machine<'_> {
     #[inline]
     pub(super) fn learn(&mut self, event: Event<'_>) {
-        let (site, inputs) = (self.site(), &mut *self.world.inputs);
+        let site = self.site();
+        let inputs = &mut *self.world.inputs;
         match event {
             Event::Statement => {
                 self.world.boundary = None;
@@ -74,7 +75,8 @@ impl Machine<'_> {
             if !decision.is_variable() {
                 decision.first_trace = condition;
             }
-            (decision.trace, decision.boundary) = (condition, self.world.boundary.take());
+            decision.trace = condition;
+            decision.boundary = self.world.boundary.take();
             self.world.execution.last_decision = Some((site, outcome));
         }
     }
@@ -96,8 +98,8 @@ impl Machine<'_> {
 
     /// Learns the values at which a comparison changes its outcome, so that later runs can reach the other branch.
     fn learn_order(&mut self, [left, right]: [&Value; 2], promoted: &(Data, Data)) {
-        let (inputs, are_constant) =
-            (&mut *self.world.inputs, [left, right].map(|operand| self.traces.is_constant(operand.trace)));
+        let inputs = &mut *self.world.inputs;
+        let are_constant = [left, right].map(|operand| self.traces.is_constant(operand.trace));
         match (promoted, are_constant) {
             ((Data::Integer(first, _), Data::Integer(second, _)), _)
                 if first.form.has_terms() || second.form.has_terms() =>

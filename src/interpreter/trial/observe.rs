@@ -42,8 +42,8 @@ impl Observation {
 
     /// Adds the status and the bounds that a statement has given an allocatable variable or a pointer.
     fn add_association(&mut self, slot: &Slot<'_>, source: &Source) {
-        let (trace, was_allocated) =
-            (slot.allocation.trace, slot.input.is_some_and(|(_, was_allocated)| was_allocated));
+        let trace = slot.allocation.trace;
+        let was_allocated = slot.input.is_some_and(|(_, was_allocated)| was_allocated);
         let status = source.property(if slot.storage == Storage::Pointer { "associated" } else { "allocated" }, None);
         self.add(&status, Data::Logical(slot.allocation.holds), trace, Some(Data::Logical(was_allocated)));
         if let Some(callee) = &slot.procedure {
@@ -97,7 +97,8 @@ impl Machine<'_> {
     /// Records the extents that place the elements of an explicit-shape argument in the caller's storage. Elements are
     /// matched by their position in each dimension, so a changed leading dimension would otherwise go unnoticed.
     pub(super) fn observe_storage(&mut self, view: &View, source: &Source) {
-        let (mut observation, trace) = (Observation::default(), self.statement_trace(Trace::NONE));
+        let mut observation = Observation::default();
+        let trace = self.statement_trace(Trace::NONE);
         for (position, dimension) in
             view.dimensions.iter().enumerate().rev().skip(1).filter(|&(position, _)| !source.is_added(position))
         {
@@ -137,7 +138,8 @@ impl Machine<'_> {
     }
 
     fn observe_input(&mut self, region: usize, source: &Source, observation: &mut Observation) -> Result<()> {
-        let (view, input_source) = (self.world.regions[region].view.clone(), self.world.regions[region].source.clone());
+        let view = self.world.regions[region].view.clone();
+        let input_source = self.world.regions[region].source.clone();
         for address in self.memory.filled_addresses(&self.world.regions[region].view) {
             let Some(cell) = self.memory.cell(address).cloned() else { continue };
             let index = address - view.offset as usize;
@@ -160,7 +162,8 @@ impl Machine<'_> {
     pub(super) fn observe_view(&mut self, view: &View, source: &Source, observation: &mut Observation) -> Result<()> {
         self.spend(view.length())?;
         for index in 0..view.length() {
-            let (element, value) = (source.element(view, index), self.load(view, index)?);
+            let element = source.element(view, index);
+            let value = self.load(view, index)?;
             let Data::Record(record, _) = value.data else {
                 observation.push(Output { element, value, initial: None });
                 continue;
@@ -180,7 +183,8 @@ impl Machine<'_> {
         if !observation.visited.insert(record) {
             return Ok(());
         }
-        let (type_, is_input) = (self.memory.records[record].type_.clone(), self.world.objects.contains_key(&record));
+        let type_ = self.memory.records[record].type_.clone();
+        let is_input = self.world.objects.contains_key(&record);
         self.nested(|machine| {
             for position in 0..type_.components.len() {
                 let slot = match machine.memory.records[record].slots[position] {

@@ -185,7 +185,8 @@ impl<'p> Machine<'p> {
         }
         self.change_variables(effects.as_deref(), is_known || callee.is_pure(), &call)?;
         let Some(slot) = result else { return Ok(None) };
-        let (source, bounds) = (call.result(&Source::new("", u64::MAX)), vec![(None, None); slot.rank]);
+        let source = call.result(&Source::new("", u64::MAX));
+        let bounds = vec![(None, None); slot.rank];
         let slot = self.invent_with_bounds(slot, bounds, source)?;
         self.add_slot(slot).map(|slot| Some(Referent::Whole(slot)))
     }
@@ -288,7 +289,8 @@ impl<'p> Machine<'p> {
         for index in 0..self.world.roots.len() {
             let root = &self.world.roots[index];
             if root.storage.is_some_and(|storage| changed.contains(&storage) || changes_all && root.is_global) {
-                let (slot, source) = (root.slot, root.source.clone());
+                let slot = root.slot;
+                let source = root.source.clone();
                 self.change_slot(slot, call.salt, &source, &mut FxHashSet::default())?;
             }
         }
@@ -359,7 +361,8 @@ impl<'p> Machine<'p> {
             if !is_observed {
                 continue;
             }
-            let (slot, source) = (root.slot, root.source.clone());
+            let slot = root.slot;
+            let source = root.source.clone();
             if !self.is_untouched(slot) {
                 self.observe_slot(slot, &source, if is_mentioned(storage) { observation } else { &mut others })?;
             }
@@ -413,7 +416,8 @@ impl<'p> Machine<'p> {
         };
 
         let operands = self.join_all(arguments.iter().map(|output| output.value.trace));
-        let (site, context_trace) = (self.site(), self.context());
+        let site = self.site();
+        let context_trace = self.context();
         let step = Step::Call(site, self.world.execution.calls.len() as u32);
         self.memory.count(arguments.len() * size_of::<Output>());
         let trace = self.traces.add(step, [operands, context_trace]);
@@ -530,7 +534,8 @@ impl<'p> Machine<'p> {
         source: &Source,
         visited: &mut FxHashSet<RecordId>,
     ) -> Result<()> {
-        let (slot, source) = (self.memory.slots[id].clone(), Source { salt: Some(salt), ..source.clone() });
+        let slot = self.memory.slots[id].clone();
+        let source = Source { salt: Some(salt), ..source.clone() };
         let Some(region) = slot.current_input() else {
             let Some(view) = slot.allocated_view() else { return Ok(()) };
             return self.change_view(view, &source, false, visited);

@@ -112,7 +112,8 @@ impl<'p> Machine<'p> {
             evaluation.cases.outcomes[usize::from(case)] = true;
             evaluation.is_real = value.data.type_().is_floating();
             if probe.role == OperandRole::Clause && value.trace != Trace::NONE {
-                (evaluation.cases.trace, evaluation.cases.boundary) = (value.trace, self.world.boundary);
+                evaluation.cases.trace = value.trace;
+                evaluation.cases.boundary = self.world.boundary;
             }
             if evaluation.is_real {
                 value.trace = self.traces.add(Step::Operand(id, case), [value.trace, Trace::NONE]);
@@ -148,7 +149,8 @@ impl<'p> Machine<'p> {
             return self.probe_value(expression, value).map(Referent::Value);
         }
         let evaluation = self.world.execution.operands.entry(id).or_default();
-        (evaluation.cases.outcomes[1], evaluation.is_real) = (true, type_.is_some_and(Type::is_floating));
+        evaluation.cases.outcomes[1] = true;
+        evaluation.is_real = type_.is_some_and(Type::is_floating);
 
         let Some(step) = self.slip_in(id, true) else { return Ok(referent) };
         Ok(match referent {

@@ -93,7 +93,8 @@ impl<'p> Machine<'p> {
     /// Returns the value that the set-up gives an element of a region, unless the tested procedure may be the set-up.
     pub(super) fn defined_value(&mut self, region: usize, element: &Element) -> Option<Value> {
         let shared = self.world.regions[region].shared.clone()?;
-        let (view, source) = (Rc::clone(&self.world.regions[region].view), self.world.regions[region].source.clone());
+        let view = Rc::clone(&self.world.regions[region].view);
+        let source = self.world.regions[region].source.clone();
         let relation =
             self.relation(&shared, &element.subscripts).filter(|relation| relation.kind != RelationKind::Initial)?;
 
@@ -147,7 +148,9 @@ impl<'p> Machine<'p> {
         loop_count: usize,
         element: &[i64],
     ) -> Result<Option<Value>> {
-        let (file, id, view) = (self.file, self.statement, Rc::clone(&self.world.regions[region].view));
+        let file = self.file;
+        let id = self.statement;
+        let view = Rc::clone(&self.world.regions[region].view);
         let StatementKind::Assignment { target, value } = file.tree.statements[id].kind.executed_statement() else {
             return self.not_modelled("a definition in another configuration");
         };
@@ -195,7 +198,8 @@ impl<'p> Machine<'p> {
         subscripts: &'p [Argument],
         element: &[i64],
     ) -> Result<Option<(usize, Vec<i64>)>> {
-        let (mut position, mut shape) = (0, Vec::new());
+        let mut position = 0;
+        let mut shape = Vec::new();
         for (dimension, (bounds, &index)) in array.dimensions.iter().zip(element).enumerate() {
             let [lower, upper] = match subscripts.get(dimension).map(|subscript| &subscript.value) {
                 None => [None; 2],

@@ -96,7 +96,8 @@ impl<'p> Machine<'p> {
     /// Returns whether the variables that a statement names are all that it can reach, apart from those of callees.
     fn is_understood(&self, id: StatementId) -> bool {
         use StatementKind as Kind;
-        let (tree, names) = (&*self.file.tree, &self.file.names);
+        let tree = &*self.file.tree;
+        let names = &self.file.names;
         match tree.statements[id].kind.executed_statement() {
             // A new alias of a modelled variable would go unnoticed.
             Kind::PointerAssignment { value: Expression { kind: ExpressionKind::Reference(target), .. }, .. } => {
@@ -123,8 +124,11 @@ impl<'p> Machine<'p> {
         statements: &[StatementId],
         references: &[(StatementId, &'p Reference, Access)],
     ) -> Result<Option<CallResults>> {
-        let (tree, first) = (&*self.file.tree, self.statement);
-        let (mut observation, mut targets, mut has_hidden_state) = (Observation::default(), Vec::new(), false);
+        let tree = &*self.file.tree;
+        let first = self.statement;
+        let mut observation = Observation::default();
+        let mut targets = Vec::new();
+        let mut has_hidden_state = false;
         let has_cray_pointer = |&id: &StatementId| matches!(tree.statements[id].kind, StatementKind::CrayPointer(_));
         let Some(mentions) = self.mentions(references) else { return Ok(None) };
         // After `pointer (p, x)`, the name `x` may stand for any variable.
@@ -218,7 +222,8 @@ impl<'p> Machine<'p> {
 
     /// Returns the variables in some references. Returns `None` if one that is modelled loses its storage.
     fn mentions(&self, references: &[(StatementId, &'p Reference, Access)]) -> Option<Vec<Mention<'p>>> {
-        let (file, mut mentions) = (self.file, Vec::<Mention<'p>>::new());
+        let file = self.file;
+        let mut mentions = Vec::<Mention<'p>>::new();
         let changed_arguments =
             Vec::from_iter(references.iter().flat_map(|&(id, call, _)| self.changed_arguments(id, call)));
         for &(statement, reference, access) in references {
@@ -269,7 +274,8 @@ fn observe_bounds(view: &View, source: &Source, observation: &mut Observation) {
 
 /// Returns the places outside some consecutive statements of a unit to which they may jump.
 fn exits(unit: ProgramUnit<'_>, statements: &[StatementId]) -> Vec<Flow> {
-    let (tree, mut exits) = (&*unit.file.tree, Vec::new());
+    let tree = &*unit.file.tree;
+    let mut exits = Vec::new();
     let jumps = std::cell::LazyCell::new(|| Jumps::new(tree, unit.statements()));
     for &id in statements {
         let mut flows = Vec::new();

@@ -49,7 +49,8 @@ impl Source {
     pub(super) fn follow(&mut self, trail: Trail, rank: usize, environment: &dyn Environment) {
         let Some(found) = environment.find_move(&trail.path) else { return };
         if let Some(identity) = found.identity {
-            ([self.variable, self.key], self.unshared) = (trail.hashes(identity), trail.unshared);
+            [self.variable, self.key] = trail.hashes(identity);
+            self.unshared = trail.unshared;
         }
         if found.is_by_position {
             self.layout = Some(Rc::new(Layout::by_position(self.layout.as_deref(), rank)));
@@ -123,7 +124,8 @@ impl Source {
     /// Names the element with this index in array element order.
     pub(super) fn element(&self, view: &View, index: usize) -> Element {
         let subscripts = view.subscripts(index);
-        let (mut key, mut sum) = (self.key, 0_i64);
+        let mut key = self.key;
+        let mut sum = 0_i64;
         for Axis { position, is_shifted, margins } in Layout::axes(self.layout.as_deref(), subscripts.len()) {
             let origin = if is_shifted { view.dimensions[position].lower.value + margins[0] - 1 } else { 0 };
             key = mix(key, (subscripts[position] - origin) as u64);

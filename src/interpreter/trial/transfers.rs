@@ -38,7 +38,8 @@ impl<'p> Machine<'p> {
         let (_, is_internal) = self.unit_of(&specifiers)?;
         let is_output = matches!(statement.operation, IoOperation::Write | IoOperation::Print);
 
-        let (mut observation, mut results) = (Observation::default(), Vec::new());
+        let mut observation = Observation::default();
+        let mut results = Vec::new();
         for &(keyword, value) in &specifiers {
             let source = Source::new(keyword, crate::hash::hash_text(keyword));
             let is_result = RESULT_SPECIFIERS.contains(&keyword)
@@ -71,7 +72,8 @@ impl<'p> Machine<'p> {
             machine.spend(view.length())?;
             for index in 0..view.length() {
                 count += 1;
-                let (element, source) = (view.element(index), Source::new(&format!("item {count}"), count));
+                let element = view.element(index);
+                let source = Source::new(&format!("item {count}"), count);
                 if is_output {
                     machine.observe_view(&element, &source, &mut observation)?
                 } else {
@@ -103,8 +105,8 @@ impl<'p> Machine<'p> {
         for member in members {
             let name = self.file.text(member.name.name);
             let Some(symbol) = self.file.names.symbol_at(self.statement, member.name.name) else { continue };
-            let (referent, source) =
-                (Referent::Whole(self.slot_of(symbol)?), Source::new(name, crate::hash::hash_text(name)));
+            let referent = Referent::Whole(self.slot_of(symbol)?);
+            let source = Source::new(name, crate::hash::hash_text(name));
             // A file need not give every member, so the values before a READ matter too.
             self.observe_argument(&referent, false, &source, observation)?;
             if !is_output {

@@ -46,7 +46,8 @@ impl Tokens {
             _ => (Source::new("an expression", token), Source::new("an expression", token).scalar()),
         };
         if source.origin != Origin::Result {
-            (source.origin, element.origin) = (Origin::Undeclared, Origin::Undeclared);
+            source.origin = Origin::Undeclared;
+            element.origin = Origin::Undeclared;
         }
         (source, element)
     }
@@ -62,7 +63,9 @@ impl<'p> Machine<'p> {
 
         let typed = match self.world.tokens.meanings.get(&token) {
             Some(Token::Operation(operator, operands, span)) if matches!(type_, Type::Integer(_) | Type::Real(_)) => {
-                let (operator, [left, right], span) = (*operator, operands.clone(), *span);
+                let operator = *operator;
+                let [left, right] = operands.clone();
+                let span = *span;
                 let [left, right] =
                     self.nested(|machine| Ok([machine.typed(left, type_)?, machine.typed(right, type_)?]))?;
                 self.binary(operator, Operand::Scalar(left), Operand::Scalar(right), span)?.element(0)
@@ -109,8 +112,8 @@ impl<'p> Machine<'p> {
             let subscript = self.value_of(actual.referent.clone())?.element(0);
             let index = self.as_integer(&subscript)?.value;
             element.subscripts.push(index);
-            (element.key, element.position) =
-                (mix(element.key, index as u64), element.position.wrapping_add(index as i32));
+            element.key = mix(element.key, index as u64);
+            element.position = element.position.wrapping_add(index as i32);
             trace = self.join(trace, subscript.trace);
         }
         let part = self.input_for(mix(token, element.key), &source, element, Type::Unknown)?;

@@ -48,7 +48,8 @@ impl<'p> World<'p> for Invention<'p> {
         }
         let terms = machine.forms.terms(slack.form);
         let remedy = machine.world.inputs.increase(terms, slack.value.saturating_neg(), slack.form.is_exact);
-        let (site, trace) = (machine.site(), machine.context());
+        let site = machine.site();
+        let trace = machine.context();
         let violation = Violation { site, message, trace, is_tolerable: false, real_test: Trace::NONE, remedy };
         machine.world.execution.violations.push(violation);
         Ok(())
@@ -226,7 +227,8 @@ impl<'p> World<'p> for Invention<'p> {
 
     /// Code such as `present(x) .and. x > 0` relies on an operand not being evaluated, as the standard allows.
     fn skips_operand(machine: &mut Machine<'p>, operand: &'p Expression) -> bool {
-        let (file, statement) = (machine.file, machine.statement);
+        let file = machine.file;
+        let statement = machine.statement;
         let is_scalar = !ExpressionContext { tree: &file.tree, resolved: &file.names, statement }.is_array(operand);
         if is_scalar {
             machine.check_skipped_operand(operand);
@@ -243,7 +245,8 @@ impl<'p> World<'p> for Invention<'p> {
     }
 
     fn real_order(machine: &mut Machine<'p>, left: Number, right: Number) -> Option<Ordering> {
-        let (order, is_equal) = (left.float.partial_cmp(&right.float)?, left.exact == right.exact);
+        let order = left.float.partial_cmp(&right.float)?;
+        let is_equal = left.exact == right.exact;
         // A main program may have no inputs, so that only this makes its forced outcomes vary.
         let entry = machine.world.entry;
         let is_reversed = entry.file.tree.units[entry.id].kind == UnitKind::MainProgram

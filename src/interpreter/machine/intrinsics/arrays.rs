@@ -23,8 +23,9 @@ impl Lines {
             return Lines { positions: vec![(0..array.elements().len()).collect()], shape: Vec::new() };
         };
         let mut shape = array.shape().to_vec();
-        let (length, inner, outer) =
-            (shape.remove(dimension).value as usize, count(&shape[..dimension]), count(&shape[dimension..]));
+        let length = shape.remove(dimension).value as usize;
+        let inner = count(&shape[..dimension]);
+        let outer = count(&shape[dimension..]);
         let line =
             |index: usize| (0..length).map(|step| index % inner + inner * (step + length * (index / inner))).collect();
         Lines { positions: (0..inner * outer).map(line).collect(), shape }
@@ -58,7 +59,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
 
         let Some(Some(array)) = arguments.first() else { return self.not_modelled(name.to_uppercase()) };
-        let (second, rank) = (arguments.get(1).and_then(Option::as_ref), array.shape().len());
+        let second = arguments.get(1).and_then(Option::as_ref);
+        let rank = array.shape().len();
         let dimension = named("dim")
             .map(|dimension| self.dimension_index(dimension, rank + usize::from(name == "spread")))
             .transpose()?;
@@ -170,7 +172,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         kind: u8,
     ) -> Result<Operand> {
         self.require_conformance(array.shape(), mask.map_or(&[], Operand::shape))?;
-        let (lines, span) = (Lines::new(array, dimension), self.operation_span);
+        let lines = Lines::new(array, dimension);
+        let span = self.operation_span;
         let largest = super::inquire_type("huge", array.type_(), 0, 4);
         let start = match (name, largest) {
             ("any" | "all", _) => Data::Logical(name == "all"),
@@ -227,17 +230,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<Operand> {
         let Some(array) = array else { return self.not_modelled(name.to_uppercase()) };
         self.require_conformance(array.shape(), mask.map_or(&[], Operand::shape))?;
-        let (lines, mut results) = (Lines::new(array, dimension), Vec::new());
+        let lines = Lines::new(array, dimension);
+        let mut results = Vec::new();
         for line in lines.positions {
-            let (mut positions, mut found, mut trace) = (self.selected(line, mask)?, None, Trace::NONE);
+            let mut positions = self.selected(line, mask)?;
+            let mut found = None;
+            let mut trace = Trace::NONE;
             if is_backward {
                 positions.reverse();
             }
             for position in positions {
-                let (value, rival) = (
-                    array.element(position),
-                    wanted.map_or(array.element(found.unwrap_or(position)), |wanted| wanted.element(0)),
-                );
+                let value = array.element(position);
+                let rival = wanted.map_or(array.element(found.unwrap_or(position)), |wanted| wanted.element(0));
                 let order = match (&value.data, &rival.data) {
                     (Data::Undefined(_), _) | (_, Data::Undefined(_)) => {
                         return self.fault("an undefined element is searched");
@@ -291,11 +295,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.not_modelled(format!("{} of logicals", name.to_uppercase()));
         }
 
-        let (shape, length, span) = ([rows, columns].concat(), inner.value as usize, self.operation_span);
+        let shape = [rows, columns].concat();
+        let length = inner.value as usize;
+        let span = self.operation_span;
         self.spend(count(&shape).saturating_mul(length + 1))?;
         let mut elements = Vec::new();
         for index in 0..count(&shape) {
-            let (row, column) = (index % count(rows), index / count(rows));
+            let row = index % count(rows);
+            let column = index / count(rows);
             let mut sum = Value::from(self.convert(Data::integer(0), type_)?);
             for step in 0..length {
                 let product = self.arithmetic(
@@ -342,7 +349,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
         let mut elements = vec![Value::from(Data::Undefined(source.type_())); count(&shape)];
         for index in 0..elements.len() {
-            let (mut rest, mut position) = (index, 0);
+            let mut rest = index;
+            let mut position = 0;
             for &axis in &order {
                 position += rest % shape[axis].value as usize * count(&shape[..axis]);
                 rest /= shape[axis].value as usize;
@@ -372,7 +380,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         };
         let mut elements = array.elements().to_vec();
         for (index, line) in Lines::new(array, Some(dimension)).positions.iter().enumerate() {
-            let (distance, length) = (self.as_integer(&shift.element(index))?.value, line.len() as i64);
+            let distance = self.as_integer(&shift.element(index))?.value;
+            let length = line.len() as i64;
             for (step, &position) in (0_i64..).zip(line) {
                 let from = step.saturating_add(distance);
                 let is_outside = !(0..length).contains(&from);

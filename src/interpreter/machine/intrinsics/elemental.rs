@@ -103,7 +103,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             let is_lower_limit = is_maximum && (left.form == Form::CONSTANT || right.form == Form::CONSTANT);
             if !is_lower_limit && left.form != right.form {
-                (left.form, right.form) = (left.form.approximate(), right.form.approximate());
+                left.form = left.form.approximate();
+                right.form = right.form.approximate();
             }
             let takes_second = if is_maximum { right.value > left.value } else { right.value < left.value };
             return Ok(Value {

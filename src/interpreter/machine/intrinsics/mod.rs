@@ -152,10 +152,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     fn inquire(&mut self, name: &str, arguments: &[Option<Referent<'p>>], kind: u8) -> Result<Operand> {
         let [Some(subject), rest @ ..] = arguments else { return self.not_modelled(name.to_uppercase()) };
-        let (second, slot) = (
-            rest.first().cloned().flatten(),
-            if let Referent::Whole(id) = subject { Some(self.memory.slots[*id].clone()) } else { None },
-        );
+        let second = rest.first().cloned().flatten();
+        let slot = if let Referent::Whole(id) = subject { Some(self.memory.slots[*id].clone()) } else { None };
         match (name, slot, second) {
             ("present", Some(slot), _) => Ok(self.query(slot.presence)),
             ("allocated" | "associated", Some(slot), None) => Ok(self.query(slot.allocation)),
