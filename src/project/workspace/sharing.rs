@@ -13,13 +13,13 @@ use super::driver::STACK_BYTES;
 /// The number of executable statements that justify a thread, which must first repeat the set-up for the file.
 const STATEMENTS_PER_THREAD: usize = 2_000;
 
-/// Calls `main_work` on this thread, and `helper_work` on further threads if there are many `statements` to analyse. The
+/// Calls `work` on this thread, and `helper_work` on further threads if there are many `statements` to analyse. The
 /// calls must divide the work among themselves. The number of threads is at most that of the [`Driver`](super::Driver)
 /// whose thread this is.
 ///
 /// The further threads are not the driver's: a thread that waits in a pool takes on other tasks, and another file may
 /// need the summary of this one.
-pub fn share_among_threads(statements: usize, main_work: impl FnOnce(), helper_work: &(dyn Fn() + Sync)) {
+pub fn share_among_threads(statements: usize, work: impl FnOnce(), helper_work: &(dyn Fn() + Sync)) {
     let available_threads = rayon_core::current_thread_index().map_or(1, |_| rayon_core::current_num_threads());
     let count = available_threads.min(statements / STATEMENTS_PER_THREAD);
     if count > 1 {
@@ -29,7 +29,7 @@ pub fn share_among_threads(statements: usize, main_work: impl FnOnce(), helper_w
         // If a thread cannot be started, the others do its share.
         let start = |_| Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, || Traced::new(helper_work)).ok();
         let threads: Vec<_> = (1..count).filter_map(start).collect();
-        main_work();
+        work();
         for thread in threads {
             thread.join().unwrap_or_else(|panic| resume_unwind(panic)).into_inner();
         }

@@ -82,7 +82,10 @@ impl<'t> Collector<'_, 't> {
         }
         for mut indices in Vec::from_iter(copies.into_values().filter(|indices| indices.len() > 1)) {
             let first = indices[0];
-            let is_copy = |change: &Change| matches!(&changes[first].subject, Subject::Variable(variable) if change.is_about(variable));
+            let is_copy = |change: &Change| match &changes[first].subject {
+                Subject::Variable(variable) => change.is_about(variable),
+                _ => false,
+            };
             indices.retain(|&index| is_copy(&changes[index]) && changes[index].object == changes[first].object);
             let mut positions = Vec::from_iter(indices.iter().map(|&index| changes[index].position.clone()));
             self.positions.merge_branches(&mut positions);
