@@ -33,8 +33,10 @@ pub fn open_base(
     if path.is_dir() && current.is_none() {
         return program::versions_from_directory(path, named_paths, options, exclusions);
     }
+
     let revision = match current {
         _ if is_revision => revision::read(name, first)?,
+        // There is no HEAD before the first commit, so the old version is empty.
         Some(_) if name == "HEAD" => Revision::default(),
         _ if name == "HEAD" => revision::read(name, first)
             .map_err(|error| anyhow!("{error:#}: commit the old version, or pass its directory to --base"))?,

@@ -51,6 +51,7 @@ impl Scope {
             None => ProjectRest::Unknown,
             Some(project) if file_count(&project) == file_count(&named) => ProjectRest::Empty,
             Some(project) => {
+                // An identical file is counted once in each version.
                 let has_edited_file = 2 * named.identical_files(driver).len() < file_count(&named);
                 let has_named_cause = has_edited_file || !project.old.changed_includes(&project.new).is_empty();
                 ProjectRest::Known { project: Box::new(project), has_named_cause }
@@ -75,8 +76,13 @@ impl Scope {
     pub fn widen(&mut self, comparison: &ProgramComparison) -> bool {
         let has_new_words = !comparison.wanted_words.is_subset(&self.wanted_words);
         self.wanted_words.extend(comparison.wanted_words.iter().cloned());
-        let needs_users = comparison.may_concern_users || has_new_words;
-        needs_users && std::mem::replace(&mut self.reach, Reach::Users) != Reach::Users || has_new_words
+        if !comparison.may_concern_users && !has_new_words {
+            return false;
+        }
+
+        let had_users = self.reach == Reach::Users;
+        self.reach = Reach::Users;
+        has_new_words || !had_users
     }
 
     /// Replaces the current text of each file for which `overlay` returns one.

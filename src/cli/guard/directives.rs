@@ -30,32 +30,53 @@ pub(super) fn new_findings(
     for result in results {
         files.entry([&result.old_path, &result.path]).or_default().push(result);
     }
+
     let analyse = |(paths, procedures): &([&Path; 2], Vec<&ProcedureResult>)| {
-        let (Ok(old_view), Ok(view)) = (projects[0].read(paths[0]), projects[1].read(paths[1])) else {
-            return Vec::new();
-        };
-        let mut new = findings(&view, levels);
-        // A finding in an included file has no single procedure.
-        new.retain(|own| own.location.path != paths[1] || procedures.iter().any(|result| concerns(own, result)));
-        if !new.is_empty() {
-            let renamed = |text: String| procedures.iter().fold(text, |text, result| result.with_new_names(&text));
-            let old = findings(&old_view, levels).into_iter().map(|own| {
-                let (rule, severity, subjects, unit) = identity(&own, &old_view);
-                (rule, severity, subjects.into_iter().map(renamed).collect(), unit.map(renamed))
-            });
-            let mut old = Vec::from_iter(old);
-            new.retain(|finding| {
-                let identity = identity(finding, &view);
-                old.iter().position(|other| *other == identity).map(|index| old.swap_remove(index)).is_none()
-            });
-        }
-        levels.apply(&mut new);
-        new.retain(|finding| finding.severity > Severity::Note);
-        flood::merge_repeats(new)
+        new_findings_in_file(projects, *paths, procedures, levels)
     };
     let mut findings = driver.map(&Vec::from_iter(files), analyse).concat();
     findings.iter_mut().for_each(|finding| finding.severity = Severity::Error);
     findings
+}
+
+/// Returns the new findings in some procedures of a file. `paths` has the old and the new path of the file.
+fn new_findings_in_file(
+    projects: &[Project; 2],
+    paths: [&Path; 2],
+    procedures: &[&ProcedureResult],
+    levels: &Levels,
+) -> Vec<Finding> {
+    let (Ok(old_view), Ok(view)) = (projects[0].read(paths[0]), projects[1].read(paths[1])) else {
+        return Vec::new();
+    };
+    let mut new = findings(&view, levels);
+    // A finding in an included file has no single procedure.
+    new.retain(|finding| {
+        finding.location.path != paths[1] || procedures.iter().any(|result| concerns(finding, result))
+    });
+
+    if !new.is_empty() {
+        let renamed = |text: String| procedures.iter().fold(text, |text, result| result.with_new_names(&text));
+        let mut old = Vec::new();
+        for finding in findings(&old_view, levels) {
+            let (rule, severity, subjects, unit) = identity(&finding, &old_view);
+            old.push((rule, severity, subjects.into_iter().map(renamed).collect(), unit.map(renamed)));
+        }
+
+        // Each old finding accounts for one new finding.
+        for finding in std::mem::take(&mut new) {
+            let identity = identity(&finding, &view);
+            if let Some(index) = old.iter().position(|old_identity| *old_identity == identity) {
+                old.swap_remove(index);
+            } else {
+                new.push(finding);
+            }
+        }
+    }
+
+    levels.apply(&mut new);
+    new.retain(|finding| finding.severity > Severity::Note);
+    flood::merge_repeats(new)
 }
 
 /// Returns whether a finding is in a procedure, or is a race in its file that its changed directives may have caused.

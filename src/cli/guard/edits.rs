@@ -73,6 +73,7 @@ impl EditedFiles {
         stale_uses.retain(|finding| finding.severity >= output.lowest_severity.min(Severity::Warning));
         // A use inside subscripts is repaired before these subscripts move.
         stale_uses.sort_by_cached_key(|finding| (finding.location.path.clone(), finding.location.end));
+
         let mut is_changed = false;
         for findings in stale_uses.chunk_by(|left, right| left.location.path == right.location.path) {
             let path = &findings[0].location.path;
@@ -103,6 +104,7 @@ impl EditedFiles {
             comments::changes_by_file(findings).into_iter().partition(|(path, _)| is_editable(path));
         self.skipped_paths.extend(skipped_changes.into_iter().map(|(path, _)| path));
         findings.retain(|finding| finding.fix.is_none() || !is_editable(&finding.location.path));
+
         let rewrite = |(path, changes): &(PathBuf, Vec<LineChange>)| {
             let view = project.read(path)?;
             Ok(EditedText { old: view.bytes().to_vec(), new: comments::rewritten_text(&view, changes)? })
@@ -118,13 +120,23 @@ impl EditedFiles {
     /// Writes the files if the settings ask for that, and prints the changes and the errors.
     pub(super) fn write(&mut self, settings: &OutputSettings, terminal: &mut Terminal) -> io::Result<()> {
         if settings.writes_files {
-            self.texts.retain(|path, EditedText { old, new }| {
-                edit::write_atomically(path, old, new).map_err(|error| self.errors.push(error.into())).is_ok()
-            });
+            for (path, text) in std::mem::take(&mut self.texts) {
+                match edit::write_atomically(&path, &text.old, &text.new) {
+                    Ok(()) => {
+                        self.texts.insert(path, text);
+                    }
+                    Err(error) => self.errors.push(error.into()),
+                }
+            }
         }
+
         self.errors.iter().for_each(|error| terminal.note(&format!("error: {error:#}")));
-        let mut diffed_files = self.texts.iter().filter(|_| settings.output.format.is_human_readable());
-        diffed_files.try_for_each(|(path, EditedText { old, new })| terminal.print(&edit::unified_diff(path, old, new)))
+        if settings.output.format.is_human_readable() {
+            for (path, EditedText { old, new }) in &self.texts {
+                terminal.print(&edit::unified_diff(path, old, new))?;
+            }
+        }
+        Ok(())
     }
 
     /// Returns the lines that say how many files were edited, and how many were not.
@@ -137,7 +149,8 @@ impl EditedFiles {
             count => format!("{} rewritten", counted(count, "file")),
         };
         let Some(example) = self.skipped_paths.first() else { return edited };
-        let (files, example) = (counted(self.skipped_paths.len(), "file"), paths::text(example));
+        let files = counted(self.skipped_paths.len(), "file");
+        let example = paths::text(example);
         format!(
             "{edited}; fixes are not applied to {files} outside the given paths or the checkout, such as '{example}'"
         )

@@ -107,9 +107,11 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         bail!("guard compares files, and cannot read standard input");
     }
     arguments.paths.iter().try_for_each(|path| refuse_option_value(path))?;
+
     let options = &arguments.output_options;
     let flags = run::common_flags(&paths, &arguments.source, options);
-    let (named_paths, config) = (paths.named_paths(), &arguments.source.config);
+    let named_paths = paths.named_paths();
+    let config = &arguments.source.config;
     let base = Path::new(&arguments.base);
     let current = match (arguments.staged, base.is_dir()) {
         (true, _) => Some(revision::read_staged(&paths.paths[0])?),
@@ -127,6 +129,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         terminal.print(settings.to_toml().as_bytes())?;
         return Ok(Exit::Clean);
     }
+
     terminal.set_output(options.output_file.as_deref(), Some(settings.format.into()))?;
     settings.report_warnings(terminal);
     let driver = Driver::new(options.jobs)?;
@@ -141,6 +144,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     } else if discovery.files.is_empty() {
         run::report_no_files(&discovery, terminal);
     }
+
     let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
     let source_options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
     let mut named =
@@ -150,9 +154,12 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         program.options.fix_position_macros(1);
         program.options.summary_cache = Some(summary_cache.clone());
     }
-    if let Some(note) = named.old.revision.as_ref().and_then(|base| base.note.as_ref()).filter(|_| !options.quiet) {
+    if !options.quiet
+        && let Some(note) = named.old.revision.as_ref().and_then(|base| base.note.as_ref())
+    {
         terminal.note(&format!("note: {note}"));
     }
+
     let project = named.whole_project(base, &paths.paths, &exclusions);
     let scope = Scope::new(&driver, named, project);
     let exit =
@@ -162,7 +169,10 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
 
 /// Fails if the value of an option was written in place of a path, as `git diff main` and `git diff main..HEAD` allow.
 fn refuse_option_value(path: &Path) -> anyhow::Result<()> {
-    let Some(name) = path.to_str().filter(|_| !path.exists()).and_then(|text| text.split("..").next()) else {
+    if path.exists() {
+        return Ok(());
+    }
+    let Some(name) = path.to_str().and_then(|text| text.split("..").next()) else {
         return Ok(());
     };
     if revision::exists(name, Path::new(".")) {
@@ -189,20 +199,24 @@ impl GuardRun<'_> {
         let GuardArguments { diff, fix, fix_code, same_results, ref output_options, .. } = *self.arguments;
         let output_settings = OutputSettings::new(output_options, &self.settings, Contents::Findings, diff, fix)?;
         let (mut recordings, mut outcome) = self.record_and_compare();
+
         // A file that a sparse checkout omits cannot be edited.
         let is_named = self.scope.is_named(&recordings.new.snapshot);
         let is_editable = |path: &Path| is_named(path) && (diff || path.exists());
         // The repairs stay in memory until the comments have been updated for the repaired code.
         let mut edits = EditedFiles::default();
-        for _ in 0..MAX_REPAIR_ROUNDS {
-            if !fix_code
-                || !edits.repair(&recordings.project, &outcome.groups, &output_settings.output, &is_editable)?
-            {
-                break;
+        if fix_code {
+            for _ in 0..MAX_REPAIR_ROUNDS {
+                let is_changed =
+                    edits.repair(&recordings.project, &outcome.groups, &output_settings.output, &is_editable)?;
+                if !is_changed {
+                    break;
+                }
+                self.scope.add_overlay(edits.overlay());
+                (recordings, outcome) = self.record_and_compare();
             }
-            self.scope.add_overlay(edits.overlay());
-            (recordings, outcome) = self.record_and_compare();
         }
+
         let results =
             same_results.map(|sameness| self.add_results(sameness, &mut recordings, &mut outcome)).transpose()?;
         let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal);
@@ -211,6 +225,7 @@ impl GuardRun<'_> {
             edits.update_comments(&self.driver, &recordings.project, &mut outcome.comments, &is_editable);
             edits.write(&output_settings, terminal)?;
         }
+
         let closing_lines = self.closing_lines(&outcome, &recordings, results.as_deref());
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results.as_deref(), &output_settings, source, terminal)?;
@@ -225,6 +240,7 @@ impl GuardRun<'_> {
         if output_options.statistics {
             terminal.print_to_stderr(&counts.table());
         }
+
         // With `--diff`, the stale uses are not listed but are still in the files.
         Ok(match run::exit_status(is_incomplete || edits.has_failed(), &counts, &self.settings.exit) {
             Exit::Clean if has_pending_repairs && !self.settings.exit.exit_zero => Exit::Findings,
@@ -234,7 +250,9 @@ impl GuardRun<'_> {
 
     /// Records both versions and compares them, in the whole project if necessary.
     fn record_and_compare(&mut self) -> (RecordedVersions, GuardOutcome) {
-        let (driver, stencils, versions) = (&self.driver, &self.settings.stencils, self.scope.compared());
+        let driver = &self.driver;
+        let stencils = &self.settings.stencils;
+        let versions = self.scope.compared();
         let visit_count = 3 * (versions.old.files.len() + versions.new.files.len());
         let mut progress = Progress::new(visit_count, !self.arguments.output_options.quiet);
         let options = GuardOptions { paper: stencils.paper, rules: RULES };
@@ -248,10 +266,14 @@ impl GuardRun<'_> {
         }
         .record_with_base(versions);
         progress.finish();
+
         let options = CheckOptions { stencils: stencils.clone(), ..CheckOptions::default() };
         let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, &versions.new, options);
-        if recordings.has_unchanged_file && self.scope.widen(&outcome.comparison) {
-            return self.record_and_compare();
+        if recordings.has_unchanged_file {
+            let is_widened = self.scope.widen(&outcome.comparison);
+            if is_widened {
+                return self.record_and_compare();
+            }
         }
         self.scope.narrow(&mut outcome, &recordings.new.snapshot);
         (recordings, outcome)
@@ -279,6 +301,7 @@ impl GuardRun<'_> {
             runs_unchanged: self.arguments.debug_unchanged,
         };
         let mut results = run_procedures(&comparer, self.arguments.output_options.quiet)?;
+
         if !results.is_empty() {
             let levels = &self.settings.stencils.levels;
             outcome.results = directives::new_findings(&self.driver, &projects, levels, &results);
@@ -286,10 +309,13 @@ impl GuardRun<'_> {
         let mut faults = [&outcome.syntax_errors[..], &outcome.results].concat();
         self.settings.stencils.levels.apply(&mut faults);
         for result in &mut results {
-            if let Some(Finding { rule, location, .. }) = faults.iter().find(|own| directives::concerns(own, result)) {
+            if let Some(Finding { rule, location, .. }) =
+                faults.iter().find(|fault| directives::concerns(fault, result))
+            {
                 result.withdraw_clearance(format!("{} is reported at line {}", rule.code, location.start.line));
             }
         }
+
         let accepted = if let Sameness::Algebraic = sameness { Verdict::SameUpToRounding } else { Verdict::Same };
         outcome.add_results(&results, accepted, &mut recordings.new.suppressions);
         self.scope.narrow(outcome, &recordings.new.snapshot);
@@ -303,13 +329,19 @@ impl GuardRun<'_> {
         comparison: &ProgramComparison,
         terminal: &mut Terminal,
     ) -> bool {
-        let (versions, has_changed_layout) = (&self.scope.named, comparison.has_changed_layout());
+        let versions = &self.scope.named;
+        let has_changed_layout = comparison.has_changed_layout();
         let revisions = versions.old.revision.iter().chain(&versions.new.revision);
         let gaps = CloneGaps::new(revisions, self.settings.source.roots.projects());
         let mut errors = [&recordings.old.failures[..], &recordings.new.failures].concat();
         let mut warnings = Vec::from_iter(gaps.submodule_texts(has_changed_layout));
-        // The missing files may have stale uses.
-        if has_changed_layout { &mut errors } else { &mut warnings }.extend(gaps.sources_text());
+        if has_changed_layout {
+            // The missing files may have stale uses.
+            errors.extend(gaps.sources_text());
+        } else {
+            warnings.extend(gaps.sources_text());
+        }
+
         warnings.iter().for_each(|warning| terminal.note(&format!("warning: {warning}")));
         errors.iter().for_each(|error| terminal.note(&format!("error: {error}")));
         !errors.is_empty()
@@ -322,7 +354,8 @@ impl GuardRun<'_> {
         recordings: &RecordedVersions,
         results: Option<&[ProcedureResult]>,
     ) -> String {
-        let (comparison, unchanged_count) = (&outcome.comparison, recordings.unaffected_files);
+        let comparison = &outcome.comparison;
+        let unchanged_count = recordings.unaffected_files;
         let mut lines = vec![camfort_guard::closing_text(comparison)];
         lines.extend(self.scope.closing_line(comparison).map(str::to_owned));
         match unchanged_count {

@@ -26,6 +26,7 @@ pub(super) fn print_findings(
     let mut document = Document::new(output, output_settings.contents);
     terminal.print(document.head().as_bytes())?;
     output_settings.print(&printer.report(output, outcome.syntax_errors, &mut document)?, terminal)?;
+
     // Each array's change and the changed reads and ranges are notes, but are shown unless only errors are wanted.
     let lowest_severity = if output.lowest_severity == Severity::Error { Severity::Error } else { Severity::Note };
     let with_notes = Output { lowest_severity, ..output.clone() };
@@ -38,6 +39,7 @@ pub(super) fn print_findings(
             break;
         }
     }
+
     let mut text = printer.report(&with_notes, [outcome.footprints, outcome.results].concat(), &mut document)?;
     text.push_str(&printer.report(output, [outcome.comments, outcome.unused_suppressions].concat(), &mut document)?);
     let pairs = outcome.comparison.correspondence.records();

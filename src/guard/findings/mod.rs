@@ -55,27 +55,21 @@ pub fn compare_versions(
     for mark in comment_findings.iter_mut().flat_map(|finding| &mut finding.marks) {
         mark.label = recordings.speller().respell_sentence(&mark.label, &mark.location);
     }
+
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let mut groups = findings_by_array(&comparison, speller);
     let use_findings = groups.iter_mut().flat_map(|group| &mut group.uses);
     repair::suggest_replacements(driver, &recordings.project, &comparison.arrays, speller, use_findings);
+
     let suppressions = &mut recordings.new.suppressions;
     let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
     syntax_errors.retain(|finding| !suppressions.suppress(finding, None));
     comment_findings.retain(|finding| !suppressions.suppress(finding, None));
     let groups = groups.into_iter().map(|group| group.without_suppressed(suppressions)).collect();
     let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
-    let key = |(statement, finding): &(String, Finding)| {
-        [statement, &finding.message].map(|text| without_layout(text.as_bytes()))
-    };
-    let (old_slips, mut locations) = (FxHashSet::from_iter(recordings.old.slips.iter().map(key)), FxHashSet::default());
-    for slip @ (_, finding) in &recordings.new.slips {
-        let is_old = old_slips.contains(&key(slip));
-        if !suppressions.suppress(finding, None) && !is_old && locations.insert(finding.suspect_location()) {
-            footprint_findings.push(finding.clone());
-        }
-    }
+    footprint_findings.extend(new_slips(&recordings.old.slips, &recordings.new.slips, suppressions));
     sort_findings(&mut footprint_findings);
+
     // The rules that need an option cannot be judged yet.
     let unused_suppressions =
         suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME) && rule.options.is_empty()).collect();
@@ -90,13 +84,37 @@ pub fn compare_versions(
     }
 }
 
+/// Returns the suspect stencils in `new` that have no counterpart in `old` and are not suppressed, once per location.
+fn new_slips(old: &[(String, Finding)], new: &[(String, Finding)], suppressions: &mut Suppressions) -> Vec<Finding> {
+    let key = |(statement, finding): &(String, Finding)| {
+        [statement, &finding.message].map(|text| without_layout(text.as_bytes()))
+    };
+    let old_slips = FxHashSet::from_iter(old.iter().map(key));
+
+    let mut locations = FxHashSet::default();
+    let mut findings = Vec::new();
+    for slip @ (_, finding) in new {
+        // This comes first, so that the `allow` comment of an old finding counts as used.
+        let is_suppressed = suppressions.suppress(finding, None);
+        if is_suppressed || old_slips.contains(&key(slip)) {
+            continue;
+        }
+        let is_first = locations.insert(finding.suspect_location());
+        if is_first {
+            findings.push(finding.clone());
+        }
+    }
+    findings
+}
+
 /// Returns the findings in `new` that have no counterpart in `old`, as errors: the comparison is incomplete, and the
 /// program probably does not compile.
 fn new_syntax_errors(old: &[(String, Finding)], new: &[(String, Finding)]) -> Vec<Finding> {
     let key = |(line, finding): &(String, Finding)| (finding.rule, without_layout(line.as_bytes()));
-    let (mut known, mut errors) = (Vec::from_iter(old.iter().map(key)), Vec::new());
+    let mut known = Vec::from_iter(old.iter().map(key));
+    let mut errors = Vec::new();
     for error in new {
-        match known.iter().position(|own| *own == key(error)) {
+        match known.iter().position(|old_key| *old_key == key(error)) {
             Some(position) => _ = known.swap_remove(position),
             None => errors.push(Finding { severity: Severity::Error, ..error.1.clone() }),
         }
@@ -114,13 +132,16 @@ impl GuardOutcome {
             let is_accepted =
                 |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS && accepted >= Verdict::SameUpToRounding;
             for finding in result.findings.iter().filter(|finding| !is_accepted(finding)) {
-                if !suppressions.suppress(finding, None) {
+                let is_suppressed = suppressions.suppress(finding, None);
+                if !is_suppressed {
                     self.results.push(finding.clone());
                 }
             }
         }
         sort_findings(&mut self.results);
         self.unused_suppressions = suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
+
+        // The layout of a local array cannot matter if its procedure has the same results. A dummy array has callers.
         let cleared = || results.iter().filter(|result| result.verdict <= Verdict::SameUpToRounding);
         let is_cleared_local = |array: &str| {
             let name_in = |result: &ProcedureResult| array.strip_prefix(&result.procedure)?.strip_prefix("::");
@@ -129,6 +150,7 @@ impl GuardOutcome {
         };
         self.groups.retain(|group| !is_cleared_local(&group.array));
         self.comparison.arrays.retain(|array| !is_cleared_local(&array.array));
+
         let refuted_rules = [&rules::READS_CHANGED, &rules::RANGE_CHANGED, &rules::FORMULA_CHANGED];
         let is_cleared = |location: &Location| cleared().any(|result| result.location.encloses(location));
         self.footprints.retain(|finding| {
