@@ -21,7 +21,7 @@ use camfort_stencil::check::{self, CheckInput};
 use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, to_paper_model};
 use camfort_stencil::infer::{Reason, is_included_or_expanded};
 use camfort_stencil::spec::{
-    self, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText, SpelledName,
+    self, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText,
 };
 
 /// The specification comments of a file and of its included files.
@@ -169,19 +169,29 @@ fn comment_claims(
     budget: &mut Budget,
 ) -> Vec<CommentClaim> {
     let claims = check::check_specification_claims(input, number, attachment, solver, budget);
-    let comment_claim = |(claim, variable): (&check::CheckedClaim<'_>, &SpelledName)| {
+    let mut comment_claims = Vec::new();
+    for (claim, variable) in claims.iter().zip(&attachment.specification.variables) {
         let read = claimed_reads(input, claim);
-        let moved_operator = read.as_ref().filter(|_| !claim.holds).and_then(|read| {
-            let sum = outcomes?.moved_operator(attachment.specification.operator()?, read)?;
+
+        // An operator that fails may hold once it is moved to the new layout of this array.
+        let mut moved_operator = None;
+        if !claim.holds
+            && let Some(read) = &read
+            && let Some(outcomes) = outcomes
+            && let Some(operator) = attachment.specification.operator()
+            && let Some(sum) = outcomes.moved_operator(operator, read)
+        {
             let mut moved = attachment.clone();
             moved.specification.region = Region::Operator { sum, dimension_offset: 0 };
             moved.specification.variables = vec![variable.clone()];
-            let claims = check::check_specification_claims(input, number, &moved, solver, budget);
-            claims.iter().all(|claim| claim.holds).then(|| moved.specification.to_string())
-        });
-        CommentClaim { read, holds: claim.holds, moved_operator }
-    };
-    claims.iter().zip(&attachment.specification.variables).map(comment_claim).collect()
+            let moved_claims = check::check_specification_claims(input, number, &moved, solver, budget);
+            if moved_claims.iter().all(|claim| claim.holds) {
+                moved_operator = Some(moved.specification.to_string());
+            }
+        }
+        comment_claims.push(CommentClaim { read, holds: claim.holds, moved_operator });
+    }
+    comment_claims
 }
 
 fn claimed_reads(input: CheckInput<'_>, claim: &check::CheckedClaim<'_>) -> Option<ArrayReads> {
@@ -218,21 +228,24 @@ fn array_reads(
 }
 
 fn followed_dimensions(access: &ArrayAccess) -> Option<Vec<Direction>> {
-    let in_dimension = |dimension: usize| {
-        let mut first_dimension: Option<Direction> = None;
-        for read in &access.reads {
-            let read_dimension = match read.offsets[dimension].map(DecodedIndex::decode) {
-                Some(DecodedIndex::Offset(direction @ Direction::Along(_), _)) => direction,
-                Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => Direction::Usual,
-                Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed) | None => continue,
-            };
-            if *first_dimension.get_or_insert(read_dimension) != read_dimension {
-                return None;
-            }
+    (0..access.default_dimensions.len()).map(|dimension| followed_dimension(access, dimension)).collect()
+}
+
+/// Returns the dimension of the left side that the reads follow in one dimension, unless they follow several.
+fn followed_dimension(access: &ArrayAccess, dimension: usize) -> Option<Direction> {
+    let mut common_dimension: Option<Direction> = None;
+    for read in &access.reads {
+        let read_dimension = match read.offsets[dimension].map(DecodedIndex::decode) {
+            Some(DecodedIndex::Offset(direction @ Direction::Along(_), _)) => direction,
+            Some(DecodedIndex::Offset(Direction::Usual | Direction::Free, _)) => Direction::Usual,
+            Some(DecodedIndex::Fixed(_) | DecodedIndex::Named(_) | DecodedIndex::UnknownFixed) | None => continue,
+        };
+        if common_dimension.is_some_and(|common| common != read_dimension) {
+            return None;
         }
-        Some(first_dimension.unwrap_or(Direction::Usual))
-    };
-    (0..access.default_dimensions.len()).map(in_dimension).collect()
+        common_dimension = Some(read_dimension);
+    }
+    Some(common_dimension.unwrap_or(Direction::Usual))
 }
 
 /// Resolves the region variables in a region expression. `unit` contains the expression, and `order` is the number of

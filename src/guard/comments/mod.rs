@@ -55,18 +55,21 @@ impl CommentChecker<'_> {
             self.collect_comments(&session, &self.files_with_listed_uses(new_snapshot, comparison), Some(&outcomes));
         let listed_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
+
         let updates = self.driver.install(|| region_updates(&files, &outcomes));
         let verified_updates = self.verified_updates(&files, &updates);
         let updated_comments: FxHashSet<(usize, usize)> =
             verified_updates.iter().flat_map(|update| &update.comments).copied().collect();
         let mut findings: Vec<Finding> = verified_updates.into_iter().flat_map(update_findings).collect();
         findings.extend(updates.iter().flat_map(vanishing_region_findings));
+
         let file_findings = |&(number, file): &(usize, &FileComments)| {
             let is_updated = |comment: usize| updated_comments.contains(&(number, comment));
             replacement_findings(&session, file, &outcomes, &is_updated)
         };
         let numbered_files: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
         findings.extend(self.driver.map(&numbered_files, file_findings).into_iter().flatten());
+
         // Report a comment once even if several files include it.
         findings
             .sort_by(|left, right| (identity(left), left.fix.is_none()).cmp(&(identity(right), right.fix.is_none())));
@@ -114,6 +117,7 @@ impl CommentChecker<'_> {
         if !files.iter().any(is_old) {
             return;
         }
+
         // The modules of unaffected files are not indexed yet.
         let Program { options, .. } = self.program;
         let paths = self.program.paths();
@@ -126,6 +130,8 @@ impl CommentChecker<'_> {
         let left: Vec<PathBuf> = paths.into_iter().filter(|path| !described_paths.contains(path)).collect();
         let words = self.driver.map(&left, read_words);
         let mut left: Vec<(PathBuf, FileWords)> = left.into_iter().zip(words).collect();
+
+        // An added file may use further region variables, whose users are then needed too.
         loop {
             let comment_variables =
                 files.iter().flat_map(|file| &file.comments).flat_map(|comment| &comment.mentioned_variables);
@@ -157,6 +163,8 @@ impl CommentChecker<'_> {
         if candidates.is_empty() {
             return candidates;
         }
+
+        // Apply all updates in memory, and check the specifications again.
         let mut changes: FxHashMap<&Path, Vec<LineChange>> = FxHashMap::default();
         for text in candidates.iter().flat_map(|update| &update.comment_updates) {
             if let Some(lines) = &text.location.lines {
@@ -176,6 +184,7 @@ impl CommentChecker<'_> {
         let paths = self.program.paths();
         let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, None, || {});
         let session = Session::new(&project, self.options.clone());
+
         let affected_files: FxHashSet<usize> =
             candidates.iter().flat_map(|update| &update.comments).map(|(file, _)| *file).collect();
         let paths: Vec<PathBuf> = affected_files.iter().map(|&file| files[file].path.clone()).collect();
@@ -250,7 +259,9 @@ fn replacement_findings(
     let mut old: FxHashMap<(&Path, LineColumn, &str), Vec<String>> = FxHashMap::default();
     for (number, comment) in file.comments.iter().enumerate() {
         for claim in comment.claims.iter().filter(|claim| outcomes.is_out_of_date(comment, claim)) {
-            if let Some(read) = claim.read.as_ref().filter(|_| !is_updated(number)) {
+            if !is_updated(number)
+                && let Some(read) = &claim.read
+            {
                 let key = (read.root_location.path.as_path(), read.root_location.start, read.name.as_str());
                 old.entry(key).or_default().extend(claim.moved_operator.clone());
             }
@@ -259,6 +270,7 @@ fn replacement_findings(
     if old.is_empty() {
         return Vec::new();
     }
+
     let Ok(view) = session.project().read(&file.path) else { return Vec::new() };
     let replacements = |root: &Location, name: &str| old.get(&(root.path.as_path(), root.start, name)).cloned();
     let result = session.query(|check, context| check.check(&view, context, Some(&replacements)));
@@ -306,7 +318,8 @@ fn out_of_date_finding(finding: &Finding) -> Finding {
 ///
 /// If the changes would affect more than comments.
 pub fn rewritten_text(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
-    let (path, old_text) = (view.path(), view.bytes());
+    let path = view.path();
+    let old_text = view.bytes();
     let new_text = edit::apply_changes(old_text, changes);
     if !edit::is_change_of(&new_text, old_text, changes) || !view.is_same_program(&new_text) {
         anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());

@@ -90,7 +90,10 @@ impl<'c> UseOutcomes<'c> {
 
     /// Returns whether a specification comment is out of date for the array in `claim`.
     pub fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
-        let Some(read) = claim.read.as_ref().filter(|_| !claim.holds) else { return false };
+        if claim.holds {
+            return false;
+        }
+        let Some(read) = &claim.read else { return false };
         match comment.specification.operator() {
             Some(_) => claim.moved_operator.is_some(),
             None => self.read_change(read).is_some_and(|change| matched_before_change(comment, read, change)),
@@ -109,7 +112,9 @@ impl<'c> UseOutcomes<'c> {
                 operator.direction = direction(index)?;
             }
         }
-        for (_, index) in layout.common_dimensions().into_iter().filter(|_| has_shift) {
+
+        let shifted_dimensions = if has_shift { layout.common_dimensions() } else { Vec::new() };
+        for (_, index) in shifted_dimensions {
             // The lowest offsets give the shift between the code and the claim.
             let lowest_point =
                 |term: &Term| match term.operators.iter().find(|operator| operator.dimension == index + 1) {
@@ -118,7 +123,10 @@ impl<'c> UseOutcomes<'c> {
                 };
             let lowest_read = read.offsets.iter().filter_map(|offsets| *offsets.get(index)?).min();
             let shift = lowest_read.unwrap_or(0).checked_sub(sum.terms.iter().map(lowest_point).min()??)?;
-            for term in sum.terms.iter_mut().filter(|_| shift != 0) {
+            if shift == 0 {
+                continue;
+            }
+            for term in &mut sum.terms {
                 shift_term(term, index + 1, direction(index)?, shift)?;
             }
         }
@@ -138,13 +146,16 @@ fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, chan
     if !has_layout_rank || (keeps_dimensions && specification.read_once != read.read_once) {
         return false;
     }
+
     let Some(region) = comment.region.as_ref().map(UnionNormalForm::<Interval>::to_index) else { return false };
+    // A region that constrains a dimension beyond the old rank was already wrong.
     let is_beyond = |scheme: &Scheme<IntegerSet>| {
         scheme.components.iter().skip(layout.old_rank).any(|component| !component.is_unconstrained())
     };
     if !specification.region.has_pointed() && region.schemes().iter().any(is_beyond) {
         return false;
     }
+
     let common_dimensions = layout.common_dimensions();
     let old: Vec<(usize, i64)> = common_dimensions.iter().map(|&(old, _)| (old, 0)).collect();
     let new: Vec<(usize, i64)> = common_dimensions.iter().map(|&(_, new)| (new, 0)).collect();
@@ -168,6 +179,7 @@ fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, chan
         let Some(shifted_claim) = project_region(&claim, &shifts) else { return false };
         claim = shifted_claim;
     }
+
     let is_inside = |inner: &UnionNormalForm<IntegerSet>, outer: &UnionNormalForm<IntegerSet>| {
         inner.find_uncovered(outer, &mut Budget::new(MAX_STEPS)).map_or(true, |point| point.is_none())
     };
@@ -185,7 +197,9 @@ fn shift_term(term: &mut Term, dimension: usize, direction: Direction, shift: i6
     if let Some((first, last)) = &mut operator.points {
         (*first, *last) = (first.checked_add(shift)?, last.checked_add(shift)?);
     }
-    term.operators.extend((operator != identity).then_some(operator));
+    if operator != identity {
+        term.operators.push(operator);
+    }
     Some(())
 }
 

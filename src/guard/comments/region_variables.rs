@@ -101,10 +101,12 @@ impl<'f> ReferenceGraph<'f> {
     /// Returns the comments and region variables that are connected to a comment.
     fn connected_group(&self, first: usize) -> ConnectedGroup<'f> {
         let mut group = ConnectedGroup::default();
-        let (mut comments, mut regions) = (vec![first], Vec::new());
+        let mut comments = vec![first];
+        let mut regions = Vec::new();
         loop {
             if let Some(number) = comments.pop() {
-                if group.comments.insert(number) {
+                let is_new = group.comments.insert(number);
+                if is_new {
                     let (file, _, comment) = self.comments[number];
                     regions.extend(&comment.mentioned_variables);
                     let reads = comment.claims.iter().filter_map(|claim| claim.read.as_ref());
@@ -112,7 +114,8 @@ impl<'f> ReferenceGraph<'f> {
                         .extend(reads.filter_map(|read| self.comments_by_array.get(&array_key(file, read))).flatten());
                 }
             } else if let Some(id) = regions.pop() {
-                if group.regions.insert(id) {
+                let is_new = group.regions.insert(id);
+                if is_new {
                     let declarations = self.regions.get(id).into_iter().flatten();
                     regions.extend(declarations.flat_map(|region| &region.mentioned_variables));
                     if let Some((in_comments, in_regions)) = self.mentions_by_variable.get(id) {
@@ -135,14 +138,16 @@ impl<'f> ReferenceGraph<'f> {
         for claim in comments.iter().flat_map(|(_, _, comment)| &comment.claims) {
             let read = claim.read.as_ref()?;
             let claim_renumbering = Renumbering::new(&outcomes.read_change(read)?.layout, read)?;
-            if *common_renumbering.get_or_insert_with(|| claim_renumbering.clone()) != claim_renumbering {
+            if common_renumbering.is_some_and(|common| common != claim_renumbering) {
                 return None;
             }
+            common_renumbering = Some(claim_renumbering);
         }
         let renumbering = common_renumbering?;
         let numbers = comments.iter().map(|(file, comment, _)| (*file, *comment)).collect();
         let mut update =
             RegionUpdate { comment_updates: Vec::new(), comments: numbers, vanishing_variables: Vec::new() };
+
         for id in &group.regions {
             let [region] = self.regions.get(id)?.as_slice() else { return None };
             let RegionDeclaration { name, region: old_region } = &region.declaration;
@@ -159,6 +164,7 @@ impl<'f> ReferenceGraph<'f> {
         if update.comment_updates.is_empty() && update.vanishing_variables.is_empty() {
             return None;
         }
+
         for (_, _, comment) in comments {
             let specification = &comment.specification;
             let region = renumbering.renumber_region(&specification.region).ok()??;
@@ -205,8 +211,11 @@ impl Renumbering {
             if !is_constant {
                 return None;
             }
-            pointed_dimensions.extend(first.map(|_| (dimension, followed_dimension(dimension))));
+            if first == Some(0) {
+                pointed_dimensions.push((dimension, followed_dimension(dimension)));
+            }
         }
+
         let new_dimensions =
             (0..layout.old_rank).map(|old| layout.new_dimension(old).map(|new| (new, followed_dimension(new))));
         Some(Renumbering { new_dimensions: new_dimensions.collect(), pointed_dimensions })
