@@ -39,6 +39,8 @@ fn add_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Vec<Footprint>) {
     if candidates.is_empty() {
         return;
     }
+
+    // Each leftover joins the most similar original that has no copy in the leftover's region yet.
     candidates.sort_by_key(|&(has_same_formula, score, ..)| std::cmp::Reverse((has_same_formula, score)));
     let mut unpaired = Vec::from_iter(leftovers.drain(..).map(Some));
     let mut groups = Vec::from_iter(pairs.drain(..).map(|(original, copy)| (original, vec![copy])));
@@ -50,6 +52,7 @@ fn add_copies(pairs: &mut Vec<FootprintPair>, leftovers: &mut Vec<Footprint>) {
         copies.extend(copy);
     }
     leftovers.extend(unpaired.into_iter().flatten());
+
     for (original, copies) in groups {
         let regions = Vec::from_iter(copies.iter().map(|copy| copy.region_hash));
         let reduce = |copy: Footprint| match regions.len() {
@@ -66,12 +69,13 @@ fn in_region(original: &Footprint, region: u64, regions: &[u64]) -> Footprint {
     let mut footprint = original.clone();
     footprint.reads.retain(|read, _| !is_excluded(read.region_hash));
     let Some(formula) = &mut footprint.formula else { return footprint };
+
     let previous_elements = used_elements(formula);
     for node in Arc::make_mut(&mut formula.formula).nodes.iter_mut() {
         let values = choices(&node.operation).iter().copied();
-        let is_own = |value: &NodeId| formula.regions.get(value) == Some(&region);
+        let is_assigned_in_region = |value: &NodeId| formula.regions.get(value) == Some(&region);
         let is_possible = |value: &NodeId| !formula.regions.get(value).copied().is_some_and(is_excluded);
-        let remaining: Vec<NodeId> = match values.clone().find(is_own) {
+        let remaining: Vec<NodeId> = match values.clone().find(is_assigned_in_region) {
             Some(value) => vec![value],
             None => values.filter(is_possible).collect(),
         };
@@ -81,6 +85,7 @@ fn in_region(original: &Footprint, region: u64, regions: &[u64]) -> Footprint {
             _ => node.operation = Operation::Opaque(CHOICE.into(), remaining),
         }
     }
+
     let lost_elements = &previous_elements - &used_elements(formula);
     footprint.reads.retain(|read, _| !lost_elements.contains(&ElementRead { region_hash: 0, ..read.clone() }));
     footprint

@@ -89,22 +89,37 @@ fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
 
 /// Compares two paired footprints, together with the `leftovers` that are parts of them.
 pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Vec<FootprintChange> {
-    let ((old_footprint, merged_iterations), (new_footprint, peeled_iterations)) =
-        (with_peeled_iterations(old, new, &leftovers.old), with_peeled_iterations(new, old, &leftovers.new));
-    let pairs = merged_iterations
-        .into_iter()
-        .map(|iteration| (iteration, new))
-        .chain(peeled_iterations.into_iter().map(|iteration| (old, iteration)));
+    let (old_footprint, merged_iterations) = with_peeled_iterations(old, new, &leftovers.old);
+    let (new_footprint, peeled_iterations) = with_peeled_iterations(new, old, &leftovers.new);
+    let mut changes = Vec::from_iter(compare_ranges(&old_footprint, &new_footprint));
+
+    if let Some(change) = compare_stencils(old, new, leftovers) {
+        changes.push(change);
+        changes.extend(lost_specification(old, new));
+    }
+
+    // An iteration outside the loop must read the same elements as the loop in the other version.
+    let no_leftovers = TargetFootprints::default();
+    for iteration in merged_iterations {
+        changes.extend(compare_reads(iteration, new, &no_leftovers));
+    }
+    for iteration in peeled_iterations {
+        changes.extend(compare_reads(old, iteration, &no_leftovers));
+    }
+    changes
+}
+
+/// Returns the first difference in the reads, the sections or the formulas of two assignments.
+fn compare_stencils(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Option<FootprintChange> {
+    if let Some(change) = compare_reads(old, new, leftovers).or_else(|| compare_sections(old, new)) {
+        return Some(change);
+    }
     // A sum that was split into several statements, or joined from them, has no one formula to compare.
     let is_split = |whole: &Footprint, rest: &[Footprint]| rest.iter().any(|part| part.is_fragment_of(whole));
-    let formula_change =
-        || (!is_split(old, &leftovers.old) && !is_split(new, &leftovers.new)).then(|| compare_formulas(old, new))?;
-    let stencil_change =
-        compare_reads(old, new, leftovers).or_else(|| compare_sections(old, new)).or_else(formula_change);
-    let lost_specification = stencil_change.as_ref().and_then(|_| lost_specification(old, new));
-    let mut changes = vec![compare_ranges(&old_footprint, &new_footprint), stencil_change, lost_specification];
-    changes.extend(pairs.map(|(old, new)| compare_reads(old, new, &TargetFootprints::default())));
-    changes.into_iter().flatten().collect()
+    if is_split(old, &leftovers.old) || is_split(new, &leftovers.new) {
+        return None;
+    }
+    compare_formulas(old, new)
 }
 
 /// Compares two conditions, or the arguments of two calls, if the old one reads a neighbour or the new one does.
@@ -123,9 +138,14 @@ pub(super) fn compare_operands(
     {
         return None;
     }
+
     // A shift of the loop changes the offsets, but not the elements.
-    let changed_reads = (old_elements != new_elements).then(|| compare_reads(old, new, &TargetFootprints::default()));
-    changed_reads.flatten().or_else(|| compare_formulas(old, new))
+    if old_elements != new_elements
+        && let Some(change) = compare_reads(old, new, &TargetFootprints::default())
+    {
+        return Some(change);
+    }
+    compare_formulas(old, new)
 }
 
 /// Compares the ends of the sections that two assignments to the same range read.
@@ -145,12 +165,15 @@ fn compare_sections(old: &Footprint, new: &Footprint) -> Option<FootprintChange>
 fn lost_specification(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     let is_lost = |array: &&String| !new.specified_arrays.contains(array) && new.read_arrays().contains(array.as_str());
     let arrays: Vec<String> = old.specified_arrays.iter().filter(is_lost).cloned().collect();
+    if arrays.is_empty() {
+        return None;
+    }
+
     let names = quoted_list(arrays.iter().cloned());
     let message =
         format!("The assignment to '{}' was changed, and its specification of {names} was removed", new.target);
     let remark = "restore the specification, or let `infer --update` rewrite it".to_owned();
-    (!arrays.is_empty())
-        .then(|| FootprintChange::new(&SPECIFICATION_REMOVED, &new.location, message, remark, vec![names]))
+    Some(FootprintChange::new(&SPECIFICATION_REMOVED, &new.location, message, remark, vec![names]))
 }
 
 /// Extends the range of `main_footprint` towards that of `counterpart` by the iterations that were peeled off, and also
@@ -160,15 +183,17 @@ fn with_peeled_iterations<'f>(
     counterpart: &Footprint,
     leftovers: &'f [Footprint],
 ) -> (Footprint, Vec<&'f Footprint>) {
-    let (mut result, mut iterations) = (main_footprint.clone(), Vec::new());
+    let mut result = main_footprint.clone();
+    let mut iterations = Vec::new();
     let has_same_arrays = |candidate: &&Footprint| {
         [main_footprint, counterpart].iter().any(|footprint| footprint.read_arrays() == candidate.read_arrays())
     };
-    while let Some((iteration, dimension, union)) = leftovers.iter().filter(has_same_arrays).find_map(|candidate| {
-        let (dimension, union) = adjacent_union(candidate, &result)?;
-        (result.range[dimension] != counterpart.range[dimension]).then_some((candidate, dimension, union))
-    }) && iterations.len() < leftovers.len()
-    {
+    while iterations.len() < leftovers.len() {
+        let adjacent_iteration = leftovers.iter().filter(has_same_arrays).find_map(|candidate| {
+            let (dimension, union) = adjacent_union(candidate, &result)?;
+            (result.range[dimension] != counterpart.range[dimension]).then_some((candidate, dimension, union))
+        });
+        let Some((iteration, dimension, union)) = adjacent_iteration else { break };
         result.range[dimension] = union;
         iterations.push(iteration);
     }
@@ -188,6 +213,7 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     if changed_dimensions.is_empty() {
         return None;
     }
+
     let [old_range, new_range] =
         [old, new].map(|footprint| displayed_indices(footprint, &footprint.target, &footprint.range));
     let verb = if new.kind == FootprintKind::Bounds { "has other bounds" } else { "is written for another range" };
@@ -236,8 +262,8 @@ fn has_same_offsets(old: &Footprint, new: &Footprint) -> bool {
 /// Compares the reads of two assignments. An array that was only added, or only removed, is left to the
 /// comparison of their formulas.
 fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Option<FootprintChange> {
-    let (mut lost_reads, mut gained) =
-        (unmatched_reads(old, new, &leftovers.new), unmatched_reads(new, old, &leftovers.old));
+    let mut lost_reads = unmatched_reads(old, new, &leftovers.new);
+    let mut gained = unmatched_reads(new, old, &leftovers.old);
     let shared_arrays = &old.read_arrays() & &new.read_arrays();
     let is_shared = |read: &ElementRead| shared_arrays.contains(read.name.as_str());
     // No formula shows that a stencil lost its only neighbour, or that a pointwise reference names another array.
@@ -250,9 +276,11 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     if lost_reads.is_empty() && gained.is_empty() || has_same_offsets(old, new) {
         return None;
     }
+
     let [old_arrays, new_arrays] =
         [&lost_reads, &gained].map(|reads| reads.keys().map(|read| read.name.as_str()).collect::<FxHashSet<_>>());
-    let (dropped_arrays, added_arrays) = (&old_arrays - &new_arrays, &new_arrays - &old_arrays);
+    let dropped_arrays = &old_arrays - &new_arrays;
+    let added_arrays = &new_arrays - &old_arrays;
     let names = |names: &FxHashSet<&str>| quoted_list(names.iter().map(ToString::to_string));
     let has_same_indices = lost_reads.keys().map(|read| &read.indices).eq(gained.keys().map(|read| &read.indices));
     let is_replaced =
@@ -267,6 +295,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
             if has_same_indices && old_arrays == new_arrays { "in other branches" } else { "at other offsets" };
         format!("{subject} reads {} {manner}", names(&(&(&old_arrays | &new_arrays) & &shared_arrays)))
     };
+
     let text = |read: &ElementRead| {
         format!("{}{}", read.name, subscripts_text(Some(&displayed_indices(new, &read.name, &read.indices))))
     };
@@ -275,6 +304,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     let clauses: Vec<_> =
         sides.map(|(prefix, reads)| format!("{prefix} {}", quoted_list(reads.keys().map(text)))).collect();
     let difference = merging_key(lost_reads.keys().map(text).collect(), gained.keys().map(text).collect());
+
     // An array that only lost offsets has no new read to point at.
     let remaining_read = new
         .reads
@@ -289,40 +319,43 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
 
 /// Reports the assignments without a counterpart that store the same reads in another array.
 pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChange> {
-    // An update such as `a = a + b` reads its own target, and so may read the new one.
-    let keys = |footprint: &Footprint| {
-        let is_update =
-            |read: &ElementRead| read.name == footprint.target && !read.indices.iter().any(is_shifted_origin);
-        let is_array = footprint.kind == FootprintKind::ASSIGNMENT && !footprint.range.is_empty();
-        let sections = footprint.sections.keys().cloned().collect();
-        let reads = [footprint.swept_reads(|_| true), footprint.swept_reads(|read| !is_update(read)), sections];
-        Vec::from_iter(
-            reads.into_iter().filter(|reads| is_array && !reads.is_empty()).map(|reads| (footprint.region_hash, reads)),
-        )
-    };
     let mut old_targets = FxHashMap::default();
     for old in &unpaired.old {
-        old_targets.extend(keys(old).into_iter().map(|key| (key, &old.target)));
+        old_targets.extend(read_keys(old).into_iter().map(|key| (key, &old.target)));
     }
-    let change = |new: &Footprint| {
-        let old_target =
-            keys(new).iter().find_map(|key| old_targets.remove(key)).filter(|&target| *target != new.target)?;
-        let message = format!("'{}' is written in place of '{old_target}'", new.target);
-        let difference = vec![old_target.clone(), new.target.clone()];
-        Some(FootprintChange::new(
-            &RANGE_CHANGED,
-            &new.location,
-            message,
-            "the reads are the same".to_owned(),
-            difference,
-        ))
-    };
-    unpaired.new.iter().filter_map(change).collect()
+
+    let mut changes = Vec::new();
+    for new in &unpaired.new {
+        // The key is removed, so that it explains only one new assignment.
+        let old_target = read_keys(new).iter().find_map(|key| old_targets.remove(key));
+        if let Some(old_target) = old_target
+            && *old_target != new.target
+        {
+            let message = format!("'{}' is written in place of '{old_target}'", new.target);
+            let difference = vec![old_target.clone(), new.target.clone()];
+            let remark = "the reads are the same".to_owned();
+            changes.push(FootprintChange::new(&RANGE_CHANGED, &new.location, message, remark, difference));
+        }
+    }
+    changes
+}
+
+/// Returns the sets of reads, each with the region, that identify an assignment to an array without its target.
+fn read_keys(footprint: &Footprint) -> Vec<(u64, BTreeSet<ElementRead>)> {
+    if footprint.kind != FootprintKind::ASSIGNMENT || footprint.range.is_empty() {
+        return Vec::new();
+    }
+    // An update such as `a = a + b` reads its own target, and so may read the new one.
+    let is_update = |read: &ElementRead| read.name == footprint.target && !read.indices.iter().any(is_shifted_origin);
+    let sections = footprint.sections.keys().cloned().collect();
+    let reads = [footprint.swept_reads(|_| true), footprint.swept_reads(|read| !is_update(read)), sections];
+    reads.into_iter().filter(|reads| !reads.is_empty()).map(|reads| (footprint.region_hash, reads)).collect()
 }
 
 /// Compares the arguments of two calls for the dummy arguments that are `bounds` in the callee.
 pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
-    let (mut provenances, mut difference) = (Vec::new(), Vec::new());
+    let mut provenances = Vec::new();
+    let mut difference = Vec::new();
     for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.contains(&argument.name)) {
         let ElementRead { name, indices, .. } = new_argument;
         if let Some(old_argument) = old.reads.keys().find(|old| old.name == *name && old.indices != *indices) {
@@ -343,15 +376,9 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
     for reader in assignments().filter(|assignment| assignment.region_hash == first.region_hash) {
         for (read, provenance) in reader.reads.iter().filter(|(read, _)| read.name == array && read.region_hash == 0) {
             let read_range = read.map(|index| swept_over_origins(index, &reader.range)).indices;
-            let excess = |writer: &Footprint, dimension: usize, is_below: bool| {
-                let (written_ends, read) =
-                    (range_ends(writer.range.get(dimension)?)?, range_ends(&read_range[dimension])?);
-                if is_below { written_ends.0.distance_from(read.0) } else { read.1.distance_from(written_ends.1) }
-            };
-            let exceeds =
-                |dimension, is_below| writers.iter().all(|writer| excess(writer, dimension, is_below) > Some(0));
-            let is_exceeded = |&dimension: &usize| exceeds(dimension, true) || exceeds(dimension, false);
+            let is_exceeded = |&dimension: &usize| exceeds_all(&read_range[dimension], dimension, &writers);
             let Some(dimension) = (0..read_range.len()).find(is_exceeded) else { continue };
+
             let message =
                 format!("The new array '{array}' is written for a smaller range than '{}' reads", reader.target);
             let written_range = subscripts_text(Some(&displayed_indices(first, array, &first.range)));
@@ -363,4 +390,12 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
         }
     }
     None
+}
+
+/// Returns whether a range starts before all writers start in a dimension, or ends after all of them end.
+fn exceeds_all(range: &SymbolicSubscript, dimension: usize, writers: &[&Footprint]) -> bool {
+    let Some((first_read, last_read)) = range_ends(range) else { return false };
+    let written_ends = || writers.iter().map(|writer| range_ends(writer.range.get(dimension)?));
+    written_ends().all(|ends| ends.is_some_and(|(first, _)| first.distance_from(first_read) > Some(0)))
+        || written_ends().all(|ends| ends.is_some_and(|(_, last)| last_read.distance_from(last) > Some(0)))
 }

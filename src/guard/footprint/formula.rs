@@ -42,12 +42,18 @@ impl FootprintFormula {
 
     /// Returns the name of the first array in a node.
     fn first_array(&self, id: NodeId) -> Option<&str> {
-        let (mut pending, mut seen) = (vec![id], BTreeSet::new());
+        let mut pending = vec![id];
+        let mut seen = BTreeSet::new();
         while let Some(id) = pending.pop() {
             match &self.formula.nodes[id].operation {
                 Operation::Element(element) => return Some(&self.elements[*element].name),
                 operation => {
-                    pending.extend(operation.operands().into_iter().rev().filter(|&operand| seen.insert(operand)))
+                    for operand in operation.operands().into_iter().rev() {
+                        let is_new = seen.insert(operand);
+                        if is_new {
+                            pending.push(operand);
+                        }
+                    }
                 }
             }
         }
@@ -60,6 +66,7 @@ impl FootprintFormula {
             SymbolicSubscript::Index(sum) if has_origin(sum) => sum.constant_term(),
             _ => 0,
         };
+        // A field is an element without its offsets: `u(i-1,1)` and `u(i+1,1)` share one, but `u(i,2)` has another.
         let mut fields = BTreeMap::new();
         let sample = |element: &ElementRead| {
             let field = element.map(|index| {
@@ -74,6 +81,7 @@ impl FootprintFormula {
             }
         };
         let samples: IndexVec<ElementId, Sample> = self.elements.iter().map(sample).collect();
+
         let read = |(element, Sample { field, offsets, .. }): (ElementId, &Sample)| GridRead {
             element,
             offsets: offsets.clone(),
@@ -82,7 +90,10 @@ impl FootprintFormula {
         let reads: Vec<GridRead> =
             samples.iter_enumerated().filter(|(id, _)| self.elements[*id].name == array).map(read).collect();
         let has_one_rank = reads.iter().all(|read| read.offsets.len() == reads[0].offsets.len());
-        let reads = Some(reads).filter(|reads| has_one_rank && !reads.is_empty())?;
+        if reads.is_empty() || !has_one_rank {
+            return None;
+        }
+
         let sum = ArrayWeights::new(&self.formula, &samples, reads, StatedNames::default()).operator()?.sum;
         // A list of single elements says no more than the statement does.
         sum.terms.iter().any(|term| !term.is_element()).then_some(sum)
@@ -91,41 +102,58 @@ impl FootprintFormula {
 
 /// Compares the formulas of two assignments. Other offsets are not reported here, but as changed reads.
 pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
-    let (old_formula, new_formula) = (old.formula_for_comparison(new)?, new.formula_for_comparison(old)?);
+    let old_formula = old.formula_for_comparison(new)?;
+    let new_formula = new.formula_for_comparison(old)?;
     let [old_elements, new_elements] =
         [&old_formula, &new_formula].map(|formula| BTreeSet::from_iter(formula.used_elements()));
     let has_moved = |lost: &&ElementRead| new_elements.difference(&old_elements).any(|gained| gained.name == lost.name);
     if old_formula.fingerprint() == new_formula.fingerprint() || old_elements.difference(&new_elements).any(has_moved) {
         return None;
     }
+
     let (node, difference) = smallest_difference(&old_formula, &new_formula);
     let provenance =
         node.map(|node| &new_formula.locations[node]).or_else(|| first_new_term(old, new)).unwrap_or(&new.location);
     let message = format!("The formula of {} changed", new.subject("the"));
     let mut change = FootprintChange::new(&FORMULA_CHANGED, provenance, message, difference.clone(), vec![difference]);
+
     let arrays: BTreeSet<&str> = old_elements.iter().map(|element| element.name.as_str()).collect();
-    let operator_change = |array: &str| {
-        let (old_operator, new_operator) =
-            (old.formula.as_ref()?.operator(array)?, new.formula.as_ref()?.operator(array));
-        let new_text = new_operator.as_ref().map_or("no operator".to_owned(), OperatorSum::to_string);
-        (Some(&old_operator) != new_operator.as_ref()).then(|| format!("'{array}' was {old_operator}, now {new_text}"))
-    };
-    arrays
-        .into_iter()
-        .filter_map(operator_change)
-        .take(MAX_OPERATORS)
-        .for_each(|remark| change.finding.add_remark(remark));
+    for remark in arrays.into_iter().filter_map(|array| operator_change(old, new, array)).take(MAX_OPERATORS) {
+        change.finding.add_remark(remark);
+    }
+
     let is_elsewhere = provenance.location().start.line < new.location.location().start.line;
-    Some(change.with_citations([&new.location].into_iter().filter(|_| is_elsewhere), "the value is used here"))
+    if is_elsewhere {
+        change = change.with_citations([&new.location].into_iter(), "the value is used here");
+    }
+    Some(change)
+}
+
+/// Describes the change of the operator that an assignment applies to an array, if the old version has one.
+fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<String> {
+    let old_operator = old.formula.as_ref()?.operator(array)?;
+    match new.formula.as_ref()?.operator(array) {
+        Some(new_operator) if new_operator == old_operator => None,
+        Some(new_operator) => Some(format!("'{array}' was {old_operator}, now {new_operator}")),
+        None => Some(format!("'{array}' was {old_operator}, now no operator")),
+    }
 }
 
 /// Returns the location of the first and innermost part of the new formula whose value the old one does not compute.
 pub(super) fn first_new_term<'f>(old: &Footprint, new: &'f Footprint) -> Option<&'f Provenance> {
-    let (old_formula, new_formula) = (old.formula_for_comparison(new)?, new.formula_for_comparison(old)?);
-    let [old_values, new_values] = [&old_formula, &new_formula].map(|own| own.fingerprints_of(&own.formula));
+    let old_formula = old.formula_for_comparison(new)?;
+    let new_formula = new.formula_for_comparison(old)?;
+    let [old_values, new_values] =
+        [&old_formula, &new_formula].map(|version| version.fingerprints_of(&version.formula));
     let old_values = FxHashSet::from_iter(old_values);
     let (id, _) = new_formula.formula.used_nodes().find(|&(id, _)| !old_values.contains(&new_values[id]))?;
     Some(&new.formula.as_ref()?.locations[id])
+}
+
+/// Returns the labels that have more nodes in one formula than in another.
+fn surplus_labels(nodes: &BTreeMap<String, Vec<NodeId>>, other: &BTreeMap<String, Vec<NodeId>>) -> Vec<String> {
+    let surplus = nodes.iter().filter(|(label, ids)| ids.len() > other.get(*label).map_or(0, Vec::len));
+    surplus.map(|(label, _)| label.clone()).collect()
 }
 
 /// Describes the difference between two formulas, by one sign or one replacement if that explains all of it. Also
@@ -133,36 +161,43 @@ pub(super) fn first_new_term<'f>(old: &Footprint, new: &'f Footprint) -> Option<
 fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Option<NodeId>, String) {
     let old_fingerprint = old.fingerprint();
     let restores = |formula: &Formula| new.fingerprints_of(formula).last() == Some(&old_fingerprint);
+
+    // Try to undo one sign, as when `a(i+1) - a(i)` became `a(i+1) + a(i)`.
     if let Some(change) = new
         .formula
         .sign_changes()
         .find(|change| restores(&new.formula.with_coefficient(change.node, change.coefficient)))
     {
-        let term = match new.first_array(change.node).filter(|_| change.node != new.formula.nodes.last_idx()) {
-            Some(array) => format!("the term in '{array}'"),
-            None if change.node == new.formula.nodes.last_idx() => "the right side".to_owned(),
-            None => "a term".to_owned(),
+        let term = if change.node == new.formula.nodes.last_idx() {
+            "the right side".to_owned()
+        } else if let Some(array) = new.first_array(change.node) {
+            format!("the term in '{array}'")
+        } else {
+            "a term".to_owned()
         };
         return (Some(change.node), format!("the sign of {term} changed"));
     }
-    let (old_nodes, new_nodes) = (old.nodes_by_label(), new.nodes_by_label());
-    let surplus = |own: &'_ BTreeMap<String, Vec<NodeId>>, other: &BTreeMap<String, Vec<NodeId>>| {
-        let is_more = |(label, nodes): &(&String, &Vec<NodeId>)| nodes.len() > other.get(*label).map_or(0, Vec::len);
-        Vec::from_iter(own.iter().filter(is_more).map(|(label, _)| label.clone()))
-    };
-    let (lost, gained) = (surplus(&old_nodes, &new_nodes), surplus(&new_nodes, &old_nodes));
+
+    // Try to undo the replacement of one scalar or number, as when `/ dx` became `/ dy`.
+    let old_nodes = old.nodes_by_label();
+    let new_nodes = new.nodes_by_label();
+    let lost = surplus_labels(&old_nodes, &new_nodes);
+    let gained = surplus_labels(&new_nodes, &old_nodes);
     let pairs = lost.iter().flat_map(|lost| gained.iter().map(move |gained| (lost, gained)));
     let replacements = pairs.flat_map(|(lost, gained)| new_nodes[gained].iter().map(move |&node| (lost, gained, node)));
     for (lost, gained, node) in replacements.take(MAX_REPLACEMENTS) {
-        let (old_node, mut formula) = (&old.formula.nodes[old_nodes[lost][0]], Formula::clone(&new.formula));
+        let old_node = &old.formula.nodes[old_nodes[lost][0]];
+        let mut formula = Formula::clone(&new.formula);
         let sign = |node: &Node| Rational::from(if node.coefficient < Rational::ZERO { -1 } else { 1 });
         let new_node = &mut formula.nodes[node];
-        (new_node.coefficient, new_node.operation) =
-            (old_node.coefficient * sign(old_node) * sign(new_node), old_node.operation.clone());
+        new_node.coefficient = old_node.coefficient * sign(old_node) * sign(new_node);
+        new_node.operation = old_node.operation.clone();
         if matches!(old_node.operation, Operation::Number | Operation::Symbol(_)) && restores(&formula) {
             return (Some(node), format!("'{gained}' in place of '{lost}'"));
         }
     }
+
+    // No single edit explains the difference, so list the operands that were added and removed.
     let clauses =
         [("now with", &gained), ("no longer with", &lost)].into_iter().filter(|(_, labels)| !labels.is_empty());
     let clauses: Vec<String> =
@@ -172,5 +207,7 @@ fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Optio
     } else {
         clauses.join("; ")
     };
-    (gained.iter().filter(|label| !old_nodes.contains_key(*label)).map(|label| new_nodes[label][0]).max(), text)
+    let new_labels = gained.iter().filter(|label| !old_nodes.contains_key(*label));
+    let node = new_labels.map(|label| new_nodes[label][0]).max();
+    (node, text)
 }

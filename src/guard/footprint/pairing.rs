@@ -13,6 +13,14 @@ use crate::snapshot::footprints::{Footprint, FootprintFormula, FootprintKind, co
 /// The maximum number of changed footprints of one target that are all compared with each other.
 const MAX_CANDIDATES: usize = 64;
 
+/// The parts in which two footprints with the same range must agree.
+#[derive(Clone, Copy)]
+enum Agreement {
+    Reads,
+    /// The reads, the formula and the ends of the sections.
+    ReadsAndFormula,
+}
+
 /// The footprints of one target in both versions.
 #[derive(Default)]
 pub(super) struct TargetFootprints {
@@ -30,6 +38,8 @@ impl TargetFootprints {
             join_adjacent(&mut self.new);
             pairs.extend(self.take_unchanged());
         }
+
+        // The most similar footprints are paired first. In a long list, only those at adjacent positions are compared.
         let window = if is_large { 1 } else { MAX_CANDIDATES };
         let mut candidates = Vec::new();
         for (old_index, old) in self.old.iter().enumerate() {
@@ -40,6 +50,7 @@ impl TargetFootprints {
             }
         }
         candidates.sort_unstable();
+
         let mut old: Vec<_> = self.old.drain(..).map(Some).collect();
         let mut new: Vec<_> = self.new.drain(..).map(Some).collect();
         for (_, old_index, new_index) in candidates {
@@ -58,32 +69,31 @@ impl TargetFootprints {
     /// move between two regions that both versions have. Returns the pairs whose formulas or conditions
     /// differ.
     fn take_unchanged(&mut self) -> Vec<(Footprint, Footprint)> {
-        self.take_equal(&Some, true);
-        let mut pairs = self.take_equal(&Some, false);
+        // The pairs that agree in everything need no comparison, and are dropped.
+        self.take_equal(&Some, Agreement::ReadsAndFormula);
+        let mut pairs = self.take_equal(&Some, Agreement::Reads);
+
         let regions = |footprints: &[Footprint]| {
             footprints.iter().map(|footprint| footprint.region_hash).collect::<FxHashSet<_>>()
         };
         let shared_regions = &regions(&self.old) & &regions(&self.new);
         let shared_region = |region| (shared_regions.len() > 1 && shared_regions.contains(&region)).then_some(region);
-        pairs.extend(
-            [true, false].into_iter().flat_map(|compares_formulas| self.take_equal(&shared_region, compares_formulas)),
-        );
+        pairs.extend(self.take_equal(&shared_region, Agreement::ReadsAndFormula));
+        pairs.extend(self.take_equal(&shared_region, Agreement::Reads));
         pairs
     }
 
-    fn take_equal(
-        &mut self,
-        region: &dyn Fn(u64) -> Option<u64>,
-        compares_formulas: bool,
-    ) -> Vec<(Footprint, Footprint)> {
+    /// Removes and pairs, in source order, the footprints that agree and whose regions `region` maps to the same key.
+    fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>, agreement: Agreement) -> Vec<(Footprint, Footprint)> {
         let key = |footprint: &Footprint| {
             let reads = Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys());
-            let details = compares_formulas.then(|| {
-                (
-                    footprint.formula.as_ref().map(FootprintFormula::fingerprint),
-                    Vec::from_iter(footprint.sections.keys().cloned()),
-                )
-            });
+            let details = match agreement {
+                Agreement::Reads => None,
+                Agreement::ReadsAndFormula => {
+                    let fingerprint = footprint.formula.as_ref().map(FootprintFormula::fingerprint);
+                    Some((fingerprint, Vec::from_iter(footprint.sections.keys().cloned())))
+                }
+            };
             (region(footprint.region_hash), footprint.range.clone(), reads, details)
         };
         let mut candidates: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
@@ -97,6 +107,7 @@ impl TargetFootprints {
                 None => self.new.push(new),
             }
         }
+
         let mut leftovers: Vec<_> = candidates.into_values().flatten().collect();
         leftovers.sort_unstable_by_key(|&(position, _)| position);
         self.old.extend(leftovers.into_iter().map(|(_, footprint)| footprint));
@@ -152,9 +163,15 @@ pub(super) fn adjacent_union(first: &Footprint, second: &Footprint) -> Option<(u
     let is_comparable = first.kind == FootprintKind::ASSIGNMENT
         && first.region_hash == second.region_hash
         && first.range.len() == second.range.len();
+    if !is_comparable {
+        return None;
+    }
+
     let mut differing_dimensions =
         first.range.iter().zip(&second.range).enumerate().filter(|(_, (left, right))| left != right);
-    let (dimension, (left, right)) =
-        differing_dimensions.next().filter(|_| is_comparable && differing_dimensions.next().is_none())?;
+    let (dimension, (left, right)) = differing_dimensions.next()?;
+    if differing_dimensions.next().is_some() {
+        return None;
+    }
     Some((dimension, contiguous_union(left, right)?))
 }
