@@ -46,6 +46,7 @@ pub(crate) fn relevance_of_files(
     reach: Reach,
 ) -> Vec<Relevance> {
     let mut relevances = vec![Relevance::None; unchanged_files.len()];
+
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
     let mut defined_names = changed_words.defined.clone();
     let mut has_grown = true;
@@ -60,9 +61,12 @@ pub(crate) fn relevance_of_files(
             }
         }
     }
+
+    // Add the files that define a name which a changed file mentions. The other users stay only if they are wanted.
     for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
         let is_user = *relevance == Relevance::SharesNames;
-        *relevance = match (!words.defined.is_disjoint(&changed_words.all), reach) {
+        let is_mentioned = !words.defined.is_disjoint(&changed_words.all);
+        *relevance = match (is_mentioned, reach) {
             (true, Reach::Definitions) if !is_user && words.defined.is_disjoint(&edited_words.all) => {
                 Relevance::Mentioned
             }
@@ -71,6 +75,8 @@ pub(crate) fn relevance_of_files(
             (false, Reach::Users) => *relevance,
         };
     }
+
+    // Name resolution needs the modules that the compared files use, directly or through other modules.
     let mut mentioned_names = changed_words.all.clone();
     let compared_files =
         relevances.iter().zip(unchanged_files).filter(|(relevance, _)| **relevance >= Relevance::Mentioned);
@@ -103,6 +109,7 @@ pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &F
             !is_local && changed_words.contains(unqualified_name(&array_use.array))
         }
     };
+
     for unit in units {
         // The dummy arrays of such a procedure may have to follow their actual arguments.
         if unit.name.split("::").any(|name| changed_words.defines(name)) {
@@ -110,11 +117,13 @@ pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &F
         }
         unit.mentions
             .retain(|mention| mention.name.is_empty() || changed_words.contains(unqualified_name(&mention.name)));
+
         let is_retained = |statement: &StatementSnapshot| statement.uses.iter().any(is_concerned);
         let statements = Arc::make_mut(&mut unit.statements);
-        match statements.iter().any(is_retained) {
-            true => statements.retain(|statement| !statement.loops.is_empty() || is_retained(statement)),
-            false => statements.clear(),
+        if statements.iter().any(is_retained) {
+            statements.retain(|statement| !statement.loops.is_empty() || is_retained(statement));
+        } else {
+            statements.clear();
         }
         statements.shrink_to_fit();
     }

@@ -43,31 +43,37 @@ pub(super) fn extend_with_new<T, K: Hash + Eq>(items: &mut Vec<T>, additions: Ve
 fn interleaved(known_statements: &[StatementSnapshot], additions: &[StatementSnapshot]) -> Vec<StatementSnapshot> {
     let start = |statement: &StatementSnapshot| (Arc::clone(&statement.provenance.path), statement.provenance.start);
     let positions: FxHashMap<_, usize> = known_statements.iter().map(start).zip(0..).collect();
-    let (mut union, mut copied_count) = (Vec::new(), 0);
+    let mut union = Vec::new();
+    let mut copied_count = 0;
     for statement in additions {
-        let position = positions.get(&start(statement));
-        let is_earlier = |candidate: &&StatementSnapshot| {
-            candidate.provenance.path == statement.provenance.path
-                && candidate.provenance.start < statement.provenance.start
+        // Copy the known statements up to and including those at the same location.
+        let same_location_end = positions.get(&start(statement)).map(|index| index + 1);
+        let end = match same_location_end {
+            Some(end) => end.max(copied_count),
+            None => {
+                let remaining = known_statements[copied_count..].iter();
+                copied_count + remaining.take_while(|known| is_earlier_in_file(known, statement)).count()
+            }
         };
-        let end = position.map_or_else(
-            || copied_count + known_statements[copied_count..].iter().take_while(is_earlier).count(),
-            |index| index + 1,
-        );
-        union.extend_from_slice(&known_statements[copied_count..end.max(copied_count)]);
-        copied_count = end.max(copied_count);
-        let meanings = known_statements[..position.map_or(0, |index| index + 1)].iter().rev();
-        let is_same_place = |known: &&StatementSnapshot| start(known) == start(statement);
-        let has_same_uses = |known: &StatementSnapshot| {
-            let ends = |statement: &StatementSnapshot| {
-                Vec::from_iter(statement.uses.iter().map(|array_use| array_use.provenance.end))
-            };
-            known.uses == statement.uses && ends(known) == ends(statement)
-        };
-        if !meanings.take_while(is_same_place).any(has_same_uses) {
+        union.extend_from_slice(&known_statements[copied_count..end]);
+        copied_count = end;
+
+        let preceding = known_statements[..same_location_end.unwrap_or(0)].iter().rev();
+        let mut known_meanings = preceding.take_while(|known| start(known) == start(statement));
+        if !known_meanings.any(|known| has_same_uses(known, statement)) {
             union.push(statement.clone());
         }
     }
     union.extend_from_slice(&known_statements[copied_count..]);
     union
+}
+
+fn is_earlier_in_file(first: &StatementSnapshot, second: &StatementSnapshot) -> bool {
+    first.provenance.path == second.provenance.path && first.provenance.start < second.provenance.start
+}
+
+/// Returns whether two statements have equal uses that end at the same locations.
+fn has_same_uses(first: &StatementSnapshot, second: &StatementSnapshot) -> bool {
+    first.uses == second.uses
+        && first.uses.iter().zip(&second.uses).all(|(left, right)| left.provenance.end == right.provenance.end)
 }

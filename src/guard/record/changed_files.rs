@@ -24,6 +24,7 @@ pub(super) fn file_relevance(
     let includes = versions.old.changed_includes(&versions.new);
     let (names, words): (Vec<String>, Vec<FileWords>) =
         unchanged_files(driver, versions, &includes, &projects, &scanners[1]).unzip();
+
     let unchanged_names = FxHashSet::from_iter(&names);
     let changed_texts = programs.map(|program| {
         let changed_files = program.files.iter().filter(|file| !unchanged_names.contains(&file.name));
@@ -31,13 +32,17 @@ pub(super) fn file_relevance(
     });
     let mut changed_words = FileWords::reallocated_arrays(&changed_texts[0], &changed_texts[1]);
     for (texts, scanner) in changed_texts.iter().zip(&scanners) {
-        driver.map(texts, |own| scanner.words(own)).iter().for_each(|own| changed_words.add(own));
+        for file_words in driver.map(texts, |text| scanner.words(text)) {
+            changed_words.add(&file_words);
+        }
     }
     wanted_words.iter().for_each(|word| changed_words.add_defined(word));
+
     let [old_statements, new_statements] = changed_texts
         .each_ref()
         .map(|texts| FxHashSet::from_iter(texts.iter().flat_map(|text| text.plain().statements())));
     let edited_words = FileWords::new(old_statements.symmetric_difference(&new_statements).copied());
+    // These statements do not show the edits in an included file, so any word may then be part of an edit.
     let edited_words = if includes.is_empty() { &edited_words } else { &changed_words };
     let relevances = relevance_of_files([&changed_words, edited_words], &words, reach);
     (names.into_iter().zip(relevances).collect(), changed_words)
@@ -55,11 +60,13 @@ fn unchanged_files(
 ) -> impl Iterator<Item = (String, FileWords)> {
     let old_files: FxHashMap<&String, &SourceFile> = old.files.iter().map(|file| (&file.name, file)).collect();
     let scan = |file: &SourceFile| {
-        let (old_text, new_text) = (&old.read(old_files.get(&file.name)?)?, &new.read(file)?);
+        let old_text = &old.read(old_files.get(&file.name)?)?;
+        let new_text = &new.read(file)?;
         let is_identical = old_text.bytes == new_text.bytes;
         if !is_identical && old_text.plain().statements().ne(new_text.plain().statements()) {
             return None;
         }
+
         let words = scanner.words(new_text);
         let is_same_program = || {
             let [old, new] = [(&projects[0], old_text), (&projects[1], new_text)]

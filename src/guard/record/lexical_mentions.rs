@@ -12,31 +12,44 @@ use crate::snapshot::{Mention, MentionKind, UnitSnapshot};
 /// file, the primary one first.
 pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnapshot]) {
     for view in views {
-        let (tree, texts) = (view.tree(), view.texts());
-        let inactive_spans = tree.source.inactive_spans.iter().filter(|_| view.configuration().is_primary());
-        let root = texts.root();
-        let lines = inactive_spans
-            .filter(|&&span| texts.is_in_root(span))
-            .flat_map(|span| root.line_at(span.start)..=root.line_at(span.end.saturating_sub(1)))
-            .filter(|&line| line_role(root.line(line), tree.source.form) == LineRole::Code)
-            .filter(|&line| !views.iter().any(|view| view.is_active(&root.path, line)));
-        let code = lines.map(|line| {
-            let length = root.line(line).iter().take_while(|&&byte| byte != b'!').count() as u32;
-            (Span::new(root.line_start(line), root.line_start(line) + length), MentionKind::Uncompiled)
-        });
+        let tree = view.tree();
+        let texts = view.texts();
+        let uncompiled_spans =
+            if view.configuration().is_primary() { uncompiled_code(view, views) } else { Vec::new() };
+        let code = uncompiled_spans.into_iter().map(|span| (span, MentionKind::Uncompiled));
         let directives = tree.source.directives.iter().map(|directive| (directive.span, MentionKind::Directive));
-        let (recorder, renamings) = (FileRecorder::new(tree, view.names()), use_renamings(tree));
-        let own_statements: Vec<_> =
+
+        let recorder = FileRecorder::new(tree, view.names());
+        let renamings = use_renamings(tree);
+        let root_statements: Vec<_> =
             tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span)).collect();
         for (span, kind) in code.chain(directives) {
-            let count = own_statements.partition_point(|(_, statement)| statement.span.start < span.start);
-            let unit = own_statements.get(count.saturating_sub(1)).and_then(|&(id, _)| tree.unit_of[id]);
+            // A line belongs to the unit of the statement before it.
+            let count = root_statements.partition_point(|(_, statement)| statement.span.start < span.start);
+            let unit = root_statements.get(count.saturating_sub(1)).and_then(|&(id, _)| tree.unit_of[id]);
             let name = unit.map(|unit| tree.unit_path(unit));
             if let Some(unit) = units.iter_mut().find(|unit| Some(&unit.name) == name.as_ref()) {
                 unit.mentions.extend(words(&recorder, &renamings, span, kind));
             }
         }
     }
+}
+
+/// Returns the lines of code, without their comments, that are inactive in `view` and that none of `views` compiles.
+fn uncompiled_code(view: &FileView<'_>, views: &[FileView<'_>]) -> Vec<Span> {
+    let source = &view.tree().source;
+    let root = view.texts().root();
+    let mut spans = Vec::new();
+    for span in source.inactive_spans.iter().filter(|&&span| view.texts().is_in_root(span)) {
+        for line in root.line_at(span.start)..=root.line_at(span.end.saturating_sub(1)) {
+            let is_code = line_role(root.line(line), source.form) == LineRole::Code;
+            if is_code && !views.iter().any(|other| other.is_active(&root.path, line)) {
+                let length = root.line(line).iter().take_while(|&&byte| byte != b'!').count() as u32;
+                spans.push(Span::new(root.line_start(line), root.line_start(line) + length));
+            }
+        }
+    }
+    spans
 }
 
 /// Maps each local name that a USE statement introduces to the name in the module.
@@ -59,7 +72,8 @@ fn words(
     kind: MentionKind,
 ) -> Vec<Mention> {
     let text = recorder.tree.source.texts.bytes(span);
-    let (mut mentions, mut end) = (Vec::new(), 0);
+    let mut mentions = Vec::new();
+    let mut end = 0;
     for word in text.chunk_by(|&left, &right| is_name_byte(left) && is_name_byte(right)) {
         let start = end;
         end += word.len();

@@ -97,7 +97,8 @@ impl Analysis for Guard {
     }
 
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
-        let (mut result, views) = (analyse(view), configuration_views(view));
+        let mut result = analyse(view);
+        let views = configuration_views(view);
         for configuration in views[1..].iter().map(analyse) {
             add_configuration(&mut result.units, configuration.units);
             result.spellings.extend(configuration.spellings);
@@ -132,7 +133,60 @@ pub struct RecordedProgram {
     configurations: FxHashMap<String, Vec<Configuration>>,
 }
 
+/// One file's part of a [`RecordedProgram`].
+struct FileContribution {
+    recorded_file: RecordedFile,
+    outlines: Vec<UnitOutline>,
+    coverage: Coverage,
+    slips: Vec<(String, Finding)>,
+    syntax_errors: Vec<(String, Finding)>,
+    configurations: Vec<Configuration>,
+}
+
+impl FileContribution {
+    /// Completes the recording of a file. `name` is the name by which the comparison knows the file.
+    fn new(
+        recorded_file: RecordedFile,
+        view: &FileView<'_>,
+        name: &str,
+        relevance: Relevance,
+        options: GuardOptions,
+    ) -> Self {
+        let seeks_slips = !options.paper && recorded_file.units.iter().any(|unit| unit.footprints.is_some());
+        let views = if seeks_slips { configuration_views(view) } else { Vec::new() };
+        let is_changed = relevance == Relevance::Changed;
+        FileContribution {
+            recorded_file,
+            configurations: view.configurations()[1..].iter().map(|other| other.configuration().clone()).collect(),
+            slips: views.iter().flat_map(slips::file_slips).collect(),
+            syntax_errors: if is_changed { syntax_errors(view) } else { Vec::new() },
+            outlines: outlines(view, name, is_changed),
+            coverage: Coverage::new(view),
+        }
+    }
+}
+
 impl RecordedProgram {
+    /// Adds the recording of a file, except for its spellings, which are sorted once for all files.
+    fn add_file(&mut self, name: &str, relevance: Relevance, contribution: FileContribution) {
+        let FileContribution { recorded_file, outlines, coverage, slips, syntax_errors, configurations } = contribution;
+        let RecordedFile { units, source, suppressions, spellings: _ } = recorded_file;
+        self.configurations.insert(name.to_owned(), configurations);
+        self.slips.extend(slips);
+        self.syntax_errors.extend(syntax_errors);
+        self.coverage.add(&coverage);
+        self.suppressions.merge(suppressions);
+
+        if relevance == Relevance::Mentioned {
+            self.shared.units.extend_from_slice(&units);
+            self.shared.outlines.extend_from_slice(&outlines);
+            self.shared.source.merge(source.clone());
+        }
+        self.snapshot.units.extend(units);
+        self.snapshot.outlines.extend(outlines);
+        self.snapshot.source.merge(source);
+    }
+
     /// Returns a view of another version of a file in the configurations of this version, so that like is compared with
     /// like. It gets further configurations only for the lines that these do not reach.
     fn counterpart<'p>(&self, file: &SourceFile, view: &FileView<'p>) -> FileView<'p> {
@@ -192,6 +246,7 @@ impl ProgramRecorder<'_> {
     ) -> (RecordedProgram, Project) {
         let files_from = |least: Relevance| program.files.iter().filter(move |file| relevance(file) >= least);
         let indexed_paths: Vec<PathBuf> = files_from(Relevance::ModulesOnly).map(|file| file.path.clone()).collect();
+        // The old version takes the files that are only mentioned from the recording of the new version.
         let least_recorded = if new_version.is_some() { Relevance::SharesNames } else { Relevance::Mentioned };
         let compared_files: Vec<SourceFile> = files_from(least_recorded).cloned().collect();
         let project = self.driver.build_project(
@@ -202,6 +257,7 @@ impl ProgramRecorder<'_> {
             None,
             || (self.progress)(1),
         );
+
         let session: Session<'_, Guard> = Session::new(&project, self.options);
         let snapshot = new_version.map(|new_version| new_version.shared.clone()).unwrap_or_default();
         let mut recording = RecordedProgram { snapshot, ..RecordedProgram::default() };
@@ -215,14 +271,7 @@ impl ProgramRecorder<'_> {
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
-            let is_changed = !self.options.paper && recorded_file.units.iter().any(|unit| unit.footprints.is_some());
-            let views = if is_changed { configuration_views(view) } else { Vec::new() };
-            let configurations =
-                Vec::from_iter(view.configurations()[1..].iter().map(|own| own.configuration().clone()));
-            let slips = Vec::from_iter(views.iter().flat_map(slips::file_slips));
-            let syntax_errors = if relevance(file) == Relevance::Changed { syntax_errors(view) } else { Vec::new() };
-            let outlines = outlines(view, &file.name, relevance(file) == Relevance::Changed);
-            (recorded_file, outlines, Coverage::new(view), [slips, syntax_errors], configurations)
+            FileContribution::new(recorded_file, view, &file.name, relevance(file), self.options)
         };
         self.driver.for_each_file(
             &project,
@@ -232,28 +281,16 @@ impl ProgramRecorder<'_> {
             |file, result| {
                 (self.progress)(1);
                 match result {
-                    Ok((recorded_file, outlines, coverage, [slips, syntax_errors], configurations)) => {
-                        let RecordedFile { units, source, spellings, suppressions } = recorded_file;
-                        recording.configurations.insert(file.name.clone(), configurations);
-                        recording.slips.extend(slips);
-                        recording.syntax_errors.extend(syntax_errors);
-                        recording.coverage.add(&coverage);
-                        all_spellings.extend(spellings);
-                        if relevance(file) == Relevance::Mentioned {
-                            recording.shared.units.extend_from_slice(&units);
-                            recording.shared.outlines.extend_from_slice(&outlines);
-                            recording.shared.source.merge(source.clone());
-                        }
-                        recording.snapshot.units.extend(units);
-                        recording.snapshot.outlines.extend(outlines);
-                        recording.snapshot.source.merge(source);
-                        recording.suppressions.merge(suppressions);
+                    Ok(mut contribution) => {
+                        all_spellings.append(&mut contribution.recorded_file.spellings);
+                        recording.add_file(&file.name, relevance(file), contribution);
                     }
                     Err(failure) => recording.failures.push(failure.message(&file.path)),
                 }
                 ControlFlow::<()>::Continue(())
             },
         );
+
         recording.snapshot.units.sort_by(|left, right| unit_key(left).cmp(&unit_key(right)));
         recording.snapshot.outlines.sort_by(|left, right| left.file.cmp(&right.file));
         recording.spellings = ProgramSpellings::new(all_spellings);
@@ -267,6 +304,7 @@ impl ProgramRecorder<'_> {
             file_relevance(self.driver, versions, self.reach, self.wanted_words, self.word_cache);
         (self.progress)(old_program.files.len() + new_program.files.len());
         let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
+
         let adapt =
             |file: &SourceFile, view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]| {
                 units.iter_mut().for_each(|unit| unit.bound_dummies = footprints::bound_dummies(unit));
@@ -277,6 +315,7 @@ impl ProgramRecorder<'_> {
                 }
             };
         let (recorded_now, project) = self.record_files(new_program, None, &relevance, &adapt);
+
         let units_now: FxHashMap<_, _> =
             recorded_now.snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect();
         let adapt_and_share =
@@ -289,6 +328,7 @@ impl ProgramRecorder<'_> {
         drop(units_now);
         let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(failure.map(|error| error.to_string()));
+
         let unaffected_count = new_program.files.iter().filter(|file| relevance(file) < Relevance::Mentioned).count();
         let has_changed_file =
             old_program.files.iter().chain(&new_program.files).any(|file| relevance(file) == Relevance::Changed);

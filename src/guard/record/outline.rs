@@ -18,7 +18,8 @@ use crate::snapshot::outline::{CommonMember, Designator, Lifetime, StatementOutl
 /// Returns the outlines of the units in one configuration of a file. `file` is the name by which the comparison knows
 /// it.
 pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_changed: bool) -> Vec<UnitOutline> {
-    let (recorder, mut used) = (FileRecorder::new(tree, resolved), FxHashSet::default());
+    let recorder = FileRecorder::new(tree, resolved);
+    let mut used = FxHashSet::default();
     let mut units = Vec::new();
     for (id, statements) in own_statements(tree).into_iter_enumerated() {
         let mut callees = BTreeSet::new();
@@ -27,8 +28,8 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
                 let Some(symbol) = resolved.symbol_at(statement, reference.parts[0].name.name) else { return };
                 used.insert(symbol);
                 if is_procedure(&resolved.symbol(symbol).kind) {
-                    let own_name = recorder.text(reference.parts[0].name.name);
-                    callees.insert(resolved.origin(tree, symbol).map_or(own_name, |origin| origin.name).to_owned());
+                    let local_name = recorder.text(reference.parts[0].name.name);
+                    callees.insert(resolved.origin(tree, symbol).map_or(local_name, |origin| origin.name).to_owned());
                 }
             });
         }
@@ -36,29 +37,35 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
             units.push((id, statements, callees));
         }
     }
+
     let mut symbols: FxHashMap<_, Vec<SymbolId>> = FxHashMap::default();
     for (index, symbol) in resolved.symbols().enumerate() {
         if is_changed && (symbol.declaration_span.is_some() || !symbol.use_associated) {
             symbols.entry(symbol.scope).or_default().push(SymbolId::from_usize(index));
         }
     }
+
     let outline = |(id, statements, callees): (UnitId, Vec<StatementId>, _)| {
-        let (unit, context) = (&tree.units[id], recorder.context(tree.units[id].last));
-        let own_symbols = symbols.get(&resolved.scope_of(unit.last)).into_iter().flatten();
+        let unit = &tree.units[id];
+        let context = recorder.context(tree.units[id].last);
+        let unit_symbols = symbols.get(&resolved.scope_of(unit.last)).into_iter().flatten();
         let writer = OutlineWriter::new(&recorder, unit.last);
-        let is_listed = |&&own: &&StatementId| is_changed && Some(own) != unit.opening && own != unit.last;
+        // The statements of an unchanged file are not outlined.
+        let outlined_statements = if is_changed { &statements[..] } else { &[] };
+        let body =
+            outlined_statements.iter().filter(|&&statement| Some(statement) != unit.opening && statement != unit.last);
         UnitOutline {
             path: tree.unit_path(id),
             kind: unit.kind,
             file: file.to_owned(),
             is_in_changed_file: is_changed,
             dummies: dummies(tree, id),
-            variables: own_symbols
-                .filter_map(|&own| Designator::new(context, own, recorder.array_name(own), &[]))
+            variables: unit_symbols
+                .filter_map(|&symbol| Designator::new(context, symbol, recorder.array_name(symbol), &[]))
                 .collect(),
-            components: statements.iter().filter(|_| is_changed).flat_map(|&own| components(&recorder, own)).collect(),
+            components: outlined_statements.iter().flat_map(|&statement| components(&recorder, statement)).collect(),
             members: common_members(&recorder, &statements, &used),
-            statements: statements.iter().filter(is_listed).filter_map(|&own| writer.outline(own)).collect(),
+            statements: body.filter_map(|&statement| writer.outline(statement)).collect(),
             mentions: writer.into_mentions(),
             callees,
         }
@@ -73,20 +80,27 @@ pub(super) fn add_outlines(outlines: &mut Vec<UnitOutline>, others: Vec<UnitOutl
             outlines.push(other);
             continue;
         };
+
+        // Merge the mentions, and make the other statements refer to their positions in the merged list.
         let mut positions = FxHashMap::from_iter(unit.mentions.iter().cloned().zip(0..));
-        let add = |mention: Designator| {
-            *positions.entry(mention).or_insert_with_key(|mention| {
+        let mut merged_positions = Vec::new();
+        for mention in other.mentions {
+            let position = positions.entry(mention).or_insert_with_key(|mention| {
                 unit.mentions.push(mention.clone());
                 unit.mentions.len() - 1
-            })
-        };
-        let (positions, mut statements) = (Vec::from_iter(other.mentions.into_iter().map(add)), other.statements);
-        for StatementOutline { operands, indices, .. } in &mut statements {
-            operands.iter_mut().chain(indices).for_each(|position| *position = positions[*position]);
+            });
+            merged_positions.push(*position);
         }
-        extend_with_new(&mut unit.statements, statements, |own| (own.shape, own.operands.clone(), own.indices.clone()));
-        extend_with_new(&mut unit.variables, other.variables, |own| own.steps[0].name.clone());
-        extend_with_new(&mut unit.components, other.components, |own| own.name.clone());
+        let mut statements = other.statements;
+        for StatementOutline { operands, indices, .. } in &mut statements {
+            operands.iter_mut().chain(indices).for_each(|position| *position = merged_positions[*position]);
+        }
+
+        extend_with_new(&mut unit.statements, statements, |statement| {
+            (statement.shape, statement.operands.clone(), statement.indices.clone())
+        });
+        extend_with_new(&mut unit.variables, other.variables, |variable| variable.steps[0].name.clone());
+        extend_with_new(&mut unit.components, other.components, |component| component.name.clone());
         for member in other.members {
             match unit.members.iter_mut().find(|known| known.name == member.name) {
                 Some(known) => known.is_used |= member.is_used,
@@ -97,20 +111,24 @@ pub(super) fn add_outlines(outlines: &mut Vec<UnitOutline>, others: Vec<UnitOutl
     }
 }
 
-fn is_procedure(kind: &SymbolKind) -> bool {
+pub(super) fn is_procedure(kind: &SymbolKind) -> bool {
     matches!(kind, SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure)
 }
 
 /// Returns the components of the type whose definition a statement opens.
 fn components(recorder: &FileRecorder<'_>, id: StatementId) -> Vec<Step> {
-    let (context, resolved) = (recorder.context(id), recorder.resolved);
+    let context = recorder.context(id);
+    let resolved = recorder.resolved;
     let StatementKind::DerivedType { name, .. } = &recorder.tree.statements[id].kind else { return Vec::new() };
-    let type_ = resolved.symbol_at(id, name.name).and_then(|own| resolved.symbol(own).type_?.derived());
-    let table = type_.and_then(|type_| resolved.derived_type(type_));
-    let components = table.into_iter().flat_map(|table| table.components.iter().map(move |own| (table, own)));
-    components
-        .map(|(table, own)| Step::new(context, format!("{}%{}", table.name, own.name), own.type_, own.shape.as_ref()))
-        .collect()
+    let type_ = resolved.symbol_at(id, name.name).and_then(|symbol| resolved.symbol(symbol).type_?.derived());
+    let Some(table) = type_.and_then(|type_| resolved.derived_type(type_)) else { return Vec::new() };
+
+    let mut steps = Vec::new();
+    for component in &table.components {
+        let name = format!("{}%{}", table.name, component.name);
+        steps.push(Step::new(context, name, component.type_, component.shape.as_ref()));
+    }
+    steps
 }
 
 /// Returns the variables in the COMMON statements of a unit. `used` has the symbols that any statement mentions.
@@ -119,16 +137,22 @@ fn common_members(
     statements: &[StatementId],
     used: &FxHashSet<SymbolId>,
 ) -> Vec<CommonMember> {
-    let (tree, resolved) = (recorder.tree, recorder.resolved);
-    let (mut members, mut ends, mut listed) = (Vec::new(), FxHashMap::default(), FxHashSet::default());
+    let tree = recorder.tree;
+    let resolved = recorder.resolved;
+    let mut namelist_members = FxHashSet::default();
     for &id in statements {
         if let StatementKind::Namelist(groups) = &tree.statements[id].kind {
-            listed.extend(groups.iter().flat_map(|group| &group.entities).map(|entity| entity.name.name));
+            namelist_members.extend(groups.iter().flat_map(|group| &group.entities).map(|entity| entity.name.name));
         }
     }
+
+    let mut members = Vec::new();
+    // The size of each block so far, which is unknown after a member of unknown size.
+    let mut ends = FxHashMap::default();
     for &id in statements {
         let StatementKind::Common(groups) = &tree.statements[id].kind else { continue };
-        for (group, entity) in groups.iter().flat_map(|group| group.entities.iter().map(move |own| (group, own))) {
+        for (group, entity) in groups.iter().flat_map(|group| group.entities.iter().map(move |entity| (group, entity)))
+        {
             let Some(symbol) = resolved.symbol_at(id, entity.name.name) else { continue };
             let end = ends.entry(group.name.map(|name| name.name)).or_insert(Some(0_i64));
             let start = *end;
@@ -140,7 +164,7 @@ fn common_members(
                     recorder.text(entity.name.name)
                 ),
                 bytes: start.zip(*end).map(|(start, end)| start..end),
-                is_used: used.contains(&symbol) || listed.contains(&entity.name.name),
+                is_used: used.contains(&symbol) || namelist_members.contains(&entity.name.name),
                 provenance: recorder.provenance(entity.name.span),
             });
         }
@@ -191,23 +215,30 @@ impl<'r, 't> OutlineWriter<'r, 't> {
 
     /// Describes a reference such as `size(a, 2)`, if `a` is a whole dummy array.
     fn extent(&self, reference: &Reference) -> Option<Designator> {
-        let (context, names) = (self.context(), &self.recorder.tree.names);
+        let context = self.context();
+        let names = &self.recorder.tree.names;
         let (function, list) = context.intrinsic(reference).filter(|(function, _)| function.name == "size")?;
         let array =
-            forms::as_reference(function.argument("array", list, names)?).filter(|own| own.as_name().is_some())?;
-        let array = self.designator(array).filter(|own| own.lifetime == Lifetime::Dummy)?;
+            forms::as_reference(function.argument("array", list, names)?).filter(|array| array.as_name().is_some())?;
+        let array = self.designator(array).filter(|array| array.lifetime == Lifetime::Dummy)?;
         let number = match function.argument("dim", list, names) {
             Some(number) => context.integer_constant(number)?,
-            None => (array.last().rank == 1).then_some(1)?,
+            None if array.last().rank == 1 => 1,
+            None => return None,
         };
         Some(Designator { extent: Some(usize::try_from(number - 1).ok()?), ..array })
     }
 
     fn add(&self, designator: Designator) {
-        let (mut mentions, mut current) = (self.mentions.borrow_mut(), self.current.borrow_mut());
+        let mut mentions = self.mentions.borrow_mut();
+        let mut current = self.current.borrow_mut();
         let count = mentions.len();
         let position = *mentions.entry(designator).or_insert(count);
-        if self.is_in_subscript.get() { &mut current.indices } else { &mut current.operands }.push(position);
+        if self.is_in_subscript.get() {
+            current.indices.push(position);
+        } else {
+            current.operands.push(position);
+        }
     }
 
     fn arguments(&self, parts: &[Part]) -> String {
@@ -226,12 +257,15 @@ impl Substitution for OutlineWriter<'_, '_> {
             self.add(extent);
             return "?".to_owned();
         }
+
         let Some(designator) = self.designator(reference) else {
             let intrinsic = self.context().intrinsic(reference).map_or("", |(function, _)| function.name);
             return format!("{intrinsic}({})", self.arguments(&reference.parts));
         };
         let (variable, rest) = reference.parts.split_at(designator.steps.len());
         self.add(designator);
+
+        // Subscripts have a hash of their own, so that `a(i,j)` and `a(j,i,k)` give a statement the same shape.
         let was_in_subscript = self.is_in_subscript.replace(true);
         let subscripts = self.arguments(variable);
         self.is_in_subscript.set(was_in_subscript);

@@ -52,7 +52,8 @@ struct SpellingCollector<'t> {
 impl<'t> Visitor<'t> for SpellingCollector<'t> {
     fn name(&mut self, identifier @ Identifier { name, span }: Identifier, _: Access) {
         let texts = &self.tree.source.texts;
-        let (file, spelling) = (texts.text_at(span.start), texts.bytes(span));
+        let file = texts.text_at(span.start);
+        let spelling = texts.bytes(span);
         if self.latest_spellings.get(&(file.base, name)) == Some(&spelling) {
             return;
         }
@@ -146,21 +147,20 @@ impl Speller<'_> {
 /// Restores the letter case of the names inside the quotes and parentheses of a sentence.
 fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> String {
     let mut result = String::with_capacity(sentence.len());
-    let (mut is_quoted, mut depth) = (false, 0);
+    let mut is_quoted = false;
+    let mut depth = 0;
     let mut rest = sentence;
     while let Some(next) = rest.chars().next() {
         let word_length = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
         // The file that disambiguates a unit is not a name: `step (old/step.f90)::u`.
-        let file = rest
-            .starts_with(" (")
-            .then(|| rest.find(')'))
-            .flatten()
-            .filter(|&end| rest[end..].starts_with(")::") || rest[end..].starts_with(")%"));
-        let (token, tail) = rest.split_at(file.map_or(word_length.max(next.len_utf8()), |end| end + 1));
+        let length = file_suffix_length(rest).unwrap_or(word_length.max(next.len_utf8()));
+        let (token, tail) = rest.split_at(length);
         // Neither is a phrase of several words: `main program::u`.
         let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");
+        // Nor is the `d0` of `1.d0`.
         let is_exponent = matches!(result.as_bytes(), [.., b'0'..=b'9', b'.']);
         let is_name = word_length > 0 && (is_quoted || depth > 0) && !is_phrase && !is_exponent;
+
         match next {
             // An apostrophe inside a word is not a quotation mark.
             '\'' => is_quoted = !is_quoted && !result.bytes().last().is_some_and(is_name_byte),
@@ -172,6 +172,16 @@ fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> St
         rest = tail;
     }
     result
+}
+
+/// Returns the length of the ` (file)` in a qualified name, if a text starts with one.
+fn file_suffix_length(text: &str) -> Option<usize> {
+    if !text.starts_with(" (") {
+        return None;
+    }
+    let length = text.find(')')? + 1;
+    let rest = &text[length..];
+    (rest.starts_with("::") || rest.starts_with('%')).then_some(length)
 }
 
 #[cfg(test)]

@@ -111,11 +111,16 @@ impl FileWords {
     /// different ways. Their users need not mention anything else that these files define.
     pub(crate) fn reallocated_arrays(old_files: &[SourceText], new_files: &[SourceText]) -> Self {
         let mut defined = FxHashSet::default();
+        // The array is followed by its bounds in `allocate(a(n))`, but not in `call create(a, n)`.
         for (keyword, has_subscripts) in [("allocate(", true), ("call ", false)] {
-            let (old, new) = (statements_after(keyword, old_files), statements_after(keyword, new_files));
-            let names = |own: &FxHashSet<&[u8]>, other| {
-                FxHashSet::from_iter(own.difference(other).flat_map(|text| names_with(has_subscripts, text)).map(hash))
+            let old = statements_after(keyword, old_files);
+            let new = statements_after(keyword, new_files);
+            let names = |statements: &FxHashSet<&[u8]>, other| {
+                FxHashSet::from_iter(
+                    statements.difference(other).flat_map(|text| names_with(has_subscripts, text)).map(hash),
+                )
             };
+            // The name must be in a statement that was removed, and in one that was added.
             defined.extend(names(&old, &new).intersection(&names(&new, &old)));
         }
         FileWords { defined, ..FileWords::default() }

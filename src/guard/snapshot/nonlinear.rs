@@ -78,11 +78,17 @@ fn intrinsic_call(atom: &str) -> Option<(&str, Vec<TextualSum>)> {
     if limits::exceeds!(atom.matches('(').count(), MAX_PARENTHESES) {
         return None;
     }
+
     let source = prescan("index.f90", format!("x = {atom}\nend\n").into_bytes(), &PrescanOptions::default());
     let tree = nesting::parse(source);
     let StatementKind::Assignment { value, .. } = &tree.statements.first()?.kind else { return None };
-    let arguments = as_reference(value)?.arguments().map(|argument| {
-        argument.expression().filter(|_| argument.keyword.is_none()).map(|value| sum_of(value, &tree.names))
-    });
-    Some((function, arguments.collect::<Option<_>>()?))
+
+    let mut arguments = Vec::new();
+    for argument in as_reference(value)?.arguments() {
+        if argument.keyword.is_some() {
+            return None;
+        }
+        arguments.push(sum_of(argument.expression()?, &tree.names));
+    }
+    Some((function, arguments))
 }

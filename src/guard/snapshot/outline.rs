@@ -93,7 +93,7 @@ impl Step {
         shape: Option<&Shape>,
     ) -> Self {
         let derived = type_.and_then(|type_| context.resolved.derived_type(type_.derived()?));
-        let intrinsic = || type_.and_then(SymbolType::intrinsic).map(|own| own.category.to_string());
+        let intrinsic = || type_.and_then(SymbolType::intrinsic).map(|intrinsic| intrinsic.category.to_string());
         Step {
             name,
             rank: shape.map_or(0, |shape| shape.rank),
@@ -127,7 +127,8 @@ impl Designator {
     /// Describes a declared variable or constant with this qualified `name`, followed by as many of the `components`
     /// as are known to be data. Returns `None` for anything else, and for the variables of a construct.
     pub(crate) fn new(context: ExpressionContext<'_>, id: SymbolId, name: String, components: &[Part]) -> Option<Self> {
-        let (ExpressionContext { tree, resolved, .. }, symbol) = (context, context.resolved.symbol(id));
+        let ExpressionContext { tree, resolved, .. } = context;
+        let symbol = resolved.symbol(id);
         let owner = if let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) { Some(unit) } else { None };
         let lifetime = match symbol.kind {
             _ if symbol.is_doubtful || symbol.is_result || owner.is_none() && !symbol.use_associated => return None,
@@ -139,11 +140,12 @@ impl Designator {
             SymbolKind::Variable => Lifetime::Local,
             _ => return None,
         };
-        let (mut steps, mut type_) =
-            (vec![Step::new(context, name, symbol.type_, symbol.shape.as_ref())], symbol.type_);
+
+        let mut steps = vec![Step::new(context, name, symbol.type_, symbol.shape.as_ref())];
+        let mut type_ = symbol.type_;
         for part in components {
-            let found =
-                type_.and_then(|own| resolved.component_with_owner(own.derived()?, tree.names.text(part.name.name)));
+            let found = type_
+                .and_then(|parent| resolved.component_with_owner(parent.derived()?, tree.names.text(part.name.name)));
             let Some((component, owner)) = found.filter(|(component, _)| !component.is_procedure) else { break };
             let name = format!("{}%{}", owner.name, component.name);
             steps.push(Step::new(context, name, component.type_, component.shape.as_ref()));

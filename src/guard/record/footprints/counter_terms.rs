@@ -27,6 +27,7 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
         assignment_counts[&name] == 1
             && values.symbol(position, name).is_some_and(|symbol| values.is_local(symbol) && is_integer(symbol))
     };
+
     let mut terms = Vec::new();
     for position in positions() {
         // The mask in the header of a DO CONCURRENT construct is inside its loops.
@@ -41,12 +42,16 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
             seen_names: RefCell::default(),
             terms: &mut terms,
         };
+
+        // The right side of `kp = k + 1` is not a term, because it is compared where `kp` is used.
         let assignment = assignment_of(&values.statement(position).kind);
         let is_linear = |value| !finder.sum(value).atoms().any(|atom| atom.contains(['(', '*', '/']));
         let abbreviation = assignment.map(|(_, value, _)| value).filter(|value| {
             assigned_name(position).is_some_and(|name| is_abbreviation(position, name)) && is_linear(value)
         });
+        // The test for linearity has marked names as seen, although they are in no term yet.
         finder.seen_names.take();
+
         finder.add_statement(abbreviation.map(|value| value.span));
         counters.iter().for_each(|counter| finder.add_shared_counter(counter.name));
     }
@@ -68,18 +73,22 @@ struct TermFinder<'v, 't> {
 impl TermFinder<'_, '_> {
     /// Adds the outermost sums and comparisons of the statement, except those in subscripts or in `skipped_span`.
     fn add_statement(&mut self, skipped_span: Option<Span>) {
-        let (values, file) = (self.values, self.values.file);
-        let (id, kind) = (values.flow.statements[self.position], &values.statement(self.position).kind);
+        let values = self.values;
+        let file = self.values.file;
+        let id = values.flow.statements[self.position];
+        let kind = &values.statement(self.position).kind;
         let mut skipped_spans = Vec::from_iter(skipped_span);
         walk_references(&file.tree.names, kind, &mut |reference, _| {
             let parts = reference.parts.iter().zip(file.resolved.classify(file.tree, id, reference));
             let arrays = parts.filter(|(_, class)| matches!(class, PartClass::Array { .. }));
             skipped_spans.extend(arrays.filter_map(|(part, _)| Some(part.lists.first()?.span)));
         });
+
         // An inner loop may be shifted itself, but it must keep its length.
         for (_, first, last, _) in kind.loop_controls() {
             self.add(Span::new(first.span.start, last.span.end), None, last, Some(first));
         }
+
         walk_expressions(&file.tree.names, kind, &mut |expression| match &expression.kind {
             _ if skipped_spans.iter().any(|span| span.encloses(expression.span)) => {}
             ExpressionKind::Binary(chain) if chain.rest[0].0.is_relational() => {
@@ -91,14 +100,16 @@ impl TermFinder<'_, '_> {
 
     /// Adds a term for each callee that can read a loop variable without getting it as an argument.
     fn add_shared_counter(&mut self, counter: Name) {
-        let (values, file, position) = (self.values, self.values.file, self.position);
+        let values = self.values;
+        let file = self.values.file;
+        let position = self.position;
         let Some(variable) = values.symbol(position, counter).map(|symbol| file.resolved.symbol(symbol)) else {
             return;
         };
         let is_global = variable.use_associated || variable.in_common;
         walk_references(&file.tree.names, &values.statement(position).kind, &mut |reference, access| {
             let Some(callee) =
-                values.symbol(position, reference.parts[0].name.name).map(|own| file.resolved.symbol(own))
+                values.symbol(position, reference.parts[0].name.name).map(|symbol| file.resolved.symbol(symbol))
             else {
                 return;
             };
@@ -120,7 +131,10 @@ impl TermFinder<'_, '_> {
         if self.seen_names.borrow().len() == seen_count {
             return;
         }
-        let (mut sum, mut offset) = (TextualSum::default(), value.constant_term() as f64);
+
+        // Real literals are atoms of the sum. They join the offset, so that `i - 0.5` is a shift of `i + 0.5`.
+        let mut sum = TextualSum::default();
+        let mut offset = value.constant_term() as f64;
         for (atom, coefficient) in value.terms() {
             match real_literal(atom) {
                 Some(number) => offset += coefficient as f64 * number,
@@ -133,13 +147,15 @@ impl TermFinder<'_, '_> {
     fn term(&self, span: Span, sum: TextualSum) -> CounterTerm {
         let file = self.values.file;
         let head = statement_head(&self.values.statement(self.position).kind, &file.tree.names);
-        let (header, location) = (file.provenance(self.header), file.provenance(span));
+        let header = file.provenance(self.header);
+        let location = file.provenance(span);
         CounterTerm { head, comparison: None, sum, offset: 0.0, is_in_callee: false, header, location }
     }
 
     /// Evaluates an expression as a sum. A conversion to a real number does not change the value.
     fn sum(&self, expression: &Expression) -> TextualSum {
-        let (file, id) = (self.values.file, self.values.flow.statements[self.position]);
+        let file = self.values.file;
+        let id = self.values.flow.statements[self.position];
         sum_with(expression, &file.tree.names, &|operand| {
             let conversion = as_reference(operand).filter(|call| {
                 matches!(file.text(call.parts[0].name.name), "real" | "dble" | "float")
@@ -148,6 +164,7 @@ impl TermFinder<'_, '_> {
             if let Some(argument) = conversion.and_then(|call| call.arguments().next()?.expression()) {
                 return self.sum(argument);
             }
+
             let symbol = as_name(operand).and_then(|name| self.values.symbol(self.position, name));
             let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
             if !variable.is_some_and(|variable| variable.type_.is_some_and(|type_| type_.is_integer())) {
@@ -166,5 +183,8 @@ impl TermFinder<'_, '_> {
 fn real_literal(atom: &str) -> Option<f64> {
     let (number, kind) = atom.split_once('_').unwrap_or((atom, ""));
     let is_literal = atom.starts_with(|first: char| first.is_ascii_digit() || first == '.');
-    (is_literal && kind.bytes().all(camfort_source::is_name_byte)).then(|| number.replace('d', "e").parse().ok())?
+    if !is_literal || !kind.bytes().all(camfort_source::is_name_byte) {
+        return None;
+    }
+    number.replace('d', "e").parse().ok()
 }

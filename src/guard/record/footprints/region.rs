@@ -27,14 +27,19 @@ pub(super) struct GuardedRegion {
 
 impl GuardedRegion {
     pub(super) fn new(values: &UnitValues<'_>, position: FlowPosition) -> Self {
-        let (tree, id) = (values.file.tree, values.flow.statements[position]);
-        let (mut region, mut conjuncts) = (GuardedRegion::default(), Vec::new());
+        let tree = values.file.tree;
+        let id = values.flow.statements[position];
+        let mut region = GuardedRegion::default();
+        let mut conjuncts = Vec::new();
+
+        // A branch is executed if its condition is true and the conditions of the earlier branches are false.
         let enclosing_constructs = tree.construct_ids_around(id);
         for construct in enclosing_constructs.take(MAX_CONTEXT).collect::<Vec<_>>().into_iter().rev() {
             let headers = &tree.constructs[construct].headers;
             let preceding_headers = &headers[..headers.partition_point(|&header| header < id)];
             for header in &preceding_headers[preceding_headers.len().saturating_sub(MAX_CONTEXT)..] {
-                let (statement, is_taken) = (&tree.statements[*header], preceding_headers.last() == Some(header));
+                let statement = &tree.statements[*header];
+                let is_taken = preceding_headers.last() == Some(header);
                 let Some(header_position) = values.flow.position(*header) else { continue };
                 if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
                     add_conjuncts(&mut conjuncts, header_position, condition, is_taken);
@@ -47,20 +52,19 @@ impl GuardedRegion {
         if let StatementKind::If { condition, .. } = &tree.statements[id].kind {
             add_conjuncts(&mut conjuncts, position, condition, true);
         }
+
         // A test such as `k /= n-1` narrows the range only after `k /= n` has done so.
         for pass in 1..=MAX_PASSES {
-            conjuncts.retain(|&(test_position, condition, is_true)| {
+            for conjunct @ (test_position, condition, is_true) in std::mem::take(&mut conjuncts) {
                 let narrowed_range = region.restricted_range(values, test_position, condition, is_true);
-                let is_postponed = narrowed_range.is_none() && pass < MAX_PASSES;
-                if !is_postponed {
-                    region.add_condition(
-                        &format!("{is_true} {}", text_of(condition, &tree.names)),
-                        narrowed_range.is_some(),
-                    );
+                if narrowed_range.is_none() && pass < MAX_PASSES {
+                    conjuncts.push(conjunct);
+                    continue;
                 }
+                let text = format!("{is_true} {}", text_of(condition, &tree.names));
+                region.add_condition(&text, narrowed_range.is_some());
                 region.narrowed_ranges.extend(narrowed_range);
-                is_postponed
-            });
+            }
         }
         region
     }
@@ -88,27 +92,41 @@ impl GuardedRegion {
         use BinaryOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual};
         let ExpressionKind::Binary(operations) = &unparenthesised(comparison).kind else { return None };
         if is_true && operations.rest.iter().all(|(operator, _)| *operator == BinaryOperator::Or) {
+            // `k == 1 .or. k == 2` is the range `1:2`.
             let mut alternatives =
                 operations.operands().map(|operand| self.restricted_range(values, position, operand, true));
-            let (counter, first) = alternatives.next()??;
-            let union = alternatives.try_fold(first, |union, alternative| {
-                contiguous_union(&union, &alternative.filter(|restriction| restriction.0 == counter)?.1)
-            });
-            return Some((counter, union?));
+            let (counter, mut union) = alternatives.next()??;
+            for alternative in alternatives {
+                let (other_counter, range) = alternative?;
+                if other_counter != counter {
+                    return None;
+                }
+                union = contiguous_union(&union, &range)?;
+            }
+            return Some((counter, union));
         }
+
+        // Solve the comparison for the innermost counter: `k + 1 < n` compares `k` with the limit `n - 1`.
         let [(operator, right)] = operations.rest.as_slice() else { return None };
         let difference =
             plus_scaled(&values.evaluate(position, &operations.first), -1, &values.evaluate(position, right));
         let (atom, sign) = difference.terms().max_by_key(|(atom, _)| as_counter(atom))?;
-        let counter = as_counter(atom).filter(|_| operator.is_relational() && matches!(sign, 1 | -1))?;
+        let counter = as_counter(atom)?;
+        if !operator.is_relational() || !matches!(sign, 1 | -1) {
+            return None;
+        }
         let limit = plus_scaled(&TextualSum::atom(atom.clone()), -sign, &difference);
+
         let range = self.range(values, counter)?;
         let (lower, upper) = range_ends(range)?;
         let allows_less = matches!(operator, Less | LessEqual | NotEqual) == is_true;
         let allows_greater = matches!(operator, Greater | GreaterEqual | NotEqual) == is_true;
+        // The gap is 1 if the limit itself is excluded.
         let gap = i64::from(matches!(operator, Equal | LessEqual | GreaterEqual) != is_true);
         let (allows_below, allows_above) =
             if sign > 0 { (allows_less, allows_greater) } else { (allows_greater, allows_less) };
+
+        // Count the iterations that are cut off at each end. `k /= limit` leaves a range only if the limit is an end.
         let (cut_below, cut_above) = if !allows_below && !allows_above {
             return Some((counter, SymbolicSubscript::Index(limit)));
         } else if allows_below && allows_above && lower == upper {
@@ -132,8 +150,8 @@ fn add_conjuncts<'t>(
     condition: &'t Expression,
     is_true: bool,
 ) {
-    let (condition, connective) =
-        (unparenthesised(condition), if is_true { BinaryOperator::And } else { BinaryOperator::Or });
+    let condition = unparenthesised(condition);
+    let connective = if is_true { BinaryOperator::And } else { BinaryOperator::Or };
     if let ExpressionKind::Unary(UnaryOperator::Not, operand) = &condition.kind {
         add_conjuncts(conjuncts, position, operand, !is_true);
     } else if let ExpressionKind::Binary(operations) = &condition.kind
