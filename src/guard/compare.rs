@@ -20,7 +20,7 @@ use crate::layout::mentions::report_mentions;
 use crate::layout::new_dimensions::NewDimensions;
 use crate::layout::statement::ComparedStatement;
 use crate::layout::{ChangedArrays, allocations};
-use crate::snapshot::affine::SumText;
+use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
 use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
 
 /// The result of comparing two programs.
@@ -58,53 +58,30 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let units = matching::match_units(old, new, &correspondence);
     disambiguate::disambiguate_common_blocks(old, new, &units);
     let indirect_allocations = [&mut *old, &mut *new].map(inline_allocations);
-    let (old, new) = (&*old, &*new);
+    let old = &*old;
+    let new = &*new;
+
     let mut versions = AlignedVersions::new(old, new, &correspondence, units);
     let mut changes = ChangedArrays::new(&versions);
     let layouts = changes.changed_layouts();
     if !layouts.is_empty() {
+        // The statements are matched again, now that the expected changes of their subscripts are known.
         versions.align(Some(&layouts));
         changes = ChangedArrays::new(&versions);
     }
+
     let calls = ProceduresByName::new(&versions, &changes);
     let mut arrays: FxHashMap<String, ArrayReport> = changes.reports(new);
     let edits = EditedValues::new(&versions, &changes, &calls);
-    for (unit, pairs) in new.units.iter().zip(&versions.statements) {
-        for (declaration, reason) in calls.stale_interfaces(unit) {
-            let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
-            ArrayReport::entry(&mut arrays, &declaration.array).uses.push(report);
-        }
-        let is_concerned = |array_use: &ArrayUse| {
-            changes.is_changed(&array_use.array)
-                || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
-        };
-        if !unit.uses().any(is_concerned) {
-            continue;
-        }
-        let loops = &UnitLoops::new(unit, pairs.as_ref(), &changes);
-        let new_dimensions = &NewDimensions::new(loops, &changes);
-        for (index, statement) in unit.statements.iter().enumerate() {
-            if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
-                ComparedStatement {
-                    changes: &changes,
-                    calls: &calls,
-                    edits: &edits,
-                    unit,
-                    loops,
-                    new_dimensions,
-                    index,
-                }
-                .classify_uses(&mut arrays);
-            }
-        }
-        loops.report_counter_terms(&edits, &mut arrays);
-    }
+    report_uses(&versions, &changes, &calls, &edits, &mut arrays);
+
     report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
     changes.report_stale_dummies(&edits, &mut arrays);
     report_stale_members(&correspondence.stale_members, &mut arrays);
     report_mentions(new, &changes, &mut arrays);
     report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
     count_removed_uses(&versions, &changes, &mut arrays);
+
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
     for array in &mut arrays {
@@ -112,6 +89,7 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         merge_meanings(array);
     }
     withhold_shared_repairs(new, &mut arrays);
+
     ProgramComparison {
         may_concern_users: !arrays.is_empty() || has_lost_global_bounds(old, new) || edits.redefines_global(new),
         wanted_words: &changes.wanted_words(&versions) | &correspondence.wanted_words,
@@ -120,6 +98,39 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
         correspondence: correspondence.clone(),
+    }
+}
+
+/// Classifies the uses that a changed layout concerns, and reports the stale interface bodies and loop terms.
+fn report_uses<'s>(
+    versions: &AlignedVersions<'s>,
+    changes: &ChangedArrays<'s>,
+    calls: &ProceduresByName<'_, 's>,
+    edits: &EditedValues<'s>,
+    arrays: &mut FxHashMap<String, ArrayReport>,
+) {
+    for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
+        for (declaration, reason) in calls.stale_interfaces(unit) {
+            let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
+            ArrayReport::entry(arrays, &declaration.array).uses.push(report);
+        }
+
+        let is_concerned = |array_use: &ArrayUse| {
+            changes.is_changed(&array_use.array)
+                || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
+        };
+        if !unit.uses().any(is_concerned) {
+            continue;
+        }
+
+        let loops = &UnitLoops::new(unit, pairs.as_ref(), changes);
+        let new_dimensions = &NewDimensions::new(loops, changes);
+        for (index, statement) in unit.statements.iter().enumerate() {
+            if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
+                ComparedStatement { changes, calls, edits, unit, loops, new_dimensions, index }.classify_uses(arrays);
+            }
+        }
+        loops.report_counter_terms(edits, arrays);
     }
 }
 
@@ -138,8 +149,10 @@ fn has_lost_global_bounds(old: &Snapshot, new: &Snapshot) -> bool {
     let [old_bounds, new_bounds] = [old, new].map(|program| {
         let procedures = program.units.iter().filter(|unit| unit.kind != UnitKind::Module);
         let procedures: FxHashSet<&str> = procedures.map(|unit| unit.name.as_str()).collect();
-        let declarations = program.units.iter().flat_map(|unit| &unit.arrays).map(|own| (own.array.as_str(), None));
-        let allocations = program.units.iter().flat_map(allocations).map(|(own, bounds)| (&*own.array, Some(bounds)));
+        let declarations =
+            program.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| (declaration.array.as_str(), None));
+        let allocations =
+            program.units.iter().flat_map(allocations).map(|(allocation, bounds)| (&*allocation.array, Some(bounds)));
         let is_global = |array: &str| array.rsplit_once("::").is_none_or(|(scope, _)| !procedures.contains(scope));
         FxHashSet::from_iter(declarations.chain(allocations).filter(|(array, _)| is_global(array)))
     });
@@ -157,15 +170,17 @@ fn report_redefined_bounds(
     let mut reported_names = FxHashSet::default();
     for unit in &versions.new.units {
         let declarations = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
-        let allocations = allocations(unit).map(|(own, bounds)| (&*own.array, bounds, &own.provenance));
+        let allocations =
+            allocations(unit).map(|(allocation, bounds)| (&*allocation.array, bounds, &allocation.provenance));
         for (array, bounds, location) in declarations.chain(allocations) {
             // The uses of a changed array are compared, but only a changed file has all of them recorded.
             if changes.is_changed(array) && unit.footprints.is_some() {
                 continue;
             }
-            let lower_bounds =
-                Vec::from_iter(bounds.iter().map(|bounds| SumText(&bounds.lower()).to_string())).join(",");
-            if let Some(name) = edits.redefined_name(unit, &lower_bounds)
+
+            let lower_bounds = Vec::from_iter(bounds.iter().map(SymbolicSubscript::lower));
+            let names = Vec::from_iter(lower_bounds.iter().flat_map(names_in_sum));
+            if let Some(name) = edits.redefined_name(unit, &names)
                 && !reported_names.contains(name)
                 && changes.bounds(array).is_some()
             {
@@ -206,6 +221,7 @@ fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
             entry.push((&*array, &location.path, repair));
         }
     }
+
     let statements = program.units.iter().flat_map(|unit| unit.statements.iter());
     for ArrayUse { array, provenance, .. } in statements.flat_map(|statement| &statement.uses) {
         for (repaired_array, path, repair) in repairs.get_mut(&(provenance.start, provenance.end)).into_iter().flatten()
@@ -217,6 +233,7 @@ fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
     }
 }
 
+/// Counts the uses of each changed array in the old statements that have no new version.
 fn count_removed_uses(
     versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
@@ -235,7 +252,9 @@ fn count_removed_uses(
         for (_, statement) in removed_statements {
             for array_use in &statement.uses {
                 let new_name = versions.renamings.current_name(&array_use.array);
-                if let Some(array) = arrays.get_mut(&new_name).filter(|_| changes.is_changed(&new_name)) {
+                if changes.is_changed(&new_name)
+                    && let Some(array) = arrays.get_mut(&new_name)
+                {
                     array.removed_uses += 1;
                 }
             }

@@ -66,7 +66,7 @@ impl<'a> ArrayRecord<'a> {
         let declaration = |declaration: &'a ArrayDeclaration| DeclarationRecord {
             name: speller.respell_name(&declaration.array, location),
             bounds: speller.respell_sentence(&subscripts_text(Some(&declaration.bounds)), location),
-            kind: &declaration.kind,
+            kind: declaration.kind.name(),
             type_: speller.respell_sentence(&declaration.type_, location),
         };
         ArrayRecord {
@@ -233,14 +233,22 @@ pub(super) fn changed_footprints(
     let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
     let changes = comparison.footprints.changes.iter().flatten();
     let mut reported = BTreeSet::new();
-    for change in changes.filter(|change| !suppressions.suppress(&change.finding, None)) {
+    for change in changes {
+        let is_suppressed = suppressions.suppress(&change.finding, None);
+        if is_suppressed {
+            continue;
+        }
         let location = &change.finding.location;
         // One read may flow into several statements, each of which describes it in its own terms.
-        if change.finding.rule == &rules::READS_CHANGED && !reported.insert(location) {
-            continue;
+        if change.finding.rule == &rules::READS_CHANGED {
+            let is_first = reported.insert(location);
+            if !is_first {
+                continue;
+            }
         }
         groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
     }
+
     let mut findings = Vec::new();
     for mut group in groups.into_values() {
         let Some((location, first)) = group.pop_first() else { continue };

@@ -30,13 +30,15 @@ use crate::align::AlignedVersions;
 use crate::align::correspondence::{Correspondence, OLD};
 use crate::align::disambiguate::without_file;
 use crate::layout::ChangedArrays;
-use crate::layout::calls::{ProceduresByName, dummy_name};
+use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in, plus_scaled, renamed_text, shifted};
+use crate::snapshot::affine::{
+    SymbolicSubscript, TextualSum, names_in, names_in_list, plus_scaled, renamed_text, shifted,
+};
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
 };
-use crate::snapshot::{Provenance, UnitSnapshot, subscripts_text, unqualified_name};
+use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
 
 /// The differences between the footprints of two programs.
 #[derive(Clone, Debug, Default)]
@@ -59,6 +61,7 @@ pub(crate) fn compare(
         if has_same_text && !old.formulas().zip(new.formulas()).any(|(old, new)| old.has_other_arithmetic(new)) {
             continue;
         }
+
         let names = new_names(versions.correspondence, units[0]);
         let reshaped_arrays =
             arrays_of(units[1]).filter(|(_, array)| arrays.moves_indices(array)).map(|(name, _)| name).collect();
@@ -68,11 +71,14 @@ pub(crate) fn compare(
         old.footprints.retain(|footprint| {
             footprint.kind != FootprintKind::Bounds || !reconfigured_arrays.contains(footprint.target.as_str())
         });
+
         let mut changes =
             UnitVersions { units, old: &old, new, reshaped_arrays, calls, correspondence: versions.correspondence }
                 .changes();
         changes.retain(|change| !has_same_text || change.finding.rule == &FORMULA_CHANGED);
-        result.changes.extend((!has_same_text || !changes.is_empty()).then_some(changes));
+        if !has_same_text || !changes.is_empty() {
+            result.changes.push(changes);
+        }
     }
     result
 }
@@ -104,7 +110,11 @@ fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) 
         footprint.target = renamed_text(&footprint.target, names);
         if matches!(footprint.kind, FootprintKind::Root(_)) {
             rename_reads(footprint, |name| Some(renamed_text(name, names)));
-            footprint.formula.iter_mut().filter(|_| !names.is_empty()).for_each(|formula| formula.rename(names));
+            if !names.is_empty()
+                && let Some(formula) = &mut footprint.formula
+            {
+                formula.rename(names);
+            }
         }
     }
     unit
@@ -117,6 +127,14 @@ fn rename_reads(footprint: &mut Footprint, name: impl Fn(&str) -> Option<String>
     };
     for reads in [&mut footprint.reads, &mut footprint.sections] {
         *reads = std::mem::take(reads).into_iter().filter_map(rename).collect();
+    }
+}
+
+/// Returns the dummy argument for a read of a call. The read is named by a keyword, or by a position counted from 1.
+fn dummy_name<'s>(unit: &'s UnitSnapshot, read_name: &str) -> Option<&'s String> {
+    match read_name.parse::<usize>() {
+        Ok(position) => unit.dummies.get(position.checked_sub(1)?),
+        Err(_) => unit.dummies.iter().find(|dummy| *dummy == read_name),
     }
 }
 
@@ -139,6 +157,7 @@ impl UnitVersions<'_, '_> {
         let new_temporaries = self.new.temporaries.iter().filter(|array| !self.old.bounds.contains_key(*array));
         let mut changes: Vec<_> =
             new_temporaries.filter_map(|array| difference::check_temporary(array, &new)).collect();
+
         let mut targets: BTreeMap<_, TargetFootprints> = BTreeMap::new();
         for footprint in old {
             targets.entry((footprint.kind, footprint.target.clone())).or_default().old.push(footprint);
@@ -146,6 +165,7 @@ impl UnitVersions<'_, '_> {
         for footprint in new {
             targets.entry((footprint.kind, footprint.target.clone())).or_default().new.push(footprint);
         }
+
         let mut unpaired = TargetFootprints::default();
         for ((kind, target), mut rest) in targets {
             if kind == FootprintKind::Call {
@@ -168,9 +188,10 @@ impl UnitVersions<'_, '_> {
             unpaired.old.append(&mut rest.old);
             unpaired.new.append(&mut rest.new);
         }
+
         // A temporary that only one version has replaces nothing.
-        let is_lasting = |footprint: &Footprint, own: &UnitFootprints, other: &UnitFootprints| {
-            !own.temporaries.contains(&footprint.target) || other.bounds.contains_key(&footprint.target)
+        let is_lasting = |footprint: &Footprint, version: &UnitFootprints, other: &UnitFootprints| {
+            !version.temporaries.contains(&footprint.target) || other.bounds.contains_key(&footprint.target)
         };
         unpaired.old.retain(|footprint| is_lasting(footprint, self.old, self.new));
         unpaired.new.retain(|footprint| is_lasting(footprint, self.new, self.old));
@@ -178,6 +199,7 @@ impl UnitVersions<'_, '_> {
         changes
     }
 
+    /// Compares the bounds that the calls of a procedure pass, by the new names of its dummy arguments.
     fn changed_arguments(&self, procedure: &str, mut calls: TargetFootprints) -> Vec<FootprintChange> {
         let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
         let names = new_names(self.correspondence, old_callee);
@@ -194,6 +216,7 @@ impl UnitVersions<'_, '_> {
     fn inquiry_values(&self) -> FxHashMap<String, TextualSum> {
         let mut values = FxHashMap::default();
         let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
+        // Later entries replace earlier ones, so `a(n)` prevails over `a(:)`, and otherwise the new bounds prevail.
         arrays.sort_by_key(|(_, bounds)| bounds.iter().all(|dimension| dimension.upper().is_some()));
         for (array, bounds) in arrays.into_iter().filter(|(array, _)| !self.reshaped_arrays.contains(array.as_str())) {
             for (dimension, range) in bounds.iter().enumerate() {
@@ -204,7 +227,9 @@ impl UnitVersions<'_, '_> {
                     .clone()
                     .unwrap_or_else(|| plus_scaled(&shifted(lower, -1), 1, &TextualSum::atom(size.clone())));
                 let extent = plus_scaled(&shifted(&upper, 1), -1, lower);
-                values.extend((bounds.len() == 1).then(|| (format!("size({array})"), extent.clone())));
+                if bounds.len() == 1 {
+                    values.insert(format!("size({array})"), extent.clone());
+                }
                 values.extend([(lbound, lower.clone()), (ubound, upper), (size, extent)]);
             }
         }
@@ -222,17 +247,17 @@ impl UnitVersions<'_, '_> {
             let value = version.constants.get(name)?;
             (value != other_version.constants.get(name)?).then(|| TextualSum::constant(*value))
         };
-        let avoids_reshaped = |text: &str| !names_in(text).any(|name| self.reshaped_arrays.contains(name));
+        let is_reshaped = |name: &str| self.reshaped_arrays.contains(name);
         let mut footprints = version.footprints.clone();
-        footprints.retain(|footprint| {
-            avoids_reshaped(&footprint.target) && avoids_reshaped(&subscripts_text(Some(&footprint.range)))
-        });
+        footprints
+            .retain(|footprint| !names_in(&footprint.target).chain(names_in_list(&footprint.range)).any(is_reshaped));
+
         for footprint in &mut footprints {
-            footprint.reads.retain(|read, _| avoids_reshaped(&read.text()));
-            footprint.sections.retain(|read, _| avoids_reshaped(&read.text()));
+            footprint.reads.retain(|read, _| !read.names().any(is_reshaped));
+            footprint.sections.retain(|read, _| !read.names().any(is_reshaped));
             // The elements of a reshaped array have other subscripts now, and are identified by their order.
             let elements = footprint.formula.iter_mut().flat_map(|formula| &mut formula.elements);
-            for (element, number) in elements.filter(|element| !avoids_reshaped(&element.text())).zip(0..) {
+            for (element, number) in elements.filter(|element| element.names().any(is_reshaped)).zip(0..) {
                 element.indices = vec![SymbolicSubscript::Index(TextualSum::constant(number))];
             }
             footprint.substitute(&|atom| inquiries.get(atom).cloned());
@@ -247,20 +272,26 @@ impl UnitVersions<'_, '_> {
         let value = |name: &str| self.new.constants.get(name).or_else(|| self.old.constants.get(name)).copied();
         let count_constants = |footprint: &Footprint| {
             let mut counts: FxHashMap<String, usize> = FxHashMap::default();
-            for text in footprint.reads.keys().map(ElementRead::text).chain([subscripts_text(Some(&footprint.range))]) {
-                let names = names_in(&text).filter(|name| value(name).is_some());
-                names.for_each(|name| *counts.entry(name.to_owned()).or_default() += 1);
+            let names = footprint.reads.keys().flat_map(ElementRead::names).chain(names_in_list(&footprint.range));
+            for name in names.filter(|name| value(name).is_some()) {
+                *counts.entry(name.to_owned()).or_default() += 1;
             }
             counts
         };
+
         let mut pairs = target.take_pairs();
         for (old, new) in &mut pairs {
-            let (old_counts, new_counts) = (count_constants(old), count_constants(new));
+            let old_counts = count_constants(old);
+            let new_counts = count_constants(new);
+            // If each version has a constant that the other lacks, one constant replaces another and not a number.
             if old_counts.keys().all(|name| old_counts.get(name) <= new_counts.get(name))
                 || new_counts.keys().all(|name| new_counts.get(name) <= old_counts.get(name))
             {
                 let number = |name: &str| {
-                    value(name).filter(|_| old_counts.get(name) != new_counts.get(name)).map(TextualSum::constant)
+                    if old_counts.get(name) == new_counts.get(name) {
+                        return None;
+                    }
+                    value(name).map(TextualSum::constant)
                 };
                 old.substitute(&number);
                 new.substitute(&number);

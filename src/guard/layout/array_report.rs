@@ -138,14 +138,18 @@ impl ArrayReport {
     /// both layouts and none in those branches were changed.
     pub(crate) fn omit_unchanged_branches(&mut self, old_branches: &[u64]) {
         let new_branch = self.new_declaration.as_ref().map(|declaration| declaration.written_bounds.branch);
-        let is_old = |own: &ComparedUse| {
-            own.class == UseClass::Stale && own.branch.is_some_and(|branch| old_branches.contains(&branch))
+        let is_old = |array_use: &ComparedUse| {
+            array_use.class == UseClass::Stale && array_use.branch.is_some_and(|branch| old_branches.contains(&branch))
         };
-        if old_branches.iter().all(|&branch| Some(branch) != new_branch)
-            && self.uses.iter().all(|own| own.branch.is_none() || own.branch == new_branch || is_old(own))
-            && self.uses.iter().filter(|own| is_old(own)).count() > old_branches.len()
-        {
-            self.uses.retain(|own| !is_old(own));
+        let is_separate_branch = old_branches.iter().all(|&branch| Some(branch) != new_branch);
+        let uses_follow_branches = self
+            .uses
+            .iter()
+            .all(|array_use| array_use.branch.is_none() || array_use.branch == new_branch || is_old(array_use));
+        // Each old branch has one report for its declaration, so any further report is a use.
+        let has_old_use = self.uses.iter().filter(|array_use| is_old(array_use)).count() > old_branches.len();
+        if is_separate_branch && uses_follow_branches && has_old_use {
+            self.uses.retain(|array_use| !is_old(array_use));
         }
     }
 
@@ -153,7 +157,7 @@ impl ArrayReport {
     pub(crate) fn is_reported(&self) -> bool {
         let signature = |declaration: &Option<ArrayDeclaration>| {
             declaration.as_ref().map(|declaration| {
-                (subscripts_text(Some(&declaration.bounds)), declaration.kind.clone(), declaration.type_.clone())
+                (subscripts_text(Some(&declaration.bounds)), declaration.kind, declaration.type_.clone())
             })
         };
         self.is_changed()

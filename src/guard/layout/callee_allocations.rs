@@ -11,14 +11,12 @@ use rustc_hash::FxHashMap;
 
 use super::allocations;
 use super::array_report::{ArrayReport, ComparedUse, UseClass};
-use super::calls::{dummy_name, find_callee, procedures_by_name};
+use super::calls::{find_callee, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in_list};
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
-use crate::snapshot::{
-    ArrayUse, Provenance, Snapshot, Target, UnitSnapshot, UseKind, subscripts_text, unqualified_name,
-};
+use crate::snapshot::{ArrayUse, Provenance, Snapshot, Target, UnitSnapshot, UseKind, unqualified_name};
 
 /// The maximum number of procedures that pass an array on before one allocates it.
 const MAX_DEPTH: usize = 4;
@@ -32,18 +30,24 @@ pub(crate) struct IndirectAllocation {
     bounds: Option<Vec<SymbolicSubscript>>,
 }
 
-/// The new role and bounds of an argument, which is identified by the index of its unit and by its location.
-type ArgumentEdit = (usize, Provenance, UseKind, Option<Arc<[SymbolicSubscript]>>);
+/// The new role and bounds of an actual argument.
+struct ArgumentEdit {
+    unit_index: usize,
+    location: Provenance,
+    role: UseKind,
+    bounds: Option<Arc<[SymbolicSubscript]>>,
+}
 
 /// Turns the arguments that a callee allocates into allocations, in the changed files of a program. Returns the other
 /// calls that may allocate an array.
 pub(crate) fn inline_allocations(program: &mut Snapshot) -> Vec<IndirectAllocation> {
     let (mut edits, mut indirect_allocations) = find_allocations(program);
+    // If the argument is a dummy array itself, the next pass finds that the caller allocates its argument too.
     for _ in 0..MAX_DEPTH {
-        if !edits.iter().any(|(_, _, role, _)| *role == UseKind::Allocate) {
+        if !edits.iter().any(|edit| edit.role == UseKind::Allocate) {
             break;
         }
-        edits.retain(|(_, _, role, _)| *role == UseKind::Allocate);
+        edits.retain(|edit| edit.role == UseKind::Allocate);
         apply(program, edits);
         (edits, indirect_allocations) = find_allocations(program);
     }
@@ -52,46 +56,60 @@ pub(crate) fn inline_allocations(program: &mut Snapshot) -> Vec<IndirectAllocati
 }
 
 fn apply(program: &mut Snapshot, edits: Vec<ArgumentEdit>) {
-    for (index, location, role, bounds) in edits {
-        let statements = Arc::make_mut(&mut program.units[index].statements);
+    for ArgumentEdit { unit_index, location, role, bounds } in edits {
+        let statements = Arc::make_mut(&mut program.units[unit_index].statements);
         let uses = statements.iter_mut().flat_map(|statement| &mut statement.uses);
         for array_use in uses.filter(|array_use| is_argument_at(array_use, &location)) {
-            (array_use.role, array_use.subscripts, array_use.values) = (role.clone(), bounds.clone(), bounds.clone());
+            array_use.role = role.clone();
+            array_use.subscripts = bounds.clone();
+            array_use.values = bounds.clone();
         }
     }
 }
 
 fn is_argument_at(array_use: &ArrayUse, location: &Provenance) -> bool {
-    let own = &array_use.provenance;
-    matches!(array_use.role, UseKind::Argument(..)) && own.end == location.end && own.path == location.path
+    let provenance = &array_use.provenance;
+    matches!(array_use.role, UseKind::Argument(..))
+        && provenance.end == location.end
+        && provenance.path == location.path
 }
 
+/// Returns the edits for the arguments that a callee allocates, and the other calls that may allocate an array.
 fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAllocation>) {
     let procedures = procedures_by_name(program);
-    let (mut edits, mut indirect_allocations) = (Vec::new(), Vec::new());
-    for (index, unit) in program.units.iter().enumerate() {
+    let mut edits = Vec::new();
+    let mut indirect_allocations = Vec::new();
+    for (unit_index, unit) in program.units.iter().enumerate() {
         for call in unit.footprints.iter().flat_map(|footprints| &footprints.calls) {
             let Some(callee) = find_callee(&procedures, unit, &call.procedure) else { continue };
             let mut allocated_arrays = allocated_arrays(callee, call);
             let mut add = |array: &Arc<str>, bounds| {
-                let (array, unit, call) = (Arc::clone(array), unit.name.clone(), call.clone());
+                let array = Arc::clone(array);
+                let unit = unit.name.clone();
+                let call = call.clone();
                 indirect_allocations.push(IndirectAllocation { array, unit, call, bounds });
             };
+
             for (dummy, location) in &call.arrays {
                 let dummy = format!("{}::{dummy}", callee.name);
                 let bounds = Vec::from_iter(allocated_arrays.remove(&*dummy).into_iter().flatten());
-                let Some(argument) = unit.uses().find(|own| is_argument_at(own, location)) else { continue };
+                let Some(argument) = unit.uses().find(|array_use| is_argument_at(array_use, location)) else {
+                    continue;
+                };
+                let edit = |role, bounds| ArgumentEdit { unit_index, location: location.clone(), role, bounds };
                 match &bounds[..] {
-                    [Some(bounds)] => edits.push((index, location.clone(), UseKind::Allocate, Some(bounds[..].into()))),
+                    [Some(bounds)] => edits.push(edit(UseKind::Allocate, Some(bounds[..].into()))),
                     [] if !may_allocate(&procedures, callee, &dummy, MAX_DEPTH) => {}
                     [] => add(&argument.array, None),
                     _ => {
                         // The dummy argument gets new bounds, so its old ones need not match.
-                        edits.push((index, location.clone(), UseKind::Sequence, None));
+                        edits.push(edit(UseKind::Sequence, None));
                         add(&argument.array, None);
                     }
                 }
             }
+
+            // The remaining arrays are not passed to the callee as a whole, like `grid%t` in `call create(grid, n)`.
             for (array, bounds) in allocated_arrays {
                 bounds.into_iter().flatten().for_each(|bounds| add(&array, Some(bounds)));
             }
@@ -108,16 +126,15 @@ fn may_allocate(
     depth: usize,
 ) -> bool {
     let mut dummies = BTreeMap::new();
-    for array_use in unit.uses().filter(|own| *own.array == *array) {
+    for array_use in unit.uses().filter(|array_use| *array_use.array == *array) {
         match &array_use.role {
             UseKind::Allocate => return true,
-            UseKind::Argument(procedure, position) if depth > 0 && array_use.subscripts.is_none() => {
-                let callee = find_callee(procedures, unit, procedure);
-                dummies.extend(
-                    callee.and_then(|callee| {
-                        Some((format!("{}::{}", callee.name, dummy_name(callee, position)?), callee))
-                    }),
-                );
+            UseKind::Argument(procedure, Some(position)) if depth > 0 && array_use.subscripts.is_none() => {
+                if let Some(callee) = find_callee(procedures, unit, procedure)
+                    && let Some(dummy) = callee.dummy_at(position)
+                {
+                    dummies.insert(format!("{}::{dummy}", callee.name), callee);
+                }
             }
             _ => {}
         }
@@ -138,11 +155,12 @@ fn allocated_arrays(
             || callee.definitions.iter().any(|definition| is_assigned(&definition.target))
             || callee.dummies.iter().any(|dummy| dummy == base) && !call.integers.contains_key(name)
     };
+
     let value = |name: &str| -> Option<TextualSum> { call.integers.get(name).cloned() };
     let mut arrays: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for (allocation, bounds) in allocations(callee) {
         let bounds = allocation.values.as_deref().unwrap_or(bounds);
-        let is_known = !names_in(&subscripts_text(Some(bounds))).any(is_unknown);
+        let is_known = !names_in_list(bounds).any(is_unknown);
         let in_caller = is_known.then(|| bounds.iter().map(|bounds| substituted_subscript(bounds, &value)).collect());
         arrays.entry(Arc::clone(&allocation.array)).or_default().insert(in_caller);
     }
@@ -159,6 +177,7 @@ pub(crate) fn report_indirect_allocations(
     for old in old {
         old_calls.entry((renamings.current_name(&old.array), &old.unit)).or_default().push(old);
     }
+
     for IndirectAllocation { array, unit, call, bounds } in new {
         let Some(old_calls) = old_calls.get(&(array.to_string(), unit.as_str())) else { continue };
         let may_move = |old: &&IndirectAllocation| {
@@ -166,7 +185,8 @@ pub(crate) fn report_indirect_allocations(
             old.call.integers != call.integers && layout.is_none_or(|layout| layout.moves_indices())
         };
         if old_calls.iter().all(may_move) {
-            let (name, procedure) = (unqualified_name(array), &call.procedure);
+            let name = unqualified_name(array);
+            let procedure = &call.procedure;
             let message =
                 format!("'{procedure}' may now allocate '{name}' with another layout; its uses are not compared");
             let report = ComparedUse::new(UseClass::NotCompared, &call.location, unit, message);

@@ -50,12 +50,14 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         if unit.kind != UnitKind::InterfaceBody {
             return Vec::new();
         }
+
         let name = plain_name(&unit.name);
         let units = self.new.get(name).map(Vec::as_slice).unwrap_or_default();
         let procedures: Vec<&&UnitSnapshot> =
             units.iter().filter(|unit| unit.kind != UnitKind::InterfaceBody).collect();
         let body = units.iter().find(|candidate| candidate.name == unit.name);
         let ([procedure], Some(body)) = (procedures.as_slice(), body) else { return Vec::new() };
+
         let mut stale_declarations = Vec::new();
         for (dummy, body_dummy) in procedure.dummies.iter().zip(&body.dummies) {
             let dummy_array = format!("{}::{dummy}", procedure.name);
@@ -102,6 +104,28 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             && !self.changes.is_changed(&dummy.array)
     }
 
+    /// Returns whether a callee may notice a new layout of an argument that cannot be compared with its `dummy` array.
+    fn may_affect_callee(
+        &self,
+        caller: &UnitSnapshot,
+        argument: &ArrayUse,
+        shape: &ShapeChange,
+        dummy: Option<&ArrayDeclaration>,
+    ) -> bool {
+        if dummy.is_some_and(|dummy| self.changes.layout(&dummy.array, 0).moves_storage()) {
+            return true;
+        }
+
+        // `call f(a)` and `call f(a(1,j))` give access to the storage, but `call f(a(:,j))` only to the section.
+        let passes_storage = argument.subscripts.is_none() || self.may_start_sequence(caller, argument);
+        let passes_other_elements =
+            if passes_storage { self.changes.layout(&argument.array, 0).moves_storage() } else { shape.is_changed() };
+        // An unknown or assumed-rank dummy argument may be allocatable or a pointer, and then gets the bounds too.
+        let may_pass_bounds =
+            dummy.is_none_or(|dummy| dummy.bounds.is_empty()) && self.changes.has_deferred_shape(&argument.array);
+        passes_other_elements || may_pass_bounds && shape.is_shifted()
+    }
+
     /// Checks an actual argument of a procedure that is not intrinsic, given its old and new version and their units.
     pub(super) fn verdict(
         &self,
@@ -111,29 +135,27 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         edits: &EditedValues<'_>,
     ) -> UseVerdict {
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
-        let (procedure, text) = (procedure.trim_start_matches('%'), new.text());
+        let procedure = procedure.trim_start_matches('%');
+        let text = new.text();
         let new_dummy = dummy_declaration(&self.new, units[1], new);
         if new_dummy.is_some_and(|(_, dummy)| self.passes_same_storage(new, shape, dummy)) {
             return UseVerdict::up_to_date();
         }
+
         // With sequence association, the shapes never had to match.
         let old_dummy =
-            dummy_declaration(&self.old, units[0], old).filter(|(_, own)| own.bounds.len() == shape.old_rank);
+            dummy_declaration(&self.old, units[0], old).filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank);
         let had_shape = |dummy| old_dummy.is_some_and(|(_, old)| self.changes.is_same_array([old, dummy]));
         let Some((callee, dummy)) = new_dummy.filter(|(_, dummy)| had_shape(dummy)) else {
-            let layout = self.changes.layout(&new.array, 0);
-            let passes_storage = new.subscripts.is_none() || self.may_start_sequence(units[1], new);
-            let may_pass_bounds = new_dummy.is_none_or(|(_, dummy)| dummy.bounds.is_empty())
-                && self.changes.has_deferred_shape(&new.array);
-            let is_affected = new_dummy.is_some_and(|(_, dummy)| self.changes.layout(&dummy.array, 0).moves_storage())
-                || if passes_storage { layout.moves_storage() } else { shape.is_changed() }
-                || may_pass_bounds && shape.is_shifted();
+            let is_affected = self.may_affect_callee(units[1], new, shape, new_dummy.map(|(_, dummy)| dummy));
             let message = format!("'{text}' is passed to '{procedure}', which may depend on the old layout");
             return if is_affected { UseVerdict::not_compared(message) } else { UseVerdict::up_to_date() };
         };
+
         let dummy_text = format!("{}{}", unqualified_name(&dummy.array), subscripts_text(Some(&dummy.bounds)));
         let dummy_text = format!("the dummy argument '{dummy_text}' of '{procedure}'");
-        let (rank, layout) = (shape.axes.len(), self.changes.layout(&dummy.array, dummy.bounds.len()));
+        let rank = shape.axes.len();
+        let layout = self.changes.layout(&dummy.array, dummy.bounds.len());
         let is_assumed_size = matches!(dummy.bounds.last(), Some(SymbolicSubscript::Star(_)));
         let mismatch = |message| UseVerdict::new(UseClass::ArgumentMismatch, message);
         if rank != dummy.bounds.len() && is_assumed_size {
@@ -143,13 +165,15 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         } else if rank != dummy.bounds.len() {
             return mismatch(format!("'{text}' has rank {rank}, but {dummy_text} has rank {}", dummy.bounds.len()));
         } else if !shape.old_positions().eq(layout.old_dimensions.iter().copied()) {
-            return match layout.is_identity() && edits.may_change_bounds(callee, dummy) {
-                true => UseVerdict::not_compared(format!(
-                    "The dimensions of '{text}' have moved, and {dummy_text} may get other bounds"
-                )),
-                false => mismatch(format!("The dimensions of '{text}' no longer match {dummy_text}")),
-            };
+            // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
+            if layout.is_identity() && edits.may_change_bounds(callee, dummy) {
+                let message = format!("The dimensions of '{text}' have moved, and {dummy_text} may get other bounds");
+                return UseVerdict::not_compared(message);
+            }
+            return mismatch(format!("The dimensions of '{text}' no longer match {dummy_text}"));
         }
+
+        // The dimensions correspond. A mismatch in any of them prevails over the first doubt.
         let mut doubt = None;
         for (number, (axis, change)) in (1..).zip(shape.axes.iter().zip(&layout.bounds)) {
             // An assumed shape adapts to more elements at the upper end, and so does the last dimension of any other.
@@ -161,7 +185,10 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             // An assumed shape without a lower bound may be meant for any number of elements.
             let is_fixed =
                 dummy.bounds[number - 1] != SymbolicSubscript::WHOLE && !edits.may_change_bounds(callee, dummy);
-            if is_fixed && growths.is_some_and(|(own, other)| own[0] != other[0] || !is_open && own[1] != other[1]) {
+            let grows_differently = growths.is_some_and(|([below, above], [dummy_below, dummy_above])| {
+                below != dummy_below || !is_open && above != dummy_above
+            });
+            if is_fixed && grows_differently {
                 return mismatch(format!("Dimension {number} of '{text}' no longer matches {dummy_text}"));
             } else if !is_fitting {
                 doubt.get_or_insert(format!("'{text}' and {dummy_text} were not resized in the same way"));
@@ -189,18 +216,10 @@ pub(super) fn dummy_declaration<'s>(
     caller: &UnitSnapshot,
     array_use: &ArrayUse,
 ) -> Option<(&'s UnitSnapshot, &'s ArrayDeclaration)> {
-    let UseKind::Argument(procedure, position) = &array_use.role else { return None };
+    let UseKind::Argument(procedure, Some(position)) = &array_use.role else { return None };
     let unit = find_callee(procedures, caller, procedure)?;
-    let qualified_name = format!("{}::{}", unit.name, dummy_name(unit, position)?);
+    let qualified_name = format!("{}::{}", unit.name, unit.dummy_at(position)?);
     Some((unit, unit.arrays.iter().find(|declaration| declaration.array == qualified_name)?))
-}
-
-/// Returns the dummy argument for a keyword, or for a position counted from 1.
-pub(crate) fn dummy_name<'s>(unit: &'s UnitSnapshot, position: &str) -> Option<&'s String> {
-    match position.parse::<usize>() {
-        Ok(position) => unit.dummies.get(position.checked_sub(1)?),
-        Err(_) => unit.dummies.iter().find(|dummy| *dummy == position),
-    }
 }
 
 /// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.

@@ -40,15 +40,10 @@ impl<'s> ChangedArrays<'s> {
     pub(super) fn follow_calls(&mut self, versions: &AlignedVersions<'s>) {
         for _ in 0..MAX_DEPTH {
             self.demands = self.find_demands(versions);
-            let inherited = self.demands.iter().filter(|(array, demand)| {
-                let fits =
-                    |[old, new]: [&[SymbolicSubscript]; 2]| demand.required_bounds(old).is_some_and(|own| own == new);
-                let is_edited = |[old, new]: [&[SymbolicSubscript]; 2]| old != new;
-                let is_known = |bounds| {
-                    fits(bounds) && (is_edited(bounds) || self.is_changed(array) || !demand.has_dependent_use())
-                };
-                !self.inherited.contains(**array) && self.declared_bounds(array).is_some_and(is_known)
-            });
+            let inherited = self
+                .demands
+                .iter()
+                .filter(|(array, demand)| !self.inherited.contains(**array) && self.can_inherit(array, demand));
             let inherited = Vec::from_iter(inherited.map(|(&array, demand)| (array, demand.layout.clone())));
             if inherited.is_empty() {
                 return;
@@ -60,68 +55,102 @@ impl<'s> ChangedArrays<'s> {
         }
     }
 
+    /// Returns whether a dummy array is declared with the bounds that the layout of its actual arguments requires.
+    fn can_inherit(&self, array: &str, demand: &Demand<'_>) -> bool {
+        let Some([old, new]) = self.declared_bounds(array) else { return false };
+        if demand.required_bounds(old).is_none_or(|required| required != new) {
+            return false;
+        }
+        // `x(:,:)` fits without an edit. It then inherits only if new subscripts can preserve the meaning of all uses.
+        old != new || self.is_changed(array) || !demand.has_dependent_use()
+    }
+
     /// Returns whether a dummy array has actual arguments, and has changed as all of them have.
     pub(super) fn follows_arguments(&self, array: &str) -> bool {
         let growth = |layout: &LayoutChange| Vec::from_iter(layout.bounds.iter().map(|change| change.growth.clone()));
-        self.demands.get(array).zip(self.layouts.get(array)).is_some_and(|(demand, own)| {
-            demand.layout.old_dimensions == own.old_dimensions && growth(&demand.layout) == growth(own)
+        self.demands.get(array).zip(self.layouts.get(array)).is_some_and(|(demand, layout)| {
+            demand.layout.old_dimensions == layout.old_dimensions && growth(&demand.layout) == growth(layout)
         })
     }
 
+    /// Returns the dummy arrays whose actual arguments are all known and have changed alike, by their names.
     fn find_demands(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s str, Demand<'s>> {
-        let ([old_procedures, procedures], units) =
-            ([versions.old, versions.new].map(procedures_by_name), &versions.new.units);
-        let arguments = units.iter().flat_map(|unit| unit.uses().map(move |own| (unit, own)));
-        let changed = arguments.filter(|(_, own)| self.is_changed(&own.array));
-        let dummies =
-            changed.filter_map(|(unit, own)| Some(dummy_declaration(&procedures, unit, own)?.1.array.as_str()));
-        let mut demands: BTreeMap<&str, Vec<Option<Demand<'s>>>> = dummies.map(|array| (array, Vec::new())).collect();
-        for (unit, pairs) in units.iter().zip(&versions.statements).filter(|_| self.changed_arrays().next().is_some()) {
-            for (index, statement) in unit.statements.iter().enumerate() {
-                for (position, new) in statement.uses.iter().enumerate() {
-                    let Some((procedure, dummy)) = dummy_declaration(&procedures, unit, new) else { continue };
-                    let Some(all) = demands.get_mut(dummy.array.as_str()) else { continue };
-                    let old = pairs.as_ref().and_then(|(old_unit, pairs)| {
-                        let old = &old_unit.statements[pairs.old_index(index)?];
-                        let uses = matching::match_uses(old, statement, &|array| self.renamings.current_name(array));
-                        let old = &old.uses[uses.into_iter().find(|own| own.1 == position)?.0];
-                        self.is_same_array([dummy_declaration(&old_procedures, old_unit, old)?.1, dummy]).then_some(old)
-                    });
-                    let layout = old.and_then(|old| self.change_of_argument(old, new));
-                    all.push(layout.map(|layout| Demand { procedure, dummy, layout, example: new }));
+        // A procedure that is passed on, or has a generic name, may get arguments that are not known.
+        let mentions = versions.new.units.iter().flat_map(|unit| &unit.mentions);
+        let procedure_mentions = mentions.filter(|mention| mention.kind == MentionKind::Procedure);
+        let indirect_procedures = FxHashSet::from_iter(procedure_mentions.map(|mention| &*mention.name));
+
+        let mut common_demands = BTreeMap::new();
+        for (array, demands) in self.demands_by_call(versions) {
+            let mut demands = demands.into_iter();
+            let Some(Some(first)) = demands.next() else { continue };
+            let has_known_callers = !indirect_procedures.contains(plain_name(&first.procedure.name))
+                && first.procedure.kind != UnitKind::InterfaceBody;
+            let callers_agree = demands.all(|demand| demand.is_some_and(|demand| demand.layout == first.layout));
+            if has_known_callers && callers_agree && !first.layout.is_identity() {
+                common_demands.insert(array, first);
+            }
+        }
+        common_demands
+    }
+
+    /// Returns the change of each actual argument, or `None` if it is unknown, for the dummy arrays that get at least
+    /// one changed array.
+    fn demands_by_call(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s str, Vec<Option<Demand<'s>>>> {
+        let [old_procedures, procedures] = [versions.old, versions.new].map(procedures_by_name);
+        let mut demands = BTreeMap::new();
+        for unit in &versions.new.units {
+            for array_use in unit.uses().filter(|array_use| self.is_changed(&array_use.array)) {
+                if let Some((_, dummy)) = dummy_declaration(&procedures, unit, array_use) {
+                    demands.insert(dummy.array.as_str(), Vec::new());
                 }
             }
         }
-        // Such a procedure may get arguments that are not known.
-        let mentions = units.iter().flat_map(|unit| &unit.mentions).filter(|own| own.kind == MentionKind::Procedure);
-        let indirect = FxHashSet::from_iter(mentions.map(|mention| &*mention.name));
-        let common = |(array, all): (&'s str, Vec<Option<Demand<'s>>>)| {
-            let mut all = all.into_iter();
-            let first = all.next()??;
-            let is_known = !indirect.contains(plain_name(&first.procedure.name))
-                && first.procedure.kind != UnitKind::InterfaceBody;
-            (is_known
-                && !first.layout.is_identity()
-                && all.all(|own| own.is_some_and(|own| own.layout == first.layout)))
-            .then_some((array, first))
-        };
-        demands.into_iter().filter_map(common).collect()
+        if demands.is_empty() {
+            return demands;
+        }
+
+        for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
+            for (index, statement) in unit.statements.iter().enumerate() {
+                for (position, new) in statement.uses.iter().enumerate() {
+                    let Some((procedure, dummy)) = dummy_declaration(&procedures, unit, new) else { continue };
+                    let Some(dummy_demands) = demands.get_mut(dummy.array.as_str()) else { continue };
+                    // The old version of the argument counts only if it was passed to the same dummy array.
+                    let old = pairs.as_ref().and_then(|(old_unit, pairs)| {
+                        let old = &old_unit.statements[pairs.old_index(index)?];
+                        let uses = matching::match_uses(old, statement, &|array| self.renamings.current_name(array));
+                        let (old_position, _) = uses.into_iter().find(|&(_, new_position)| new_position == position)?;
+                        let old = &old.uses[old_position];
+                        let (_, old_dummy) = dummy_declaration(&old_procedures, old_unit, old)?;
+                        self.is_same_array([old_dummy, dummy]).then_some(old)
+                    });
+                    let layout = old.and_then(|old| self.change_of_argument(old, new));
+                    dummy_demands.push(layout.map(|layout| Demand { procedure, dummy, layout, example: new }));
+                }
+            }
+        }
+        demands
     }
 
     /// Returns the change of an actual argument's shape, if it is known and its subscripts are up to date.
     fn change_of_argument(&self, old: &ArrayUse, new: &ArrayUse) -> Option<LayoutChange> {
-        let (layout, loop_change) = (&self.layout_of_use(new), &LoopChange::default());
+        let layout = &self.layout_of_use(new);
+        let loop_change = &LoopChange::default();
         let pair = UsePair { old, new, layout, bounds: self.bounds(&new.array), loop_change, may_resize: true };
         let is_stale = layout.moves_indices() && pair.verdict().class != UseClass::UpToDate;
-        let shape = Some(ShapeChange::new(pair)).filter(|shape| layout.is_known && !is_stale && shape.old_rank > 0)?;
+        let shape = ShapeChange::new(pair);
+        let is_only_shifted = shape.is_shifted() && !shape.is_changed();
+        if !layout.is_known || is_stale || shape.old_rank == 0 || is_only_shifted {
+            return None;
+        }
+
         let bounds = shape
             .axes
             .iter()
             .map(|axis| Some(BoundsChange { growth: axis.growth.clone()?, ..BoundsChange::default() }));
-        let (old_dimensions, bounds) = (shape.old_positions().collect(), bounds.collect::<Option<_>>()?);
-        (!shape.is_shifted() || shape.is_changed()).then_some(LayoutChange {
-            old_dimensions,
-            bounds,
+        Some(LayoutChange {
+            old_dimensions: shape.old_positions().collect(),
+            bounds: bounds.collect::<Option<_>>()?,
             old_rank: shape.old_rank,
             is_known: true,
         })
@@ -132,15 +161,14 @@ impl<'s> ChangedArrays<'s> {
     pub(crate) fn wanted_words(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
         let mut words = BTreeSet::new();
         for unit in &versions.new.units {
-            for array_use in unit.uses().filter(|own| self.is_changed(&own.array)) {
-                if let UseKind::Argument(procedure, position) = &array_use.role
-                    && !position.is_empty()
-                {
+            for array_use in unit.uses().filter(|array_use| self.is_changed(&array_use.array)) {
+                if let UseKind::Argument(procedure, Some(_)) = &array_use.role {
                     words.insert(procedure.trim_start_matches('%').to_owned());
                 }
             }
-            for array in unit.arrays.iter().map(|own| own.array.as_str()).filter(|array| self.is_changed(array)) {
-                words.extend((unit.kind == UnitKind::Module).then(|| unqualified_name(array).to_owned()));
+            if unit.kind == UnitKind::Module {
+                let changed_arrays = unit.arrays.iter().filter(|declaration| self.is_changed(&declaration.array));
+                words.extend(changed_arrays.map(|declaration| unqualified_name(&declaration.array).to_owned()));
             }
         }
         words
@@ -151,13 +179,18 @@ impl<'s> ChangedArrays<'s> {
         for (&array, demand @ Demand { procedure, dummy, layout, example }) in &self.demands {
             let is_unchanged =
                 self.declared_bounds(array).is_some_and(|[old, new]| old == new) && !self.is_changed(array);
-            let Some(required) = demand.required_bounds(&dummy.bounds).filter(|_| is_unchanged) else { continue };
+            if !is_unchanged {
+                continue;
+            }
+            let Some(required) = demand.required_bounds(&dummy.bounds) else { continue };
             // Elements that are added at the very end move no other.
             if !layout.moves_storage() || edits.may_change_bounds(procedure, dummy) {
                 continue;
             }
-            let (name, [old, new]) =
-                (unqualified_name(array), [&*dummy.bounds, &required].map(|own| subscripts_text(Some(own))));
+
+            let name = unqualified_name(array);
+            let old = subscripts_text(Some(&dummy.bounds));
+            let new = subscripts_text(Some(&required));
             let message = format!(
                 "'{name}{old}' was not updated: its actual arguments, such as '{}', now require '{name}{new}'",
                 example.text()
@@ -166,9 +199,10 @@ impl<'s> ChangedArrays<'s> {
                 stale_position: *old,
                 text: old.is_none_or(|old| dummy.bounds[old] != *bounds).then(|| bounds.to_string()),
             };
-            let repair = match demand.has_dependent_use() {
-                true => Err("a use of the dummy array depends on the number or the order of its elements"),
-                false => Ok(required.iter().zip(&layout.old_dimensions).map(dimension).collect()),
+            let repair = if demand.has_dependent_use() {
+                Err("a use of the dummy array depends on the number or the order of its elements")
+            } else {
+                Ok(required.iter().zip(&layout.old_dimensions).map(dimension).collect())
             };
             let report = ComparedUse::new(UseClass::ArgumentMismatch, &dummy.provenance, &procedure.name, message);
             ArrayReport::entry(arrays, array).uses.push(ComparedUse { repair: Some(repair), ..report });
@@ -182,18 +216,19 @@ impl Demand<'_> {
         let resized = Vec::from_iter(
             self.layout.common_dimensions().into_iter().filter(|&(_, new)| self.layout.bounds[new].is_resized()),
         );
-        self.procedure.uses().filter(|own| *own.array == *self.dummy.array).any(|own| {
+        self.procedure.uses().filter(|array_use| *array_use.array == *self.dummy.array).any(|array_use| {
+            // `x(2:)` has other elements after a change of size, but `x(2:n)` does not.
             let is_open = |&(old, _): &(usize, usize)| {
-                let subscript = own.subscripts.as_deref().and_then(|subscripts| subscripts.get(old));
+                let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(old));
                 matches!(
                     subscript,
                     None | Some(SymbolicSubscript::Section(None, ..) | SymbolicSubscript::Section(_, None, _))
                 )
             };
-            let is_reordered = self.layout.moves_dimensions() && own.spanned_dimensions.count_ones() > 1;
-            match &own.role {
+            let is_reordered = self.layout.moves_dimensions() && array_use.spanned_dimensions.count_ones() > 1;
+            match &array_use.role {
                 // The callee's own dummy array is compared.
-                UseKind::Argument(_, position) if !position.is_empty() => false,
+                UseKind::Argument(_, Some(_)) => false,
                 UseKind::Read | UseKind::Write | UseKind::Inquiry(..) => resized.iter().any(is_open),
                 _ => resized.iter().any(is_open) || is_reordered,
             }
@@ -202,27 +237,39 @@ impl Demand<'_> {
 
     /// Returns the bounds with which the dummy array gives each element its old indices, if there are such bounds.
     fn required_bounds(&self, old: &[SymbolicSubscript]) -> Option<Vec<SymbolicSubscript>> {
-        use SymbolicSubscript::{Index, Section, Star};
-        let (layout, is_deferred) = (&self.layout, self.dummy.has_deferred_shape());
-        let dimension = |(position, (old_position, change)): (usize, (&Option<usize>, &BoundsChange))| {
-            let (bounds, [below, above]) = (&old[(*old_position)?], change.constant_growth()?);
-            let lower = || shifted(&bounds.lower(), -below);
-            Some(match bounds {
-                Star(_) if position + 1 < old.len() => return None,
-                Section(None, None, _) if below != 0 && !is_deferred => return None,
-                _ if is_deferred || below == 0 && bounds.upper().is_none() => bounds.clone(),
-                Star(_) => Star(Some(lower())),
-                Index(upper) if below == 0 => Index(shifted(upper, above)),
-                Index(_) | Section(..) => {
-                    Section(Some(lower()), bounds.upper().map(|upper| shifted(upper, above)), None)
-                }
-            })
-        };
+        let layout = &self.layout;
+        // `x(:)` and `x(*)` adapt to more elements at the upper end.
         let only_grows_above =
             !layout.moves_dimensions() && layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
         let adapts = only_grows_above && old.iter().all(|bounds| bounds.upper().is_none());
         let has_same_rank = old.len() == layout.old_rank && old.len() == layout.rank();
-        (has_same_rank && !adapts)
-            .then(|| layout.old_dimensions.iter().zip(&layout.bounds).enumerate().map(dimension).collect())?
+        if !has_same_rank || adapts {
+            return None;
+        }
+
+        let mut required = Vec::new();
+        for (position, (&old_position, change)) in layout.old_dimensions.iter().zip(&layout.bounds).enumerate() {
+            let bounds = &old[old_position?];
+            // Only the last dimension can have an assumed size: `x(*,n)` is invalid.
+            if matches!(bounds, SymbolicSubscript::Star(_)) && position + 1 < old.len() {
+                return None;
+            }
+            required.push(self.grown_bounds(bounds, change.constant_growth()?)?);
+        }
+        Some(required)
+    }
+
+    /// Returns the bounds of one dimension after it has gained elements at its ends: `0:n+1` for `n` and `[1, 1]`.
+    fn grown_bounds(&self, bounds: &SymbolicSubscript, [below, above]: [i64; 2]) -> Option<SymbolicSubscript> {
+        use SymbolicSubscript::{Index, Section, Star};
+        let is_deferred = self.dummy.has_deferred_shape();
+        let lower = || shifted(&bounds.lower(), -below);
+        Some(match bounds {
+            Section(None, None, _) if below != 0 && !is_deferred => return None,
+            _ if is_deferred || below == 0 && bounds.upper().is_none() => bounds.clone(),
+            Star(_) => Star(Some(lower())),
+            Index(upper) if below == 0 => Index(shifted(upper, above)),
+            Index(_) | Section(..) => Section(Some(lower()), bounds.upper().map(|upper| shifted(upper, above)), None),
+        })
     }
 }

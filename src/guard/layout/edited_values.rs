@@ -15,13 +15,12 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
-use super::calls::{ProceduresByName, dummy_name};
+use super::calls::ProceduresByName;
 use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
-use crate::snapshot::affine::names_in;
+use crate::snapshot::affine::{names_in, names_in_list};
 use crate::snapshot::{
-    ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, subscripts_text,
-    unqualified_name,
+    ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, unqualified_name,
 };
 
 /// A variable of the new program.
@@ -56,18 +55,60 @@ impl<'s> Variable<'s> {
         format!("'{}'", self.name.trim_start_matches('%'))
     }
 
-    /// Returns the variables that the names in a text may denote in a unit.
-    fn read_in(unit: &'s UnitSnapshot, text: &'s str) -> impl Iterator<Item = Self> {
-        let parts = names_in(text).flat_map(|path| {
-            let starts = [0].into_iter().chain(path.match_indices('%').map(|(start, _)| start));
-            starts.map(|start| &path[start..]).map(|rest| {
-                &rest[..rest.bytes().skip(1).position(|byte| byte == b'%').map_or(rest.len(), |end| end + 1)]
-            })
-        });
+    /// Returns the variables that some names may denote in a unit: its own, those of its host, and global ones.
+    fn read_in(unit: &'s UnitSnapshot, names: &[&'s str]) -> impl Iterator<Item = Self> {
         let units = [unit.name.as_str(), host_of(&unit.name), ""];
-        parts
-            .filter(|name| !name.is_empty())
-            .flat_map(move |name| units.map(|unit| Variable { unit, name, is_assigned: false }))
+        let parts = names.iter().copied().flat_map(path_parts);
+        parts.flat_map(move |name| units.map(|unit| Variable { unit, name, is_assigned: false }))
+    }
+}
+
+/// Splits `grid%halo%width` into `grid`, `%halo` and `%width`.
+fn path_parts(path: &str) -> impl Iterator<Item = &str> {
+    let mut rest = path;
+    std::iter::from_fn(move || {
+        let after_first = rest.get(1..)?;
+        let (part, tail) = rest.split_at(after_first.find('%').map_or(rest.len(), |end| end + 1));
+        rest = tail;
+        Some(part)
+    })
+}
+
+/// For each variable, the variables whose definitions read it.
+#[derive(Default)]
+struct Dependents<'s>(FxHashMap<Variable<'s>, Vec<Variable<'s>>>);
+
+impl<'s> Dependents<'s> {
+    fn add(&mut self, source: Variable<'s>, target: Variable<'s>) {
+        self.0.entry(source).or_default().push(target);
+    }
+
+    /// Adds the dummy arguments of the procedures that a unit passes on or renames. Any unknown call may define them.
+    fn add_indirect_calls(&mut self, unit: &UnitSnapshot, calls: &ProceduresByName<'_, 's>) {
+        let indirect_procedures = unit.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure);
+        for callee in indirect_procedures.filter_map(|mention| calls.callee(unit, &mention.name)) {
+            for name in &callee.dummies {
+                self.add(Variable::UNKNOWN_DUMMY, Variable { unit: &callee.name, name, is_assigned: false });
+            }
+        }
+    }
+
+    /// Returns some variables with all that depend on them, as far as `is_included` accepts the dependent ones.
+    fn reachable_from(
+        &self,
+        mut pending: Vec<Variable<'s>>,
+        is_included: &dyn Fn(&Variable<'_>) -> bool,
+    ) -> FxHashSet<Variable<'s>> {
+        let mut variables = FxHashSet::default();
+        while let Some(variable) = pending.pop() {
+            let is_new = variables.insert(variable);
+            if is_new {
+                // An assigned value is one of the values that a read of the variable may get.
+                pending.push(Variable { is_assigned: false, ..variable });
+                pending.extend(self.0.get(&variable).into_iter().flatten().filter(|target| is_included(target)));
+            }
+        }
+        variables
     }
 }
 
@@ -80,21 +121,23 @@ fn host_of(unit: &str) -> &str {
     unit.rsplit_once("::").map_or("", |(host, _)| host)
 }
 
-/// Returns whether a text converts a real number or a character to an integer.
-fn converts_to_integer(text: &str) -> bool {
-    names_in(text).any(|name| {
-        matches!(name, "int" | "nint" | "floor" | "ceiling" | "ifix" | "idint" | "idnint" | "ichar" | "iachar")
-    })
+/// Returns whether an intrinsic function converts a real number or a character to an integer.
+fn converts_to_integer(name: &str) -> bool {
+    matches!(name, "int" | "nint" | "floor" | "ceiling" | "ifix" | "idint" | "idnint" | "ichar" | "iachar")
 }
 
 /// Returns the variables that one of their own definitions makes opaque.
 fn opaque_sources<'s>(program: &'s Snapshot, calls: &ProceduresByName<'_, 's>) -> Vec<Variable<'s>> {
-    let (mut sources, mut assigned_variables, mut unknown_arguments) = (Vec::new(), FxHashSet::default(), Vec::new());
+    let mut sources = Vec::new();
+    let mut assigned_variables = FxHashSet::default();
+    let mut unknown_arguments = Vec::new();
     for unit in &program.units {
         for definition in &unit.definitions {
             assigned_variables.extend(Variable::assigned(unit, &definition.target));
-            if definition.is_opaque || converts_to_integer(&definition.text) {
-                sources.extend(defined_variable(unit, definition, calls).filter(|&own| own != Variable::UNKNOWN_DUMMY));
+            if definition.is_opaque || names_in(&definition.text).any(converts_to_integer) {
+                sources.extend(
+                    defined_variable(unit, definition, calls).filter(|&variable| variable != Variable::UNKNOWN_DUMMY),
+                );
             }
             if let Target::Argument(procedure, _, Some(actual)) = &definition.target
                 && calls.callee(unit, procedure).is_none()
@@ -104,6 +147,8 @@ fn opaque_sources<'s>(program: &'s Snapshot, calls: &ProceduresByName<'_, 's>) -
             }
         }
     }
+
+    // If no statement assigns `k`, its value comes from the unknown procedure in `call locate(x, k)`.
     sources.extend(unknown_arguments.into_iter().filter(|actual| !assigned_variables.contains(actual)));
     sources
 }
@@ -118,7 +163,7 @@ fn defined_variable<'s>(
         return Variable::assigned(unit, &definition.target);
     };
     let Some(callee) = calls.callee(unit, procedure) else { return Some(Variable::UNKNOWN_DUMMY) };
-    Some(Variable { unit: &callee.name, name: dummy_name(callee, position)?, is_assigned: false })
+    Some(Variable { unit: &callee.name, name: callee.dummy_at(position)?, is_assigned: false })
 }
 
 /// The variables whose values may have been adapted to a new layout.
@@ -146,14 +191,16 @@ impl<'s> EditedValues<'s> {
             moved_arrays.map(|(array, layout)| (unqualified_name(array).to_owned(), layout.is_resized()));
         let sizes = changes.sizes_of_shifted_arrays();
         let mut edits = EditedValues { moved_arrays: moved_arrays.collect(), ..EditedValues::default() };
-        let (mut pending, mut replaced, mut dependents) = (Vec::new(), Vec::new(), FxHashMap::<_, Vec<_>>::default());
-        let mut add_edge = |source, target| dependents.entry(source).or_default().push(target);
+
+        let mut edited = Vec::new();
+        let mut replaced = Vec::new();
+        let mut dependents = Dependents::default();
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             let target_of = |definition| defined_variable(unit, definition, calls);
             let old = pairs.iter().flat_map(|(old_unit, _)| &old_unit.definitions).collect::<FxHashSet<_>>();
             let new = FxHashSet::from_iter(&unit.definitions);
             for &definition in old.symmetric_difference(&new) {
-                pending.extend(target_of(definition));
+                edited.extend(target_of(definition));
                 if let Target::Tested(name) = &definition.target
                     && !sizes.contains(&**name)
                 {
@@ -161,64 +208,61 @@ impl<'s> EditedValues<'s> {
                 }
             }
             replaced.extend(old.difference(&new).filter_map(|definition| Variable::assigned(unit, &definition.target)));
+
+            // After `subroutine s(i, j)` has become `subroutine s(j, i)`, the same calls pass other values.
             let old_dummies = pairs.as_ref().map_or(&unit.dummies, |(old_unit, _)| &old_unit.dummies);
             for (name, _) in unit.dummies.iter().zip(old_dummies).filter(|(new, old)| new != old) {
-                pending.push(Variable { unit: &unit.name, name, is_assigned: false });
+                edited.push(Variable { unit: &unit.name, name, is_assigned: false });
             }
+
             for definition in &unit.definitions {
                 let Some(target) = target_of(definition) else { continue };
-                pending.extend(edits.inquired_array(&definition.text).map(|_| target));
-                Variable::read_in(unit, &definition.text).for_each(|source| add_edge(source, target));
-                if let Target::Argument(_, _, Some(actual)) = &definition.target {
-                    Variable::assigned(unit, actual)
-                        .into_iter()
-                        .for_each(|actual| add_edge(Variable { is_assigned: true, ..target }, actual));
+                let names = Vec::from_iter(names_in(&definition.text));
+                if edits.inquired_array(&names).is_some() {
+                    edited.push(target);
+                }
+                Variable::read_in(unit, &names).for_each(|source| dependents.add(source, target));
+                // An assignment to a dummy argument defines the actual argument.
+                if let Target::Argument(_, _, Some(actual)) = &definition.target
+                    && let Some(actual) = Variable::assigned(unit, actual)
+                {
+                    dependents.add(Variable { is_assigned: true, ..target }, actual);
                 }
             }
-            let indirect_procedures = unit.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure);
-            for callee in indirect_procedures.filter_map(|mention| calls.callee(unit, &mention.name)) {
-                for name in &callee.dummies {
-                    add_edge(Variable::UNKNOWN_DUMMY, Variable { unit: &callee.name, name, is_assigned: false });
-                }
-            }
+            dependents.add_indirect_calls(unit, calls);
         }
-        let closure = |mut pending: Vec<Variable<'s>>, is_followed: &dyn Fn(&Variable<'_>) -> bool| {
-            let mut variables = FxHashSet::default();
-            while let Some(variable) = pending.pop() {
-                if variables.insert(variable) {
-                    pending.push(Variable { is_assigned: false, ..variable });
-                    pending
-                        .extend(dependents.get(&variable).into_iter().flatten().filter(|target| is_followed(target)));
-                }
-            }
-            variables
+
+        // Opaque values matter only for shifted indices, and do not spread through the nameless `UNKNOWN_DUMMY`.
+        let is_index = |variable: &Variable<'_>| {
+            !variable.name.is_empty() && !sizes.contains(variable.name.trim_start_matches('%'))
         };
-        let is_index = |variable: &Variable<'_>| !sizes.contains(variable.name.trim_start_matches('%'));
-        let opaque_sources = changes
-            .changed_arrays()
-            .any(|(_, layout)| layout.shifts_indices())
-            .then(|| opaque_sources(versions.new, calls));
+        let has_shift = changes.changed_arrays().any(|(_, layout)| layout.shifts_indices());
+        let mut opaque = if has_shift { opaque_sources(versions.new, calls) } else { Vec::new() };
+        opaque.retain(is_index);
         EditedValues {
-            variables: closure(pending, &|_| true),
-            redefined_variables: closure(replaced, &is_computed),
-            opaque_variables: closure(opaque_sources.into_iter().flatten().filter(is_index).collect(), &is_index),
+            variables: dependents.reachable_from(edited, &|_| true),
+            redefined_variables: dependents.reachable_from(replaced, &is_computed),
+            opaque_variables: dependents.reachable_from(opaque, &is_index),
             ..edits
         }
     }
 
-    /// Describes an opaque value in the text of an index. The variables in `counters` do not count.
-    pub(super) fn opaque_value(&self, unit: &UnitSnapshot, text: &str, counters: &[&LoopBounds]) -> Option<String> {
+    /// Describes an opaque value among the names in an index. The variables in `counters` do not count.
+    pub(super) fn opaque_value(&self, unit: &UnitSnapshot, names: &[&str], counters: &[&LoopBounds]) -> Option<String> {
         let is_opaque =
             |variable: &Variable<'_>| self.opaque_variables.contains(variable) && !variable.is_among(counters);
-        let variable = Variable::read_in(unit, text).find(is_opaque).map(Variable::quoted_name);
-        variable.or_else(|| converts_to_integer(text).then(|| "a converted value".to_owned()))
+        if let Some(variable) = Variable::read_in(unit, names).find(is_opaque) {
+            return Some(variable.quoted_name());
+        }
+        let is_converted = names.iter().copied().any(converts_to_integer);
+        is_converted.then(|| "a converted value".to_owned())
     }
 
-    /// Returns the name of an array whose changed bounds or size a text may ask for.
-    fn inquired_array<'t>(&self, text: &'t str) -> Option<&'t str> {
-        let has = |inquiry| names_in(text).any(|name| name == inquiry);
+    /// Returns the name of an array whose changed bounds or size an expression with these names may query.
+    fn inquired_array<'t>(&self, names: &[&'t str]) -> Option<&'t str> {
+        let has = |inquiry| names.contains(&inquiry);
         let is_changed = |&is_resized: &bool| has("lbound") || has("ubound") || is_resized && has("size");
-        names_in(text).find(|name| self.moved_arrays.get(unqualified_name(name)).is_some_and(is_changed))
+        names.iter().copied().find(|name| self.moved_arrays.get(unqualified_name(name)).is_some_and(is_changed))
     }
 
     /// Returns whether the definition of a variable was replaced that other files of a program may use.
@@ -228,23 +272,24 @@ impl<'s> EditedValues<'s> {
         self.redefined_variables.iter().any(|variable| variable.unit.is_empty() || modules.contains(variable.unit))
     }
 
-    /// Returns a variable in the text of a bound whose definition was replaced.
-    pub(crate) fn redefined_name<'t>(&self, unit: &'t UnitSnapshot, text: &'t str) -> Option<&'t str> {
-        let variable = Variable::read_in(unit, text).find(|variable| self.redefined_variables.contains(variable));
+    /// Returns a variable among the names in a bound whose definition was replaced.
+    pub(crate) fn redefined_name<'t>(&self, unit: &'t UnitSnapshot, names: &[&'t str]) -> Option<&'t str> {
+        let variable = Variable::read_in(unit, names).find(|variable| self.redefined_variables.contains(variable));
         variable.map(|variable| variable.name.trim_start_matches('%'))
     }
 
     /// Returns whether the bounds of an array in a unit depend on a value that may have changed.
     pub(super) fn may_change_bounds(&self, unit: &UnitSnapshot, array: &ArrayDeclaration) -> bool {
-        self.changed_value(unit, &subscripts_text(Some(&array.bounds)), &[], &LoopChange::default()).is_some()
+        let names = Vec::from_iter(names_in_list(&array.bounds));
+        self.changed_value(unit, &names, &[], &LoopChange::default()).is_some()
     }
 
-    /// Describes a value in the text of an index that may have changed. The variables in `counters` count only if
+    /// Describes a value among the names in an index that may have changed. The variables in `counters` count only if
     /// a test of them was edited and their loop is not shifted. The tests in a shifted loop are compared.
     pub(super) fn changed_value(
         &self,
         unit: &UnitSnapshot,
-        text: &str,
+        names: &[&str],
         counters: &[&LoopBounds],
         change: &LoopChange,
     ) -> Option<String> {
@@ -253,7 +298,7 @@ impl<'s> EditedValues<'s> {
                 || self.tested_variables.contains(&(variable.unit, variable.name))
                     && !change.shift.contains_key(variable.name)
         };
-        let variable = Variable::read_in(unit, text).find(is_edited).map(Variable::quoted_name);
-        self.inquired_array(text).map(|array| format!("a bound of '{array}'")).or(variable)
+        let variable = Variable::read_in(unit, names).find(is_edited).map(Variable::quoted_name);
+        self.inquired_array(names).map(|array| format!("a bound of '{array}'")).or(variable)
     }
 }

@@ -9,9 +9,9 @@ use super::array_report::{ArrayReport, ComparedUse, UseClass};
 use super::edited_values::EditedValues;
 use super::subscripts::LoopChange;
 use crate::align::StatementPairs;
-use crate::snapshot::affine::{SumText, TextualSum, names_in};
+use crate::snapshot::affine::{TextualSum, names_in_sum};
 use crate::snapshot::footprints::CounterTerm;
-use crate::snapshot::{LoopBounds, UnitSnapshot, subscripts_text, unqualified_name};
+use crate::snapshot::{LoopBounds, UnitSnapshot, unqualified_name};
 
 /// The nesting of the loops in one version of a unit.
 struct LoopNest<'s> {
@@ -23,15 +23,17 @@ struct LoopNest<'s> {
 impl<'s> LoopNest<'s> {
     fn new(unit: &'s UnitSnapshot) -> Self {
         let mut open_loops: Vec<usize> = Vec::new();
-        let enclosing_loops = unit.statements.iter().enumerate().map(|(position, statement)| {
-            while open_loops.pop_if(|last| unit.statements[*last].depth >= statement.depth).is_some() {}
-            let enclosing_loop = open_loops.last().copied();
+        let mut innermost_loops = Vec::with_capacity(unit.statements.len());
+        for (position, statement) in unit.statements.iter().enumerate() {
+            while open_loops.last().is_some_and(|&header| unit.statements[header].depth >= statement.depth) {
+                open_loops.pop();
+            }
+            innermost_loops.push(open_loops.last().copied());
             if !statement.loops.is_empty() {
                 open_loops.push(position);
             }
-            enclosing_loop
-        });
-        LoopNest { unit, innermost_loops: enclosing_loops.collect() }
+        }
+        LoopNest { unit, innermost_loops }
     }
 
     /// Returns a statement and the headers of the loops around it, innermost first.
@@ -73,10 +75,9 @@ impl<'a, 's> UnitLoops<'a, 's> {
         for (index, statement) in unit.statements.iter().enumerate() {
             for array_use in statement.uses.iter().filter(|array_use| changes.shifts_indices(&array_use.array)) {
                 let Some(change) = loops.change(index) else { continue };
-                let subscripts = subscripts_text(array_use.values.as_deref());
                 for header in loops.new.headers(index) {
-                    for variable in unit.statements[header].loops.iter().map(|own| &*own.variable) {
-                        if change.shift.contains_key(variable) && names_in(&subscripts).any(|name| name == variable) {
+                    for variable in unit.statements[header].loops.iter().map(|opened_loop| &*opened_loop.variable) {
+                        if change.shift.contains_key(variable) && array_use.is_indexed_by(variable) {
                             let shifted_loop =
                                 ShiftedLoop { array: &array_use.array, change: change.of_loop(variable) };
                             loops.shifted_loops.entry((header, variable)).or_insert(shifted_loop);
@@ -134,15 +135,19 @@ impl<'a, 's> UnitLoops<'a, 's> {
         let terms = self.unit().counter_terms().iter();
         let header_at = |header: usize| self.unit().statements[header].provenance.location();
         let mut headers = terms.filter(|term| term.is_in_callee).map(|term| term.header.location());
-        headers.any(|own| self.new.headers(index).any(|header| header_at(header) == own))
+        headers.any(|location| self.new.headers(index).any(|header| header_at(header) == location))
     }
 
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
     pub(crate) fn report_counter_terms(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
-        let Some((old, _)) = self.old.as_ref().filter(|_| !self.shifted_loops.is_empty()) else { return };
+        let Some((old, _)) = &self.old else { return };
+        if self.shifted_loops.is_empty() {
+            return;
+        }
+
         let unit = self.unit();
         let headers: FxHashMap<_, usize> =
-            unit.statements.iter().map(|own| own.provenance.location()).zip(0..).collect();
+            unit.statements.iter().map(|statement| statement.provenance.location()).zip(0..).collect();
         let mut new_terms = Vec::new();
         for term in unit.counter_terms() {
             let Some(&header) = headers.get(&term.header.location()) else { continue };
@@ -151,6 +156,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
             };
             new_terms.push((term, header, Vec::from_iter(self.shifted_around(header).filter(has_variable))));
         }
+
         // Each old term explains one new term. The terms in other loops come first, because they are surely unchanged.
         new_terms.sort_by_key(|(.., shifted_loops)| !shifted_loops.is_empty());
         let mut old_terms = Vec::from_iter(old.unit.counter_terms());
@@ -158,26 +164,25 @@ impl<'a, 's> UnitLoops<'a, 's> {
             let change = LoopChange::merged(shifted_loops.iter().map(|shifted_loop| &shifted_loop.change));
             if let Some(position) = old_terms.iter().position(|old| follows(old, term, &change)) {
                 old_terms.swap_remove(position);
-            } else if let Some(ShiftedLoop { array, change: own_change }) = shifted_loops.first() {
+            } else if let Some(ShiftedLoop { array, change: first_change }) = shifted_loops.first() {
                 let is_unchanged =
                     old.unit.counter_terms().iter().any(|old| follows(old, term, &LoopChange::default()));
-                let text = SumText(&term.sum).to_string();
+                // An unchanged `k == n` is stale, unless `n` may have been adapted to the shift.
+                let names = Vec::from_iter(names_in_sum(&term.sum));
                 let is_stale = is_unchanged
                     && term.comparison.is_some()
-                    && edits.changed_value(unit, &text, &self.around(header), &change).is_none()
-                    && edits.opaque_value(unit, &text, &self.around(header)).is_none();
-                let variable = own_change.shift.keys().next().map_or("", String::as_str);
+                    && edits.changed_value(unit, &names, &self.around(header), &change).is_none()
+                    && edits.opaque_value(unit, &names, &self.around(header)).is_none();
+
+                let variable = first_change.shift.keys().next().map_or("", String::as_str);
                 let cause = format!("the loop over '{variable}' was shifted with '{}'", unqualified_name(array));
-                let (class, message) = match is_stale {
-                    true => (UseClass::Stale, format!("This comparison was not updated, although {cause}")),
-                    false => (UseClass::NotCompared, format!("This may have another value now, because {cause}")),
+                let (class, message) = if is_stale {
+                    (UseClass::Stale, format!("This comparison was not updated, although {cause}"))
+                } else {
+                    (UseClass::NotCompared, format!("This may have another value now, because {cause}"))
                 };
-                ArrayReport::entry(arrays, array).uses.push(ComparedUse::new(
-                    class,
-                    &term.location,
-                    &unit.name,
-                    message,
-                ));
+                let report = ComparedUse::new(class, &term.location, &unit.name, message);
+                ArrayReport::entry(arrays, array).uses.push(report);
             }
         }
     }

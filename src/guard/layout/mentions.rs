@@ -24,6 +24,7 @@ pub(crate) fn report_mentions(
         let changed_array = ChangedArray { array, layout, unit: scope.and_then(|scope| units.get(scope).copied()) };
         changed_array.names().into_iter().for_each(|name| by_name.entry(name).or_default().push(changed_array));
     }
+
     for unit in &program.units {
         for mention in &unit.mentions {
             for changed_array in by_name.get(&*mention.name).into_iter().flatten() {
@@ -57,13 +58,17 @@ impl ChangedArray<'_> {
     }
 
     /// Returns the array's name as a mention has it.
-    fn own_name(&self) -> &str {
+    fn mentioned_name(&self) -> &str {
         self.array.rfind('%').map_or(unqualified_name(self.array), |start| &self.array[start..])
     }
 
     /// Returns the names of the mentions that may concern the array.
     fn names(&self) -> [String; 3] {
-        [self.own_name().to_owned(), self.owner().to_owned(), format!("{}::{}", self.owner(), self.own_name())]
+        [
+            self.mentioned_name().to_owned(),
+            self.owner().to_owned(),
+            format!("{}::{}", self.owner(), self.mentioned_name()),
+        ]
     }
 
     /// Returns whether the array's name may be accessible in a unit.
@@ -81,16 +86,18 @@ impl ChangedArray<'_> {
 
     /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
     fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<String> {
-        let (name, owner) = (unqualified_name(self.array), self.owner());
-        let is_named = *mention.name == *self.own_name() && self.may_be_visible_in(unit);
+        let name = unqualified_name(self.array);
+        let owner = self.owner();
+        let is_named = *mention.name == *self.mentioned_name() && self.may_be_visible_in(unit);
         let is_owner = *mention.name == *owner;
         let is_reshaped = self.layout.moves_dimensions() || self.layout.is_resized();
         let is_dummy = self.unit.is_some_and(|unit| unit.dummies.iter().any(|dummy| dummy == name));
         let block_of = |array: &str| Some(array.strip_prefix('/')?.split([' ', '/']).next()?.to_owned());
-        let has_own_change = || {
+        let has_changed_member = || {
             let mut members = unit.arrays.iter().filter(|member| block_of(&member.array).as_deref() == Some(owner));
             members.any(|member| changes.is_changed(&member.array))
         };
+
         Some(match mention.kind {
             MentionKind::Unresolved if is_named => {
                 format!("This may be a use of '{name}', but its declaration was not found")
@@ -99,7 +106,9 @@ impl ChangedArray<'_> {
                 format!("This line mentions '{name}', but no configuration reaches it")
             }
             MentionKind::Directive if is_named => format!("The subscripts of '{name}' in a directive are not compared"),
-            MentionKind::CommonBlock if is_owner && is_reshaped && self.array.starts_with('/') && !has_own_change() => {
+            MentionKind::CommonBlock
+                if is_owner && is_reshaped && self.array.starts_with('/') && !has_changed_member() =>
+            {
                 format!("This COMMON block holds the storage of '{name}' under another name or shape")
             }
             MentionKind::Reallocation | MentionKind::Constructor

@@ -36,7 +36,7 @@ use self::subscripts::{LoopChange, UsePair};
 use self::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, names_in};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, names_in, names_in_list, names_in_sum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{
@@ -82,12 +82,17 @@ impl<'s> ChangedArrays<'s> {
         let old_name = |array: &str| versions.renamings.current_name(array);
         add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
         add_declarations(&mut declarations, versions.new, &str::to_owned, |pair| &mut pair.new);
+
         let sources = SourceVersions::new([&versions.old.source, &versions.new.source]);
         for pair in declarations.values_mut().filter(|pair| pair.differs_only_by_configuration(&sources)) {
-            (pair.old, pair.is_reconfigured) = (pair.new.clone(), true);
+            pair.old = pair.new.clone();
+            pair.is_reconfigured = true;
         }
+
+        // `a(n,n)` looks the same after a swap, so an array whose subscripts changed is a candidate too.
         let moved_arrays = versions.arrays_with_changed_subscripts();
-        let (mut bounds, mut bound_names) = (FxHashMap::default(), BoundNames::default());
+        let mut bounds = FxHashMap::default();
+        let mut bound_names = BoundNames::default();
         for (array, pair) in &declarations {
             let Some([old, new]) = pair.bounds() else { continue };
             bound_names.add(array, [old, new]);
@@ -95,6 +100,7 @@ impl<'s> ChangedArrays<'s> {
                 bounds.insert(array.as_str(), [old, new]);
             }
         }
+
         let uses = versions.matched_uses(&|array| bounds.contains_key(array));
         let layout = |(&array, &[old, new]): (&&str, &BoundsPair<'s>)| {
             let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
@@ -104,7 +110,10 @@ impl<'s> ChangedArrays<'s> {
             (array.to_owned(), layout)
         };
         let layouts = bounds.iter().map(layout).collect();
-        let (demands, inherited, renamings) = (BTreeMap::new(), FxHashSet::default(), versions.renamings.clone());
+
+        let demands = BTreeMap::new();
+        let inherited = FxHashSet::default();
+        let renamings = versions.renamings.clone();
         let mut changes = ChangedArrays { declarations, layouts, demands, inherited, renamings };
         changes.follow_calls(versions);
         changes
@@ -140,8 +149,7 @@ impl<'s> ChangedArrays<'s> {
     fn sizes_of_shifted_arrays(&self) -> FxHashSet<String> {
         let shifted_arrays = self.layouts.keys().filter(|array| self.shifts_indices(array));
         let bounds = shifted_arrays.filter_map(|array| self.bounds(array)).flatten();
-        let text: String = bounds.map(|bounds| subscripts_text(Some(bounds))).collect();
-        names_in(&text).map(|name| unqualified_name(name).to_owned()).collect()
+        bounds.flat_map(names_in_list).map(|name| unqualified_name(name).to_owned()).collect()
     }
 
     /// Returns the bounds of an array's declaration or allocation in both versions.
@@ -158,15 +166,20 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns the index of the only element in a current dimension of an array, if that is a known constant.
     pub(super) fn only_index(&self, array: &str, dimension: usize) -> Option<i64> {
-        let (new, bounds) = (&self.declarations.get(array)?.new, self.bounds(array)?[1].get(dimension)?);
+        let new = &self.declarations.get(array)?.new;
+        let bounds = self.bounds(array)?[1].get(dimension)?;
         let written = new
             .declarations
             .iter()
-            .map(|own| &own.written_bounds)
+            .map(|declaration| &declaration.written_bounds)
             .chain(new.written_allocations.iter().flatten().copied());
-        let value = |name: &str| written.clone().find_map(|own| own.value(name)).map(TextualSum::constant);
+        let value = |name: &str| written.clone().find_map(|written| written.value(name)).map(TextualSum::constant);
         let bounds = substituted_subscript(bounds, &value);
-        bounds.lower().as_constant().filter(|_| dimensions::extent(&bounds).is_some_and(|extent| is_zero(&extent)))
+        // The extent is the upper bound minus the lower bound.
+        if !is_zero(&dimensions::extent(&bounds)?) {
+            return None;
+        }
+        bounds.lower().as_constant()
     }
 
     /// Returns the layout of the array in a use.
@@ -207,34 +220,37 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether the bounds of an array or its actual arguments imply its layout, whatever its uses say.
     pub(super) fn is_implied_by_bounds(&self, array: &str) -> bool {
-        self.inherited.contains(array)
-            || self.bounds(array).is_some_and(|[old_bounds, new_bounds]| {
-                let layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
-                let keeps_extent = |&(old, new): &(usize, usize)| {
-                    old == new && is_zero(&layout.bounds[new].shift)
-                        || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
-                };
-                self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
-            })
+        if self.inherited.contains(array) {
+            return true;
+        }
+        let Some([old_bounds, new_bounds]) = self.bounds(array) else { return false };
+
+        // No use gets a vote here. A dimension that moves or shifts must be recognisable by its extent.
+        let layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
+        let keeps_extent = |&(old, new): &(usize, usize)| {
+            old == new && is_zero(&layout.bounds[new].shift)
+                || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
+        };
+        self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
     }
 
     /// Returns a report for each array whose declaration changed.
     pub(super) fn reports(&self, program: &Snapshot) -> FxHashMap<String, ArrayReport> {
         let dummies =
             program.units.iter().flat_map(|unit| unit.dummies.iter().map(|name| format!("{}::{name}", unit.name)));
-        let (mut arrays, dummies) = (FxHashMap::default(), FxHashSet::from_iter(dummies));
+        let dummies = FxHashSet::from_iter(dummies);
+
+        let mut arrays = FxHashMap::default();
         for (name, declarations) in &self.declarations {
-            let (old_declaration, new_declaration) =
-                (declarations.replaced_declaration(), declarations.changed_declaration());
-            let (Some(old_declaration), Some(new_declaration)) = (old_declaration, new_declaration) else { continue };
+            let Some(old_declaration) = declarations.replaced_declaration() else { continue };
+            let Some(new_declaration) = declarations.changed_declaration() else { continue };
             let layout = self.layout(name, new_declaration.bounds.len());
+            let is_changed_by_allocation = !layout.is_identity() && old_declaration.bounds == new_declaration.bounds;
             let mut array = ArrayReport {
                 array: name.clone(),
                 old_declaration: Some(old_declaration.clone()),
                 new_declaration: Some(new_declaration.clone()),
-                allocation: declarations
-                    .changed_allocation()
-                    .filter(|_| !layout.is_identity() && old_declaration.bounds == new_declaration.bounds),
+                allocation: if is_changed_by_allocation { declarations.changed_allocation() } else { None },
                 uses: Vec::new(),
                 removed_uses: 0,
                 is_settled: layout.is_known
@@ -242,7 +258,10 @@ impl<'s> ChangedArrays<'s> {
                     && (!dummies.contains(name)
                         || self.follows_arguments(name)
                         || !layout.is_resized() && self.is_implied_by_bounds(name)),
-                has_one_slice: layout.added_dimensions().into_iter().all(|own| self.only_index(name, own).is_some()),
+                has_one_slice: layout
+                    .added_dimensions()
+                    .into_iter()
+                    .all(|dimension| self.only_index(name, dimension).is_some()),
                 has_table: false,
                 layout,
             };
@@ -258,8 +277,9 @@ impl<'s> DeclarationPair<'s> {
     fn differs_only_by_configuration(&self, sources: &SourceVersions<'_>) -> bool {
         let differs =
             self.bounds().is_some_and(|[old, new]| old != new) && self.old.all_bounds().ne(self.new.all_bounds());
-        let declarations =
-            |side: &ProgramDeclarations<'s>| Vec::from_iter(side.declarations.iter().map(|own| &own.written_bounds));
+        let declarations = |side: &ProgramDeclarations<'s>| {
+            Vec::from_iter(side.declarations.iter().map(|declaration| &declaration.written_bounds))
+        };
         let allocations =
             |side: &ProgramDeclarations<'s>| side.written_allocations.iter().copied().collect::<Option<Vec<_>>>();
         differs
@@ -287,7 +307,9 @@ impl<'s> DeclarationPair<'s> {
 
     /// Returns the old and the new bounds of the array, preferably bounds that the other version lacks.
     fn bounds(&self) -> Option<BoundsPair<'s>> {
-        let (old, new) = (self.replaced_declaration()?, self.changed_declaration()?);
+        let old = self.replaced_declaration()?;
+        let new = self.changed_declaration()?;
+        // `a(lo:hi)` has the same text after its constants were edited, so only their values show a shift.
         if let (Some(old_values), Some(new_values)) = (&old.constant_bounds, &new.constant_bounds)
             && old.bounds == new.bounds
             && dimensions::deduce_layout(old_values, new_values, &|_| 0).shifts_indices()
@@ -299,10 +321,12 @@ impl<'s> DeclarationPair<'s> {
 
     /// Returns whether the declarations in all preprocessor branches changed in the same way, if they differed before.
     fn has_one_layout(&self, layout: &LayoutChange) -> bool {
-        let (old, new) = (&self.old.declarations, &self.new.declarations);
+        let old = &self.old.declarations;
+        let new = &self.new.declarations;
         let has_same_moves = |(old, new): (&&ArrayDeclaration, &&ArrayDeclaration)| {
-            let own_layout = dimensions::deduce_layout(&old.bounds, &new.bounds, &|own| usize::from(own == layout));
-            own_layout == *layout
+            // If the bounds allow several layouts, the vote prefers the given one.
+            dimensions::deduce_layout(&old.bounds, &new.bounds, &|candidate| usize::from(candidate == layout))
+                == *layout
         };
         old.iter().all(|declaration| declaration.bounds == old[0].bounds)
             || old.len() == new.len() && old.iter().zip(new).all(has_same_moves)
@@ -328,7 +352,11 @@ impl<'s> DeclarationPair<'s> {
 
     /// Reports the stale declarations of a changed array, and bounds that do not show how it changed.
     fn declaration_reports(&self, array: &ArrayReport) -> Vec<ComparedUse> {
-        let Some(changed) = self.changed_declaration().filter(|_| array.is_changed()) else { return Vec::new() };
+        if !array.is_changed() {
+            return Vec::new();
+        }
+        let Some(changed) = self.changed_declaration() else { return Vec::new() };
+
         let name = unqualified_name(&array.array);
         let class = if array.layout.moves_indices() { UseClass::Stale } else { UseClass::NotCompared };
         let report = |declaration: &ArrayDeclaration| {
@@ -341,6 +369,7 @@ impl<'s> DeclarationPair<'s> {
             }
         };
         let mut reports: Vec<_> = self.stale_declarations().map(report).collect();
+
         if array.layout.bounds.iter().any(|change| change.is_ambiguous) {
             let location = array.allocation.as_ref().map_or(&changed.provenance, |allocation| &allocation.location);
             let message =
@@ -364,11 +393,9 @@ impl<'a> BoundNames<'a> {
         for (names, bounds) in self.0.entry(Self::scope(array)).or_default().iter_mut().zip(bounds) {
             for dimension in bounds {
                 if let SymbolicSubscript::Section(Some(lower), ..) = dimension {
-                    names.extend(lower.atoms().flat_map(|atom| names_in(atom)));
+                    names.extend(names_in_sum(lower));
                 }
-                names.extend(
-                    dimension.upper().into_iter().flat_map(|upper| upper.atoms()).flat_map(|atom| names_in(atom)),
-                );
+                names.extend(dimension.upper().into_iter().flat_map(names_in_sum));
             }
         }
     }
@@ -435,24 +462,29 @@ pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&ArrayUs
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
 fn count_votes(layout: &LayoutChange, uses: &[(&ArrayUse, &ArrayUse)]) -> usize {
-    let no_loops = LoopChange::default();
-    let follows_layout = |&&(old, new): &&(&ArrayUse, &ArrayUse)| {
-        let pair = UsePair { old, new, layout, bounds: None, loop_change: &no_loops, may_resize: false };
-        let has_other_variables = |dimension: usize| {
-            let index = |own: &ArrayUse| match own.subscripts.as_deref()?.get(dimension)? {
-                SymbolicSubscript::Index(index) => Some(index.clone()),
-                _ => None,
-            };
-            index(old).zip(index(new)).is_some_and(|(old, new)| !old.has_same_terms(&new))
-        };
-        // A dimension was replaced only if its subscripts were.
-        let is_plausible =
-            layout.rank() != layout.old_rank || layout.added_dimensions().into_iter().all(has_other_variables);
-        // A use inside subscripts moves with them, so its counterpart is uncertain.
-        is_plausible
-            && new.subscripts.is_some()
-            && new.nested_text.is_none()
-            && pair.verdict().class == UseClass::UpToDate
+    uses.iter().filter(|(old, new)| votes_for(layout, old, new)).count()
+}
+
+fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
+    // A use inside subscripts moves with them, so its counterpart is uncertain.
+    if new.subscripts.is_none() || new.nested_text.is_some() {
+        return false;
+    }
+
+    // A dimension was replaced only if its subscripts were, as when `a(i,j)` became `a(i,k)`.
+    let has_other_variables = |dimension| {
+        index_in(old, dimension).zip(index_in(new, dimension)).is_some_and(|(old, new)| !old.has_same_terms(new))
     };
-    uses.iter().filter(follows_layout).count()
+    if layout.rank() == layout.old_rank && !layout.added_dimensions().into_iter().all(has_other_variables) {
+        return false;
+    }
+
+    let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: false };
+    pair.verdict().class == UseClass::UpToDate
+}
+
+/// Returns the subscript of a use in a dimension, if it is a single index.
+fn index_in(array_use: &ArrayUse, dimension: usize) -> Option<&TextualSum> {
+    let SymbolicSubscript::Index(index) = array_use.subscripts.as_deref()?.get(dimension)? else { return None };
+    Some(index)
 }

@@ -9,7 +9,7 @@ use super::array_report::UseClass;
 use super::loops::UnitLoops;
 use super::subscripts::UseVerdict;
 use crate::align::dimensions::has_same_extent;
-use crate::snapshot::affine::{SymbolicSubscript, is_offset_from, names_in};
+use crate::snapshot::affine::{SymbolicSubscript, is_offset_from};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 
 /// How the old statements of a unit now index each new dimension. The keys are an array and a dimension.
@@ -31,23 +31,26 @@ impl<'s> NewDimensions<'s> {
                 let old_uses = || old_unit.statements[old_index].uses.iter().filter(|old| old.name == array_use.name);
                 let is_new = |around: &&LoopBounds| old_uses().all(|old| indexed_by(old, around).is_empty());
                 for dimension in changes.layout(&array_use.array, 0).added_dimensions() {
-                    let (key, mut own_loops) = ((&*array_use.array, dimension), loops.around(index));
-                    own_loops.retain(|around| indexed_by(array_use, around) == [dimension] && is_new(around));
-                    if own_loops.iter().any(|around| strides(array_use, around).nth(dimension) > Some(0)) {
+                    let key = (&*array_use.array, dimension);
+                    let mut indexing_loops = loops.around(index);
+                    indexing_loops.retain(|around| indexed_by(array_use, around) == [dimension] && is_new(around));
+                    if indexing_loops.iter().any(|around| strides(array_use, around).nth(dimension) > Some(0)) {
                         forwards.insert(key);
                     }
-                    dimensions.entry(key).or_default().extend(own_loops);
+                    dimensions.entry(key).or_default().extend(indexing_loops);
                 }
             }
         }
+
         // If the uses disagree, the declaration shows which of them are right.
-        for ((array, dimension), own_loops) in &mut dimensions {
+        for ((array, dimension), indexing_loops) in &mut dimensions {
             let bounds = changes.bounds(array).and_then(|[_, bounds]| bounds.get(*dimension));
-            let spans_dimension = |own: &&LoopBounds| bounds.is_some_and(|bounds| has_same_extent(bounds, &own.bounds));
-            if own_loops.iter().any(spans_dimension) {
-                own_loops.retain(spans_dimension);
+            let spans_dimension =
+                |around: &&LoopBounds| bounds.is_some_and(|bounds| has_same_extent(bounds, &around.bounds));
+            if indexing_loops.iter().any(spans_dimension) {
+                indexing_loops.retain(spans_dimension);
             }
-            own_loops.dedup();
+            indexing_loops.dedup();
         }
         NewDimensions { loops: dimensions, forwards }
     }
@@ -65,7 +68,8 @@ impl<'s> NewDimensions<'s> {
         {
             let added_dimensions = changes.layout(&array_use.array, 0).added_dimensions();
             for &dimension in &added_dimensions {
-                let (text, number) = (array_use.text(), dimension + 1);
+                let text = array_use.text();
+                let number = dimension + 1;
                 let message = if offsets.is_neighbour(array_use, dimension) {
                     format!("'{text}' differs from the rest of the statement in the new dimension {number}")
                 } else if self.forwards.contains(&(&*array_use.array, dimension))
@@ -95,10 +99,15 @@ impl<'s> NewDimensions<'s> {
         added_dimensions: &[usize],
         loops: &[&'l LoopBounds],
     ) -> Option<&'l LoopBounds> {
-        let is_element = array_use.role != UseKind::Allocate && !array_use.spans(dimension);
-        let own_loops = self.loops.get(&(&*array_use.array, dimension)).filter(|_| is_element)?;
+        if array_use.role == UseKind::Allocate || array_use.spans(dimension) {
+            return None;
+        }
+
+        let indexing_loops = self.loops.get(&(&*array_use.array, dimension))?;
         let is_over_dimension = |around: &&LoopBounds| {
-            own_loops.iter().any(|own| own.variable == around.variable || own.bounds == around.bounds)
+            indexing_loops
+                .iter()
+                .any(|indexing| indexing.variable == around.variable || indexing.bounds == around.bounds)
         };
         let mut candidates = loops.iter().copied().filter(is_over_dimension);
         if candidates.clone().any(|around| indexed_by(array_use, around) == [dimension]) {
@@ -111,8 +120,7 @@ impl<'s> NewDimensions<'s> {
 /// Returns the dimensions of a use whose subscripts depend on the variable of a loop.
 fn indexed_by(array_use: &ArrayUse, around: &LoopBounds) -> Vec<usize> {
     let subscripts = array_use.values.iter().flat_map(|values| values.iter()).enumerate();
-    let has_variable =
-        |subscript: &SymbolicSubscript| names_in(&subscript.to_string()).any(|name| *name == *around.variable);
+    let has_variable = |subscript: &SymbolicSubscript| subscript.names().any(|name| *name == *around.variable);
     subscripts.filter(|(_, subscript)| has_variable(subscript)).map(|(dimension, _)| dimension).collect()
 }
 
@@ -166,11 +174,13 @@ impl<'a> StatementOffsets<'a> {
     /// Returns whether an index is a neighbour of the statement's own, such as `k+1` beside `k`. The statement's own
     /// indices are those of its left side, and those with the smallest offset.
     fn is_neighbour(&self, array_use: &ArrayUse, dimension: usize) -> bool {
-        let Some(own @ (counter, offset)) = self.offsets(array_use).get(dimension).copied().flatten() else {
+        let Some((counter, offset)) = self.offsets(array_use).get(dimension).copied().flatten() else {
             return false;
         };
         let target = self.target.filter(|&target| !std::ptr::eq(target, array_use));
-        self.all.iter().any(|other| other.0 == counter && other.1.unsigned_abs() < offset.unsigned_abs())
-            && !target.is_some_and(|target| self.offsets(target).contains(&Some(own)))
+        let has_smaller_offset = self.all.iter().any(|&(other_counter, other_offset)| {
+            other_counter == counter && other_offset.unsigned_abs() < offset.unsigned_abs()
+        });
+        has_smaller_offset && !target.is_some_and(|target| self.offsets(target).contains(&Some((counter, offset))))
     }
 }

@@ -17,6 +17,8 @@ use super::array_report::ArrayReport;
 use crate::record::branches::configuration_views;
 use crate::record::spelling::Speller;
 
+const CONTAINS_MACRO: &str = "the statement contains a macro";
+
 /// One subscript of a repaired use, or the bounds of one dimension of a repaired declaration.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct NewSubscript {
@@ -44,11 +46,13 @@ pub(crate) fn suggest_replacements<'f>(
     let repairs: FxHashMap<_, _> = uses
         .filter_map(|array_use| array_use.repair.as_ref().map(|repair| (array_use.location.location(), repair)))
         .collect();
+
     let stale_paths: FxHashSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
     let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale_paths.contains(path)).collect();
     let file_replacements =
         |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
     let all_replacements: Replacements = driver.map(&paths, file_replacements).into_iter().flatten().collect();
+
     for finding in findings.filter(|finding| repairs.contains_key(&finding.location)) {
         match all_replacements.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
             Ok(suggestion) => finding.suggestions.push(suggestion),
@@ -61,9 +65,9 @@ fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, 
     let mut suggestions = Replacements::default();
     for view in configuration_views(file) {
         let tree = view.tree();
-        let own_statements =
+        let root_statements =
             tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span));
-        for (id, statement) in own_statements {
+        for (id, statement) in root_statements {
             let writer = RepairWriter { view: &view, id, repairs, speller };
             let mut add = |span: Span, replace: &dyn Fn(&[NewSubscript]) -> Result<Suggestion, &'static str>| {
                 let location = Location::from_span(view.texts(), span);
@@ -74,6 +78,7 @@ fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, 
                     suggestions.insert(location, repair.as_deref().map_err(|obstacle| *obstacle).and_then(replace));
                 }
             };
+
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
                 for part in &reference.parts {
                     add(Span::new(reference.parts[0].name.span.start, part.end()), &|repair| {
@@ -101,8 +106,9 @@ impl RepairWriter<'_, '_> {
     /// Returns the replacement for the subscripts of a part of a reference.
     fn subscripts(&self, part: &Part, new: &[NewSubscript]) -> Result<Suggestion, &'static str> {
         let kind = self.view.tree().statements[self.id].kind.executed_statement();
+        // The target of `p => a(:,j)` is contiguous, but that of `p => a(j,:)` is not.
         if matches!(kind, StatementKind::PointerAssignment { .. })
-            && !new.iter().map(|own| own.stale_position.unwrap_or(usize::MAX)).is_sorted()
+            && !new.iter().map(|subscript| subscript.stale_position.unwrap_or(usize::MAX)).is_sorted()
         {
             return Err("the pointer may need contiguous elements");
         }
@@ -113,14 +119,20 @@ impl RepairWriter<'_, '_> {
     /// Returns the replacement for the bounds of an entity. A DIMENSION attribute is replaced only if all its entities
     /// need that. Otherwise the entity gets bounds of its own.
     fn bounds(&self, entity: &Entity, shape: &ArraySpec, new: &[NewSubscript]) -> Result<Suggestion, &'static str> {
-        let (texts, statement) = (self.view.texts(), &self.view.tree().statements[self.id]);
-        let has_same_repair = |(other, own): (&Entity, &ArraySpec)| {
+        let texts = self.view.texts();
+        let statement = &self.view.tree().statements[self.id];
+        let has_same_repair = |(other, other_shape): (&Entity, &ArraySpec)| {
             let other = self.repairs.get(&Location::from_span(texts, other.span));
-            own.span != shape.span || other.is_some_and(|other| other.as_deref() == Ok(new))
+            other_shape.span != shape.span || other.is_some_and(|other| other.as_deref() == Ok(new))
         };
         let is_in_place = statement.kind.shapes().into_iter().all(has_same_repair);
-        let old = Some(list_items(texts.bytes(shape.span), shape.span.start)).filter(|old| old.len() == new.len());
-        self.list(&old.ok_or("the statement contains a macro")?, new, (!is_in_place).then_some(entity.name.span.end))
+
+        let old = list_items(texts.bytes(shape.span), shape.span.start);
+        if old.len() != new.len() {
+            return Err(CONTAINS_MACRO);
+        }
+        let insertion_offset = if is_in_place { None } else { Some(entity.name.span.end) };
+        self.list(&old, new, insertion_offset)
     }
 
     /// Returns the replacement for the items `old` of a list, and keeps the text between them. If there is an `offset`,
@@ -128,12 +140,16 @@ impl RepairWriter<'_, '_> {
     fn list(&self, old: &[Span], new: &[NewSubscript], offset: Option<u32>) -> Result<Suggestion, &'static str> {
         let text =
             |span| std::str::from_utf8(self.view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
-        let whole = old.first().zip(old.last()).map(|(first, last)| Span::new(first.start, last.end));
-        let span = offset
-            .map(|offset| Span::new(offset, offset))
-            .or(whole)
-            .filter(|_| !self.view.tree().is_from_macro(self.id));
-        let location = Location::from_span(self.view.texts(), span.ok_or("the statement contains a macro")?);
+        let span = match (offset, old.first().zip(old.last())) {
+            (Some(offset), _) => Span::new(offset, offset),
+            (None, Some((first, last))) => Span::new(first.start, last.end),
+            (None, None) => return Err(CONTAINS_MACRO),
+        };
+        if self.view.tree().is_from_macro(self.id) {
+            return Err(CONTAINS_MACRO);
+        }
+        let location = Location::from_span(self.view.texts(), span);
+
         let separators =
             old.windows(2).map(|pair| text(Span::new(pair[0].end, pair[1].start))).collect::<Result<Vec<_>, _>>()?;
         let mut replacement = String::new();
@@ -141,32 +157,36 @@ impl RepairWriter<'_, '_> {
             if let Some(previous) = position.checked_sub(1) {
                 replacement += separators.get(previous).or(separators.last()).unwrap_or(&",");
             }
-            match (&subscript.text, subscript.stale_position.and_then(|own| old.get(own))) {
+            match (&subscript.text, subscript.stale_position.and_then(|stale_position| old.get(stale_position))) {
                 (Some(index), _) => replacement += &self.speller.respell_name(index, &location),
-                (None, stale) => replacement += text(*stale.ok_or("the statement contains a macro")?)?,
+                (None, stale) => replacement += text(*stale.ok_or(CONTAINS_MACRO)?)?,
             }
         }
+
         let replacement = if offset.is_some() { format!("({replacement})") } else { replacement };
         let suggestion = Suggestion { location, replacement };
         let line = edit::repaired_line(&self.view.tree().source, suggestion.location.start.line, &[&suggestion]);
-        line.filter(|_| !suggestion.replacement.contains('\n'))
-            .map(|_| suggestion)
-            .ok_or("the subscripts do not fit on one line")
+        if line.is_none() || suggestion.replacement.contains('\n') {
+            return Err("the subscripts do not fit on one line");
+        }
+        Ok(suggestion)
     }
 }
 
 /// Returns the spans of the items in a parenthesised list that starts at an offset, without the blanks around them.
 fn list_items(list: &[u8], offset: u32) -> Vec<Span> {
     let [b'(', inside @ .., b')'] = list else { return Vec::new() };
-    let (mut depth, mut start) = (0, offset + 1);
+    let mut depth = 0;
+    let mut start = offset + 1;
     let is_separator = |&byte: &u8| {
         depth += i32::from(byte == b'(') - i32::from(byte == b')');
         depth == 0 && byte == b','
     };
-    let span = |item: &[u8]| {
+    let mut spans = Vec::new();
+    for item in inside.split(is_separator) {
         let first = start + (item.len() - item.trim_ascii_start().len()) as u32;
+        spans.push(Span::new(first, first + item.trim_ascii().len() as u32));
         start += item.len() as u32 + 1;
-        Span::new(first, first + item.trim_ascii().len() as u32)
-    };
-    inside.split(is_separator).map(span).collect()
+    }
+    spans
 }

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::array_report::UseClass;
-use super::subscripts::{UsePair, UseVerdict};
+use super::subscripts::{UseMessage, UsePair, UseVerdict};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
 use crate::snapshot::{ArrayUse, LoopBounds};
@@ -38,9 +38,13 @@ impl ConvertedUse {
                 original.old.text()
             )),
             _ => {
-                let message = verdict
-                    .message
-                    .replace(&format!("was '{}'", self.old.text()), &format!("was '{}'", original.old.text()));
+                // The message quotes the old use as it was written, and not in its converted form.
+                let mut message = verdict.message;
+                if let UseMessage::Unexplained { old, .. } = &mut message
+                    && *old == self.old.text()
+                {
+                    *old = original.old.text();
+                }
                 UseVerdict { message, repair: None, ..verdict }
             }
         }
@@ -61,22 +65,26 @@ struct SectionAxis {
 
 /// Returns the axes of an old use, unless one of them is a vector subscript or was removed.
 fn section_axes(pair: UsePair<'_>) -> Option<Vec<SectionAxis>> {
-    let axis = |old_dimension: usize| {
-        let subscript =
-            pair.old.values.as_deref().map_or(Some(&SymbolicSubscript::WHOLE), |values| values.get(old_dimension));
-        let SymbolicSubscript::Section(first, last, stride) = subscript? else { return None };
-        let new_dimension = pair.layout.new_dimension(old_dimension)?;
-        let bounds = pair.bounds.and_then(|[bounds, _]| bounds.get(old_dimension));
-        let lower = bounds.map_or(TextualSum::constant(1), SymbolicSubscript::lower);
-        let size = TextualSum::atom(inquiry_atom("size", &pair.new.name, new_dimension));
-        let upper = bounds.and_then(SymbolicSubscript::upper).cloned();
-        let has_known_start = first.is_some() || upper.is_some();
-        let last = last.clone().or(upper).unwrap_or_else(|| plus_scaled(&shifted(&lower, -1), 1, &size));
-        let first = first.clone().unwrap_or(lower);
-        let length = minus(&last, &first);
-        Some(SectionAxis { old_dimension, new_dimension, first, has_known_start, length, stride: stride.clone() })
-    };
-    (0..pair.layout.old_rank).filter(|&dimension| pair.old.spans(dimension)).map(axis).collect()
+    let spanned_dimensions = (0..pair.layout.old_rank).filter(|&dimension| pair.old.spans(dimension));
+    spanned_dimensions.map(|dimension| section_axis(pair, dimension)).collect()
+}
+
+fn section_axis(pair: UsePair<'_>, old_dimension: usize) -> Option<SectionAxis> {
+    let subscript =
+        pair.old.values.as_deref().map_or(Some(&SymbolicSubscript::WHOLE), |values| values.get(old_dimension));
+    let SymbolicSubscript::Section(first, last, stride) = subscript? else { return None };
+    let new_dimension = pair.layout.new_dimension(old_dimension)?;
+
+    // An omitted end is the declared bound. If there is none, `a(:)` counts as `a(1:size(a,1))`.
+    let bounds = pair.bounds.and_then(|[bounds, _]| bounds.get(old_dimension));
+    let lower = bounds.map_or(TextualSum::constant(1), SymbolicSubscript::lower);
+    let size = TextualSum::atom(inquiry_atom("size", &pair.new.name, new_dimension));
+    let upper = bounds.and_then(SymbolicSubscript::upper).cloned();
+    let has_known_start = first.is_some() || upper.is_some();
+    let last = last.clone().or(upper).unwrap_or_else(|| plus_scaled(&shifted(&lower, -1), 1, &size));
+    let first = first.clone().unwrap_or(lower);
+    let length = minus(&last, &first);
+    Some(SectionAxis { old_dimension, new_dimension, first, has_known_start, length, stride: stride.clone() })
 }
 
 /// Returns an index of a use, and the one among some loops that it depends on.
@@ -86,34 +94,47 @@ fn loop_index<'u>(
     loops: &'u [LoopBounds],
 ) -> Option<(&'u TextualSum, &'u LoopBounds)> {
     let SymbolicSubscript::Index(index) = array_use.values.as_deref()?.get(dimension)? else { return None };
-    Some((index, loops.iter().find(|own| index.atoms().any(|atom| **atom == *own.variable))?))
+    Some((index, loops.iter().find(|around| index.atoms().any(|atom| **atom == *around.variable))?))
 }
 
 /// Rewrites the sections of an old use as the indices that the guide's new loops give them.
 fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
     let loops = &pair.loop_change.added_loops;
-    let axes = section_axes(pair).filter(|axes| !axes.is_empty() && !loops.is_empty() && !pair.is_bounds())?;
+    let axes = section_axes(pair)?;
+    if axes.is_empty() || loops.is_empty() || pair.is_bounds() {
+        return None;
+    }
+
     let operands = statement.iter().filter(|operand| operand.old.operands.number == pair.old.operands.number);
     let operands = operands.filter_map(|&operand| Some((operand, section_axes(operand)?)));
-    let operands = Vec::from_iter(operands.filter(|(_, own_axes)| own_axes.len() == axes.len()));
+    let operands = Vec::from_iter(operands.filter(|(_, operand_axes)| operand_axes.len() == axes.len()));
     let mut converted = ConvertedUse { old: with_subscripts(pair), is_uncertain: false, range_verdict: None };
     for (position, axis) in axes.iter().enumerate() {
-        let guide = operands.iter().find_map(|(operand, own_axes)| {
-            Some((operand, &own_axes[position], loop_index(operand.new, own_axes[position].new_dimension, loops)?))
+        let guide = operands.iter().find_map(|(operand, operand_axes)| {
+            Some((
+                operand,
+                &operand_axes[position],
+                loop_index(operand.new, operand_axes[position].new_dimension, loops)?,
+            ))
         });
-        let Some((guide, guide_axis, (index, own_loop))) = guide else { continue };
+        let Some((guide, guide_axis, (index, indexing_loop))) = guide else { continue };
+
+        // If the guide `b(2:n)` has become `b(i)`, the operand `a(1:n-1)` corresponds to `a(i-1)`.
         let old_index = minus(index, &guide.layout.bounds[guide_axis.new_dimension].shift);
         let offset = minus(&axis.first, &guide_axis.first);
         let has_known_offset = pair.old.name == guide.old.name || axis.has_known_start && guide_axis.has_known_start;
         converted.is_uncertain |= !has_known_offset || offset.as_constant().is_none();
-        let subscript = match axis.stride == guide_axis.stride {
-            true => SymbolicSubscript::Index(plus_scaled(&old_index, 1, &offset)),
-            false => pair.new.values.as_deref()?.get(axis.new_dimension)?.clone(),
+        let subscript = if axis.stride == guide_axis.stride {
+            SymbolicSubscript::Index(plus_scaled(&old_index, 1, &offset))
+        } else {
+            pair.new.values.as_deref()?.get(axis.new_dimension)?.clone()
         };
         replace_subscript(&mut converted.old, axis.old_dimension, subscript);
+
         if std::ptr::eq(guide.new, pair.new) {
-            let lengths = operands.iter().map(|(_, own_axes)| &own_axes[position].length);
-            let range = swept_range(&SymbolicSubscript::Index(old_index), &own_loop.variable, &own_loop.bounds);
+            let lengths = operands.iter().map(|(_, operand_axes)| &operand_axes[position].length);
+            let range =
+                swept_range(&SymbolicSubscript::Index(old_index), &indexing_loop.variable, &indexing_loop.bounds);
             let verdict = || range_verdict(pair, axis, &range, lengths.collect());
             converted.range_verdict = converted.range_verdict.or_else(verdict);
         } else if axis.stride != guide_axis.stride {
@@ -135,38 +156,63 @@ fn range_verdict(
     let SymbolicSubscript::Section(Some(first), Some(last), stride) = range else { return None };
     let is_same = *first == axis.first && *stride == axis.stride && lengths.contains(&&minus(last, first));
     // Further statements may assign the other elements. The footprints compare the range of an unchanged array.
-    (!is_same && pair.layout.moves_indices()).then(|| {
-        let message =
-            format!("The loop around '{}' may cover other elements than '{}' did", pair.new.text(), pair.old.text());
-        UseVerdict { wrong_subscripts: vec![(axis.new_dimension, String::new())], ..UseVerdict::not_compared(message) }
+    if is_same || !pair.layout.moves_indices() {
+        return None;
+    }
+    let message =
+        format!("The loop around '{}' may cover other elements than '{}' did", pair.new.text(), pair.old.text());
+    Some(UseVerdict {
+        wrong_subscripts: vec![(axis.new_dimension, String::new())],
+        ..UseVerdict::not_compared(message)
     })
+}
+
+/// A dimension that a removed loop indexed, and that the new use spans.
+struct SweptDimension<'u> {
+    old_dimension: usize,
+    new_dimension: usize,
+    loop_variable: &'u str,
+    /// The indices of the old use over all iterations.
+    range: SymbolicSubscript,
+}
+
+fn swept_dimensions<'u>(pair: UsePair<'u>, removed_loops: &'u [LoopBounds]) -> Vec<SweptDimension<'u>> {
+    let mut dimensions = Vec::new();
+    for (old_dimension, new_dimension) in pair.layout.common_dimensions() {
+        if pair.new.spans(new_dimension)
+            && let Some((index, LoopBounds { variable, bounds })) = loop_index(pair.old, old_dimension, removed_loops)
+        {
+            let range = swept_range(&SymbolicSubscript::Index(index.clone()), variable, bounds);
+            dimensions.push(SweptDimension { old_dimension, new_dimension, loop_variable: variable, range });
+        }
+    }
+    dimensions
 }
 
 /// Rewrites the indices of an old use as the sections that they swept in the loops which were removed.
 fn as_section(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse> {
     let loops = &pair.loop_change.removed_loops;
-    let swept_dimensions = |operand: &UsePair<'_>| {
-        let dimensions = operand.layout.common_dimensions().into_iter().filter(|&(_, new)| operand.new.spans(new));
-        let sweep = |(old, new)| {
-            let (index, own_loop) = loop_index(operand.old, old, loops)?;
-            let range = swept_range(&SymbolicSubscript::Index(index.clone()), &own_loop.variable, &own_loop.bounds);
-            Some((old, new, Arc::clone(&own_loop.variable), range))
-        };
-        Vec::from_iter(dimensions.filter_map(sweep))
-    };
-    let dimensions = Some(swept_dimensions(&pair)).filter(|dimensions| !dimensions.is_empty())?;
-    let operands = statement.iter().filter(|operand| operand.new.operands.number == pair.new.operands.number);
-    let guide = operands.map(swept_dimensions).find(|guide| !guide.is_empty())?;
-    if !dimensions.iter().map(|own| &own.2).eq(guide.iter().map(|own| &own.2)) {
+    let dimensions = swept_dimensions(pair, loops);
+    if dimensions.is_empty() {
         return None;
     }
+
+    // The loops must be in the same order as in the guide: `b(i,j) = a(j,i)` is not `b(:,:) = a(:,:)`.
+    let operands = statement.iter().filter(|operand| operand.new.operands.number == pair.new.operands.number);
+    let guide = operands.map(|&operand| swept_dimensions(operand, loops)).find(|guide| !guide.is_empty())?;
+    if !dimensions.iter().map(|swept| swept.loop_variable).eq(guide.iter().map(|swept| swept.loop_variable)) {
+        return None;
+    }
+
     let mut old = with_subscripts(pair);
-    dimensions.iter().for_each(|(dimension, _, _, range)| replace_subscript(&mut old, *dimension, range.clone()));
+    for swept in &dimensions {
+        replace_subscript(&mut old, swept.old_dimension, swept.range.clone());
+    }
     let is_known = |dimension: usize| {
         let growth = UsePair { old: &old, ..pair }.growth(dimension);
         growth.is_some_and(|growth| growth.iter().all(|gain| gain.as_constant().is_some()))
     };
-    let is_uncertain = !dimensions.iter().all(|&(_, dimension, ..)| is_known(dimension));
+    let is_uncertain = !dimensions.iter().all(|swept| is_known(swept.new_dimension));
     Some(ConvertedUse { old, is_uncertain, range_verdict: None })
 }
 
@@ -181,7 +227,11 @@ fn with_subscripts(pair: UsePair<'_>) -> ArrayUse {
 fn replace_subscript(array_use: &mut ArrayUse, dimension: usize, subscript: SymbolicSubscript) {
     let is_section = matches!(subscript, SymbolicSubscript::Section(..));
     let bit = 1_u16.unbounded_shl(dimension as u32);
-    array_use.spanned_dimensions = array_use.spanned_dimensions & !bit | if is_section { bit } else { 0 };
+    if is_section {
+        array_use.spanned_dimensions |= bit;
+    } else {
+        array_use.spanned_dimensions &= !bit;
+    }
     for subscripts in [&mut array_use.subscripts, &mut array_use.values].into_iter().flatten() {
         Arc::make_mut(subscripts)[dimension] = subscript.clone();
     }

@@ -38,7 +38,9 @@ impl AxisChange {
     fn conforms_to(&self, other: &AxisChange) -> bool {
         let has_same_extent = self.extents[1].is_some() && self.extents[1] == other.extents[1];
         let growths = self.growth.as_ref().zip(other.growth.as_ref());
-        growths.is_some_and(|(own, other)| own[0] == other[0] && (own[1] == other[1] || has_same_extent))
+        growths.is_some_and(|([below, above], [other_below, other_above])| {
+            below == other_below && (above == other_above || has_same_extent)
+        })
     }
 
     /// Returns whether two extents were equal, and now certainly differ.
@@ -60,17 +62,18 @@ impl ShapeChange {
         let UsePair { old, new, layout, .. } = pair;
         let old_dimensions: Vec<usize> = (0..layout.old_rank).filter(|&dimension| old.spans(dimension)).collect();
         let extent = |array_use: &ArrayUse, version: usize, dimension: usize| {
-            let subscripts = array_use.subscripts.as_ref().filter(|_| !pair.is_bounds());
+            let subscripts = if pair.is_bounds() { None } else { array_use.subscripts.as_ref() };
             let subscript = subscripts.map_or(Some(&SymbolicSubscript::WHOLE), |subscripts| subscripts.get(dimension));
             let SymbolicSubscript::Section(first, last, None) = subscript? else { return None };
             let bounds = || pair.bounds?[version].get(dimension).filter(|bounds| bounds.upper().is_some());
-            Some(minus(
-                last.as_ref().or_else(|| bounds()?.upper())?,
-                &first.clone().or_else(|| Some(bounds()?.lower()))?,
-            ))
+            let last = last.as_ref().or_else(|| bounds()?.upper())?;
+            let first = first.clone().or_else(|| Some(bounds()?.lower()))?;
+            Some(minus(last, &first))
         };
+
         let axis = |dimension: usize| {
-            let (old_dimension, change) = (layout.old_dimensions[dimension], &layout.bounds[dimension]);
+            let old_dimension = layout.old_dimensions[dimension];
+            let change = &layout.bounds[dimension];
             let is_whole = new.subscripts.is_none() || pair.is_bounds();
             let growth = match old_dimension {
                 Some(_) if pair.is_bounds() => Some(change.growth.clone()),
@@ -131,11 +134,11 @@ impl ShapeChange {
         let shares_bounds = uses[0].operands.shares_bounds;
         let (class, fault) = if !self.old_positions().eq(other.old_positions()) {
             (UseClass::Stale, "are combined element by element, but their dimensions no longer correspond")
-        } else if !shares_bounds && axes().any(|(own, other)| own.contradicts(other)) {
+        } else if !shares_bounds && axes().any(|(axis, other)| axis.contradicts(other)) {
             (UseClass::Stale, "are combined element by element, but their extents no longer match")
-        } else if !axes().all(|(own, other)| own.conforms_to(other)) {
+        } else if !axes().all(|(axis, other)| axis.conforms_to(other)) {
             (UseClass::NotCompared, "are combined element by element, but were not resized in the same way")
-        } else if shares_bounds && axes().any(|(own, other)| own.shift != other.shift) {
+        } else if shares_bounds && axes().any(|(axis, other)| axis.shift != other.shift) {
             (UseClass::NotCompared, "may share their bounds, but only one of them is shifted")
         } else {
             return None;
@@ -156,7 +159,7 @@ impl ShapeChange {
             UseKind::Namelist if self.is_shifted() => {
                 format!("The subscripts of '{text}' in namelist input now select other elements")
             }
-            UseKind::Argument(_, position) if !position.is_empty() => return None,
+            UseKind::Argument(_, Some(_)) => return None,
             // A loop up to the size follows an array that only grows or shrinks at its upper end.
             UseKind::Argument(name, _) | UseKind::Inquiry(name, _)
                 if opens_loop && &**name == "size" && new.role == old.role && self.keeps_positions() =>
@@ -195,13 +198,16 @@ impl ShapeChange {
 
     /// Classifies a use such as `size(a, 2)` by the dimension that it names, and by the shape of the result.
     fn dimension_verdict(&self, old: &ArrayUse, new: &ArrayUse, name: &str, dimension: u32) -> UseVerdict {
+        // The dimension is 0 if it is not a constant, as in `size(a, k)`.
         let (UseKind::Inquiry(_, old_dimension @ 1..), 1.., Some(function)) =
             (&old.role, dimension, intrinsics::function(name))
         else {
             let may_differ = self.is_changed() || self.is_shifted() && name.ends_with("bound");
             return intrinsic_verdict(!may_differ, new, name);
         };
-        let (old_position, text) = (*old_dimension as usize - 1, new.text());
+
+        let old_position = *old_dimension as usize - 1;
+        let text = new.text();
         let expected = self.old_positions().position(|position| position == Some(old_position));
         let stale = |fate: String| {
             UseVerdict::new(UseClass::Stale, format!("This refers to dimension {dimension} of '{text}', which {fate}"))
@@ -222,6 +228,8 @@ impl ShapeChange {
                 return UseVerdict::new(UseClass::UnexplainedChange, message);
             }
         };
+
+        // The right dimension is named. The result of `sum(a, 2)` also depends on the order of the other dimensions.
         let other_positions = self.old_positions().filter(|&position| position != Some(old_position));
         let is_accepted = match function.shape {
             ResultShape::Bounds => !axis.is_resized() && is_zero(&axis.shift),
@@ -236,6 +244,7 @@ fn intrinsic_verdict(is_accepted: bool, array_use: &ArrayUse, name: &str) -> Use
     if is_accepted {
         return UseVerdict::up_to_date();
     }
-    let (text, name) = (array_use.text(), name.to_uppercase());
+    let text = array_use.text();
+    let name = name.to_uppercase();
     UseVerdict::not_compared(format!("'{text}' is passed to {name}, which may depend on the old layout"))
 }

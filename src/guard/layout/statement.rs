@@ -1,6 +1,7 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use camfort_source::limits;
@@ -18,9 +19,9 @@ use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
-use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, names_in, renamed_sum, replace_references};
+use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, renamed_sum, replace_references};
 use crate::snapshot::footprints::{range_ends, swept_range};
-use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind, subscripts_text};
+use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;
@@ -55,15 +56,15 @@ struct UseContext<'s> {
 }
 
 impl UseContext<'_> {
-    /// Returns the text of an index, followed by the bounds of the loops that it depends on.
-    fn dependencies(&self, index: &SymbolicSubscript) -> String {
-        let mut text = index.to_string();
+    /// Returns the names in an index, followed by the names in the bounds of the loops that it depends on.
+    fn dependencies<'n>(&'n self, index: &'n SymbolicSubscript) -> Vec<&'n str> {
+        let mut names = Vec::from_iter(index.names());
         for LoopBounds { variable, bounds } in self.new_loops.iter().rev() {
-            if names_in(&text).any(|name| *name == **variable) {
-                text += &format!(",{bounds}");
+            if names.contains(&&**variable) {
+                names.extend(bounds.names());
             }
         }
-        text
+        names
     }
 }
 
@@ -77,37 +78,48 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Classifies every array use in the statement. A use of an unchanged array is reported unless it is up to date.
     pub(crate) fn classify_uses(self, arrays: &mut FxHashMap<String, ArrayReport>) {
-        let (statement, context) = (self.statement(), self.context());
+        let statement = self.statement();
+        let context = self.context();
         let verdicts = match &context {
             Some(context) => self.verdicts(context),
             None => statement.uses.iter().map(|array_use| self.new_use_verdict(array_use)).collect(),
         };
+
         for (array_use, UseVerdict { class, message, wrong_subscripts, repair }) in statement.uses.iter().zip(verdicts)
         {
             if !self.changes.is_changed(&array_use.array) && class == UseClass::UpToDate {
                 continue;
             }
+
             let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
             let is_stale = matches!(class, UseClass::Stale | UseClass::ArgumentMismatch)
                 || class == UseClass::NotCompared && array_use.operands.has_unknown_shape;
-            let repair = repair.or_else(|| self.only_slice(array_use).filter(|_| is_stale)).zip(context.as_ref());
+            let new_subscripts = if repair.is_none() && is_stale { self.only_slice(array_use) } else { repair };
+            let repair = new_subscripts.zip(context.as_ref()).map(|(subscripts, context)| {
+                match self.repair_obstacle(array_use, context) {
+                    Some(obstacle) => Err(obstacle),
+                    None => Ok(subscripts),
+                }
+            });
+
             let report = ArrayReport::entry(arrays, &array_use.array);
             report.has_table |= array_use.role == UseKind::Data;
             report.uses.push(ComparedUse {
                 wrong_subscripts: wrong_subscripts.into_iter().filter_map(locate).collect(),
-                repair: repair
-                    .map(|(subscripts, context)| self.repair_obstacle(array_use, context).map_or(Ok(subscripts), Err)),
+                repair,
                 statement_location: statement.provenance.clone(),
                 branch: array_use.subscripts.is_some().then_some(statement.branch),
-                ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message)
+                ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message.into_text())
             });
         }
     }
 
     /// Returns the context of the uses, or `None` if the statement is new.
     fn context(&self) -> Option<UseContext<'s>> {
-        let ((old_unit, old_position), uses) = (self.loops.old_version(self.index)?, &self.statement().uses);
-        let (old_loops, new_loops) = (self.loops.around_old(self.index)?, self.loops.around(self.index));
+        let (old_unit, old_position) = self.loops.old_version(self.index)?;
+        let uses = &self.statement().uses;
+        let old_loops = self.loops.around_old(self.index)?;
+        let new_loops = self.loops.around(self.index);
         let is_resized = |array_use: &&ArrayUse| {
             self.changes.layout(&array_use.array, 0).is_resized()
                 || self.calls.dummy_layout(self.unit, array_use).is_some_and(|layout| layout.is_resized())
@@ -135,30 +147,38 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(subscripts) => subscripts.len() == layout.old_rank && array_use.role != UseKind::Allocate,
             None => is_value || self.calls.passes_elements(self.unit, array_use),
         };
-        let subscript = |(dimension, &old): (usize, &Option<usize>)| {
+        let is_simple = layout.is_known && layout.rank() > layout.old_rank && !layout.shifts_indices();
+        if !has_old_rank || !is_simple {
+            return None;
+        }
+
+        // After `a(n)` has become `a(n,1)`, `a(i)` becomes `a(i,1)` and `a` becomes `a(:,1)`.
+        let mut subscripts = Vec::new();
+        for (dimension, &old) in layout.old_dimensions.iter().enumerate() {
             let text = match old {
                 Some(_) => array_use.subscripts.is_none().then(|| ":".to_owned()),
                 None => Some(self.changes.only_index(&array_use.array, dimension)?.to_string()),
             };
-            Some(NewSubscript { stale_position: old, text })
-        };
-        let is_simple = layout.is_known && layout.rank() > layout.old_rank && !layout.shifts_indices();
-        (has_old_rank && is_simple).then(|| layout.old_dimensions.iter().enumerate().map(subscript).collect())?
+            subscripts.push(NewSubscript { stale_position: old, text });
+        }
+        Some(subscripts)
+    }
+
+    /// Returns the positions of the dimensions that an old use spans, in their new order: `[1, 0]` after a swap.
+    fn new_axis_order(&self, old: &ArrayUse) -> Vec<usize> {
+        let spanned = Vec::from_iter((0..u16::BITS as usize).filter(|&dimension| old.spans(dimension)));
+        let rank = spanned.last().map_or(0, |last| last + 1);
+        let dimensions = self.changes.layout(&self.changes.renamings.current_name(&old.array), rank).old_dimensions;
+        let position_of = |dimension| spanned.iter().position(|&candidate| candidate == dimension);
+        dimensions.into_iter().flatten().filter_map(position_of).collect()
     }
 
     /// Returns whether a section keeps the order of its dimensions, or all that it is combined with change theirs
     /// alike. `old` is the old statement, whose text is the same but for the subscripts.
     fn keeps_meaning_if_transposed(&self, array_use: &ArrayUse, old: &StatementSnapshot) -> bool {
-        let order = |old: &ArrayUse| {
-            let spanned = Vec::from_iter((0..u16::BITS as usize).filter(|&dimension| old.spans(dimension)));
-            let rank = spanned.last().map_or(0, |last| last + 1);
-            let dimensions = self.changes.layout(&self.changes.renamings.current_name(&old.array), rank).old_dimensions;
-            Vec::from_iter(
-                dimensions.into_iter().flatten().filter_map(|old| spanned.iter().position(|&own| own == old)),
-            )
-        };
-        let operands = old.uses.iter().filter(|own| own.operands.number == array_use.operands.number);
-        let orders = Vec::from_iter(operands.map(order).filter(|order| order.len() > 1));
+        let operands = old.uses.iter().filter(|operand| operand.operands.number == array_use.operands.number);
+        let orders =
+            Vec::from_iter(operands.map(|operand| self.new_axis_order(operand)).filter(|order| order.len() > 1));
         let is_free = match array_use.role {
             UseKind::Read | UseKind::Write => !array_use.operands.has_unknown_shape,
             UseKind::Allocate => true,
@@ -166,8 +186,8 @@ impl<'s> ComparedStatement<'_, 's> {
             _ => self.calls.passes_elements(self.unit, array_use),
         };
         array_use.spanned_dimensions.count_ones() < 2
-            || orders.iter().all(|own| own.is_sorted())
-            || is_free && orders.iter().all(|own| *own == orders[0])
+            || orders.iter().all(|order| order.is_sorted())
+            || is_free && orders.iter().all(|order| *order == orders[0])
     }
 
     /// Returns the reason why new subscripts may not restore the meaning of a stale use.
@@ -181,6 +201,7 @@ impl<'s> ComparedStatement<'_, 's> {
             || !loop_change.shift.is_empty()
             || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
         let mut subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
+
         if !self.changes.is_implied_by_bounds(&array_use.array) {
             Some("the bounds alone do not determine the new layout")
         } else if !self.changes.stale_branches(&array_use.array).is_empty() {
@@ -209,28 +230,35 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Classifies the uses. Uses inside subscripts move with these, so their order may be no guide to their old
     /// versions. The pairs that explain more are chosen.
     fn verdicts(&self, context: &UseContext<'s>) -> Vec<UseVerdict> {
-        let (old, new) = (context.old, self.statement());
+        let old = context.old;
+        let new = self.statement();
         let pairs = matching::match_uses(old, new, &|array| self.changes.renamings.current_name(array));
         let mut pairs: UsePairs = pairs.into_iter().map(|(old, new)| (new, old)).collect();
         let in_order = self.verdicts_for(&pairs, context);
+
         let nested_uses = |statement: &StatementSnapshot| {
             Vec::from_iter((0..statement.uses.len()).filter(|&index| statement.uses[index].nested_text.is_some()))
         };
-        let (mut old_nested, new_nested) = (nested_uses(old), nested_uses(new));
+        let mut old_nested = nested_uses(old);
+        let new_nested = nested_uses(new);
         if new_nested.len() < 2 || limits::exceeds!(old_nested.len().max(new_nested.len()), MAX_NESTED_USES) {
             return in_order;
         }
+
+        // `a(map(i),map(j))` may have become `a(map(j),map(i))`. Each nested use takes the first of the remaining old
+        // uses that give it the best verdict.
         for index in new_nested {
-            let fit = |&position: &usize| {
-                let (old, new) = (&old.uses[old_nested[position]], &new.uses[index]);
-                (self.changes.renamings.current_name(&old.array) == *new.array).then(|| {
-                    self.verdict(self.pair(old, new, &self.changes.layout_of_use(new), context), context).0.class
-                })
-            };
-            let best = (0..old_nested.len()).rev().filter(|position| fit(position).is_some()).max_by_key(fit);
+            let candidates = old_nested.iter().enumerate().filter_map(|(position, &old_index)| {
+                Some((position, self.class_if_paired(&old.uses[old_index], &new.uses[index], context)?))
+            });
+            let best = candidates.min_by_key(|&(_, class)| Reverse(class));
             pairs.remove(&index);
-            pairs.extend(best.map(|position| (index, old_nested.remove(position))));
+            if let Some((position, _)) = best {
+                pairs.insert(index, old_nested.remove(position));
+            }
         }
+
+        // The worst verdicts are compared first, and the source order wins a tie.
         let by_fit = self.verdicts_for(&pairs, context);
         let score = |verdicts: &[UseVerdict]| {
             let mut classes = Vec::from_iter(verdicts.iter().map(|verdict| verdict.class));
@@ -240,8 +268,20 @@ impl<'s> ComparedStatement<'_, 's> {
         if score(&by_fit) > score(&in_order) { by_fit } else { in_order }
     }
 
+    /// Returns the class that a use would have with a given old version, unless that is a use of another array.
+    fn class_if_paired(&self, old: &ArrayUse, new: &ArrayUse, context: &UseContext<'_>) -> Option<UseClass> {
+        if self.changes.renamings.current_name(&old.array) != *new.array {
+            return None;
+        }
+        let layout = self.changes.layout_of_use(new);
+        let (verdict, _) = self.verdict(self.pair(old, new, &layout, context), context);
+        Some(verdict.class)
+    }
+
+    /// Classifies the uses for one choice of their old versions.
     fn verdicts_for(&self, pairs: &UsePairs, context: &UseContext<'s>) -> Vec<UseVerdict> {
-        let (old, uses) = (context.old, &self.statement().uses);
+        let old = context.old;
+        let uses = &self.statement().uses;
         // A use inside subscripts has its own verdict, so its new text counts as the old.
         let nested_texts = uses.iter().enumerate().filter_map(|(index, new)| {
             Some((old.uses[*pairs.get(&index)?].nested_text.as_deref()?, new.nested_text.as_deref()?))
@@ -252,7 +292,8 @@ impl<'s> ComparedStatement<'_, 's> {
         };
         let old_use = |index: usize| {
             let old = &old.uses[*pairs.get(&index)?];
-            let (subscripts, values) = (old.subscripts.as_ref().map(update), old.values.as_ref().map(update));
+            let subscripts = old.subscripts.as_ref().map(update);
+            let values = old.values.as_ref().map(update);
             Some((ArrayUse { subscripts, values, ..old.clone() }, self.changes.layout_of_use(&uses[index])))
         };
         let old_uses = Vec::from_iter((0..uses.len()).map(old_use));
@@ -260,18 +301,26 @@ impl<'s> ComparedStatement<'_, 's> {
             .iter()
             .zip(uses)
             .map(|(old, new)| old.as_ref().map(|(old, layout)| self.pair(old, new, layout, context)));
+
         let all_pairs = Vec::from_iter(use_pairs.clone().flatten());
-        let verdict_for = |(pair, new): (Option<UsePair<'_>>, &ArrayUse)| {
-            let Some(pair) = pair else { return (self.new_use_verdict(new), None) };
-            let converted = ConvertedUse::new(pair, &all_pairs).filter(|_| context.moves_indices);
-            let (verdict, shape) =
-                self.verdict(UsePair { old: converted.as_ref().map_or(pair.old, |own| &own.old), ..pair }, context);
-            match converted {
-                Some(converted) => (converted.verdict(pair, verdict), Some(shape)),
-                None => (verdict, Some(shape)),
-            }
-        };
-        let (mut verdicts, shapes): (Vec<_>, Vec<_>) = use_pairs.zip(uses).map(verdict_for).unzip();
+        let mut verdicts = Vec::new();
+        let mut shapes = Vec::new();
+        for (pair, new) in use_pairs.zip(uses) {
+            let Some(pair) = pair else {
+                verdicts.push(self.new_use_verdict(new));
+                shapes.push(None);
+                continue;
+            };
+            let converted = if context.moves_indices { ConvertedUse::new(pair, &all_pairs) } else { None };
+            let old = converted.as_ref().map_or(pair.old, |converted| &converted.old);
+            let (verdict, shape) = self.verdict(UsePair { old, ..pair }, context);
+            verdicts.push(match converted {
+                Some(converted) => converted.verdict(pair, verdict),
+                None => verdict,
+            });
+            shapes.push(Some(shape));
+        }
+
         self.check_conformity(&shapes, &mut verdicts);
         self.new_dimensions.check(uses, &context.new_loops, self.changes, &mut verdicts);
         verdicts
@@ -284,26 +333,32 @@ impl<'s> ComparedStatement<'_, 's> {
         layout: &'p LayoutChange,
         context: &'p UseContext<'_>,
     ) -> UsePair<'p> {
-        let (bounds, may_resize) =
-            (self.changes.bounds(&new.array), context.resized_sets.contains(&new.operands.number));
+        let bounds = self.changes.bounds(&new.array);
+        let may_resize = context.resized_sets.contains(&new.operands.number);
         UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize }
     }
 
+    /// Classifies one use by the first check that it fails. Also returns the change of its shape.
     fn verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> (UseVerdict, ShapeChange) {
         let UsePair { old, new, layout, .. } = pair;
         let shape = ShapeChange::new(pair);
-        let subscripts = context.moves_indices.then(|| self.subscript_verdict(pair, context));
-        let is_shared = new.role == UseKind::Equivalence && layout.moves_storage();
-        let verdict = subscripts
-            .filter(|verdict| verdict.class != UseClass::UpToDate)
-            .or_else(|| self.range_verdict(new, layout))
-            .or_else(|| resized_loop_verdict(pair))
-            .or_else(|| {
-                is_shared.then(|| {
-                    UseVerdict::not_compared(format!("'{}' shares its storage, whose order has changed", new.name))
-                })
-            })
-            .or_else(|| shape.consumer_verdict(old, new, !self.statement().loops.is_empty()))
+        if context.moves_indices {
+            let verdict = self.subscript_verdict(pair, context);
+            if verdict.class != UseClass::UpToDate {
+                return (verdict, shape);
+            }
+        }
+        if let Some(verdict) = self.range_verdict(new, layout).or_else(|| resized_loop_verdict(pair)) {
+            return (verdict, shape);
+        }
+        if new.role == UseKind::Equivalence && layout.moves_storage() {
+            let message = format!("'{}' shares its storage, whose order has changed", new.name);
+            return (UseVerdict::not_compared(message), shape);
+        }
+
+        let opens_loop = !self.statement().loops.is_empty();
+        let verdict = shape
+            .consumer_verdict(old, new, opens_loop)
             .unwrap_or_else(|| self.calls.verdict([context.old_unit, self.unit], [old, new], &shape, self.edits));
         (verdict, shape)
     }
@@ -312,44 +367,17 @@ impl<'s> ComparedStatement<'_, 's> {
     fn subscript_verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> UseVerdict {
         let [old, new] = &[pair.old, pair.new]
             .map(|array_use| ArrayUse { subscripts: array_use.values.clone(), ..array_use.clone() });
-        let (by_text, by_value) = (pair.verdict(), UsePair { old, new, ..pair }.verdict());
+        let by_text = pair.verdict();
+        let by_value = UsePair { old, new, ..pair }.verdict();
         if pair.is_bounds() && by_text.class == UseClass::UpToDate {
             return by_text;
         }
-        let names = |array_use: &ArrayUse, renamings: &FxHashMap<String, String>| {
-            let subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
-            let texts =
-                Vec::from_iter(subscripts.map(|index| index.map(&|sum| renamed_sum(sum, renamings)).to_string()));
-            let names =
-                texts.iter().flat_map(|text| names_in(text)).filter(|name| name.starts_with(char::is_alphabetic));
-            FxHashSet::from_iter(names.map(str::to_owned))
-        };
-        let has_same_names =
-            || names(old, &context.loop_change.renamings).is_subset(&names(new, &FxHashMap::default()));
-        let is_shifted =
-            |dimension: usize| pair.layout.bounds.get(dimension).is_some_and(|change| !is_zero(&change.shift));
-        let is_wrong = |dimension: usize| by_value.wrong_subscripts.iter().any(|(wrong, _)| *wrong == dimension);
-        let is_doubtful = |dimension: usize| match by_value.class {
-            UseClass::UpToDate => is_shifted(dimension),
-            _ => pair.layout.moves_indices() && is_wrong(dimension),
-        };
-        let indices = new.subscripts.iter().flat_map(|subscripts| subscripts.iter()).enumerate();
-        let mut doubtful_indices = indices.filter(|(dimension, _)| !pair.is_bounds() && is_doubtful(*dimension));
-        let changed_value = |(dimension, index): (usize, &SymbolicSubscript)| {
-            let (text, loops) = (context.dependencies(index), &context.new_loops);
-            let opaque_value = || {
-                let written_index = pair
-                    .new
-                    .subscripts
-                    .as_ref()?
-                    .get(dimension)
-                    .filter(|_| is_shifted(dimension) && is_wrong(dimension))?;
-                self.edits.opaque_value(self.unit, &format!("{written_index},{text}"), loops)
-            };
-            self.edits.changed_value(self.unit, &text, loops, &context.loop_change).or_else(opaque_value)
+
+        let has_same_names = || {
+            subscript_names(old, &context.loop_change.renamings).is_subset(&subscript_names(new, &FxHashMap::default()))
         };
         let text = pair.new.text();
-        if let Some(value) = doubtful_indices.find_map(changed_value) {
+        if let Some(value) = self.doubtful_value(pair, &by_value, context) {
             UseVerdict::not_compared(format!("'{text}' depends on {value}, which may have changed with the layout"))
         } else if by_text.class == UseClass::UnexplainedChange
             && by_value.class != UseClass::UpToDate
@@ -361,12 +389,52 @@ impl<'s> ComparedStatement<'_, 's> {
         } else if by_value.class == by_text.class {
             by_text
         } else if by_value.class == UseClass::UpToDate || has_same_names() {
+            // Only the values show whether `a(im1)` is right, and the text of the use is not the place to repair it.
             UseVerdict { repair: None, ..by_value }
         } else if self.changes.is_changed(&new.array) {
             UseVerdict::not_compared(format!("The subscripts of '{text}' are now computed in another way"))
         } else {
             by_text
         }
+    }
+
+    /// Describes a value in the subscripts that may have been adapted elsewhere, so that the verdict `by_value` is not
+    /// certain. For example, `a(k)` may follow a shift of `a` because the caller now passes another `k`.
+    fn doubtful_value(&self, pair: UsePair<'_>, by_value: &UseVerdict, context: &UseContext<'_>) -> Option<String> {
+        if pair.is_bounds() {
+            return None;
+        }
+        let UseContext { new_loops, loop_change, .. } = context;
+        for (dimension, index) in pair.new.values.as_deref()?.iter().enumerate() {
+            let is_shifted = pair.layout.bounds.get(dimension).is_some_and(|change| !is_zero(&change.shift));
+            let is_wrong = by_value.wrong_subscripts.iter().any(|(wrong, _)| *wrong == dimension);
+            let is_doubtful = match by_value.class {
+                // The index may have been shifted twice: here, and where its variable is defined.
+                UseClass::UpToDate => is_shifted,
+                _ => pair.layout.moves_indices() && is_wrong,
+            };
+            if !is_doubtful {
+                continue;
+            }
+
+            let names = context.dependencies(index);
+            if let Some(value) = self.edits.changed_value(self.unit, &names, new_loops, loop_change) {
+                return Some(value);
+            }
+
+            // After `read *, k`, the input may supply the shift that `a(k)` lacks.
+            let written_index = pair.new.subscripts.as_ref().and_then(|subscripts| subscripts.get(dimension));
+            if is_shifted
+                && is_wrong
+                && let Some(written_index) = written_index
+            {
+                let names = Vec::from_iter(written_index.names().chain(names));
+                if let Some(value) = self.edits.opaque_value(self.unit, &names, new_loops) {
+                    return Some(value);
+                }
+            }
+        }
+        None
     }
 
     /// Returns whether statements came or went, and another old one with the same text has this use.
@@ -384,27 +452,18 @@ impl<'s> ComparedStatement<'_, 's> {
         let is_bounds = matches!(array_use.role, UseKind::Allocate | UseKind::Reshape);
         let added_dimensions = layout.added_dimensions();
         let has_new_bounds = layout.is_resized() || !added_dimensions.is_empty();
-        let [_, bounds] = self.changes.bounds(&array_use.array).filter(|_| has_new_bounds && !is_bounds)?;
+        if is_bounds || !has_new_bounds {
+            return None;
+        }
+
+        let [_, bounds] = self.changes.bounds(&array_use.array)?;
         let loops = self.loops.around(self.index);
-        // Returns the distance from each end of the dimension to the indices, in terms of the loops' bounds.
-        let clearances = |index: &SymbolicSubscript, bounds: &SymbolicSubscript| {
-            let index = match index {
-                SymbolicSubscript::Section(first, last, _) => {
-                    let last = last.clone().or_else(|| bounds.upper().cloned());
-                    SymbolicSubscript::Section(first.clone().or_else(|| Some(bounds.lower())), last, None)
-                }
-                index => index.clone(),
-            };
-            let range =
-                loops.iter().rev().fold(index, |index, around| swept_range(&index, &around.variable, &around.bounds));
-            let Some((first, last)) = range_ends(&range) else { return [None, None] };
-            [first.distance_from(&bounds.lower()), bounds.upper().and_then(|upper| upper.distance_from(last))]
-        };
         let indices = array_use.subscripts.as_deref()?.iter().zip(array_use.values.as_deref()?);
         for (dimension, ((index, value), (bounds, change))) in
             indices.zip(bounds.iter().zip(&layout.bounds)).enumerate()
         {
-            let (by_text, by_value) = (clearances(index, bounds), clearances(value, bounds));
+            let by_text = clearances(index, bounds, &loops);
+            let by_value = clearances(value, bounds, &loops);
             let is_added = added_dimensions.contains(&dimension) && bounds.upper().is_some();
             for (end, growth) in change.growth.iter().enumerate().filter(|(_, growth)| is_added || !is_zero(growth)) {
                 // A condition may still exclude the indices that are outside.
@@ -450,10 +509,11 @@ impl<'s> ComparedStatement<'_, 's> {
             let Some(shape) = shape.as_ref().filter(|shape| shape.old_rank > 0) else { continue };
             let (first, expected) =
                 *first_operands.entry((uses[index].operands.number, shape.old_rank)).or_insert((index, shape));
-            let Some(verdict) = expected.conformity(shape, [&uses[first], &uses[index]]).filter(|_| first != index)
-            else {
+            if first == index {
                 continue;
-            };
+            }
+            let Some(verdict) = expected.conformity(shape, [&uses[first], &uses[index]]) else { continue };
+
             // Blame the operand that changed, unless it already has a worse verdict.
             let culprit = if self.changes.is_changed(&uses[index].array) { index } else { first };
             if verdict.class < verdicts[culprit].class {
@@ -463,12 +523,38 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 }
 
+/// Returns the names in the subscripts of a use, after some variables are renamed.
+fn subscript_names(array_use: &ArrayUse, renamings: &FxHashMap<String, String>) -> FxHashSet<String> {
+    let mut names = FxHashSet::default();
+    for subscript in array_use.subscripts.as_deref().unwrap_or_default() {
+        let renamed = subscript.map(&|sum| renamed_sum(sum, renamings));
+        names.extend(renamed.names().filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_owned));
+    }
+    names
+}
+
+/// Returns the distance from each end of a dimension to the indices that a subscript takes in some loops. A distance is
+/// negative outside the bounds: for `i+1` in `do i = 1, n` and the bounds `1:n`, the distances are 1 and -1.
+fn clearances(index: &SymbolicSubscript, bounds: &SymbolicSubscript, loops: &[&LoopBounds]) -> [Option<i64>; 2] {
+    let index = match index {
+        SymbolicSubscript::Section(first, last, _) => {
+            let last = last.clone().or_else(|| bounds.upper().cloned());
+            SymbolicSubscript::Section(first.clone().or_else(|| Some(bounds.lower())), last, None)
+        }
+        index => index.clone(),
+    };
+    let range = loops.iter().rev().fold(index, |index, around| swept_range(&index, &around.variable, &around.bounds));
+    let Some((first, last)) = range_ends(&range) else { return [None, None] };
+    [first.distance_from(&bounds.lower()), bounds.upper().and_then(|upper| upper.distance_from(last))]
+}
+
 /// Reports an assignment that now writes more or fewer elements of an array whose indices move. The footprints do not
 /// compare the ranges of such an array.
 fn resized_loop_verdict(UsePair { new, layout, loop_change, .. }: UsePair<'_>) -> Option<UseVerdict> {
     let is_compared = new.role == UseKind::Write && layout.moves_indices() && !layout.is_resized();
-    let subscripts = subscripts_text(new.values.as_deref().filter(|_| is_compared));
-    let variable =
-        loop_change.resized_loops.iter().find(|&variable| names_in(&subscripts).any(|name| name == variable))?;
+    if !is_compared {
+        return None;
+    }
+    let variable = loop_change.resized_loops.iter().find(|variable| new.is_indexed_by(variable))?;
     Some(UseVerdict::not_compared(format!("'{}' is written for another range of '{variable}' now", new.text())))
 }

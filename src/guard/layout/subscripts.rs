@@ -9,16 +9,39 @@ use super::BoundsPair;
 use super::array_report::UseClass;
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, plus_scaled, renamed_sum};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled, renamed_sum};
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
+
+/// The explanation of a verdict.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) enum UseMessage {
+    Text(String),
+    /// The use `old` has become `new` in place of `expected`. A later step may quote another form of the old use.
+    Unexplained {
+        new: String,
+        old: String,
+        expected: String,
+    },
+}
+
+impl UseMessage {
+    pub(super) fn into_text(self) -> String {
+        match self {
+            UseMessage::Text(text) => text,
+            UseMessage::Unexplained { new, old, expected } => {
+                format!("'{new}' was '{old}', so the new layout requires '{expected}'")
+            }
+        }
+    }
+}
 
 /// The verdict on one use of an array.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct UseVerdict {
     pub class: UseClass,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
-    pub message: String,
+    pub message: UseMessage,
     /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
     pub wrong_subscripts: Vec<(usize, String)>,
     /// The subscripts that a stale use needs, if all of them are known.
@@ -28,7 +51,7 @@ pub(super) struct UseVerdict {
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
     pub(super) fn new(class: UseClass, message: String) -> Self {
-        UseVerdict { class, message, wrong_subscripts: Vec::new(), repair: None }
+        UseVerdict { class, message: UseMessage::Text(message), wrong_subscripts: Vec::new(), repair: None }
     }
 
     pub(super) fn not_compared(message: String) -> Self {
@@ -60,7 +83,8 @@ impl LoopChange {
     /// bounds, by variable, and by length. The variable comes first if the bounds name a dimension, which may move.
     pub(super) fn between(old: &[&LoopBounds], new: &[&LoopBounds]) -> Self {
         let mut pairs = Vec::new();
-        let (mut old_left, mut new_left) = (old.to_vec(), new.to_vec());
+        let mut old_left = old.to_vec();
+        let mut new_left = new.to_vec();
         let criteria: [fn(&LoopBounds, &LoopBounds) -> bool; 5] = [
             |old_loop, new_loop| old_loop == new_loop,
             |old_loop, new_loop| old_loop.variable == new_loop.variable && names_dimension(old_loop),
@@ -69,22 +93,23 @@ impl LoopChange {
             |old_loop, new_loop| has_same_extent(&old_loop.bounds, &new_loop.bounds),
         ];
         for is_match in criteria {
-            old_left.retain(|old_loop| {
-                let Some(position) = new_left.iter().position(|new_loop| is_match(old_loop, new_loop)) else {
-                    return true;
-                };
-                pairs.push((*old_loop, new_left.remove(position)));
-                false
-            });
+            for old_loop in std::mem::take(&mut old_left) {
+                match new_left.iter().position(|new_loop| is_match(old_loop, new_loop)) {
+                    Some(position) => pairs.push((old_loop, new_left.remove(position))),
+                    None => old_left.push(old_loop),
+                }
+            }
         }
+
         let [removed_loops, added_loops] = [old_left, new_left].map(|loops| loops.into_iter().cloned().collect());
         let mut change = LoopChange { added_loops, removed_loops, ..LoopChange::default() };
         // The bounds of a loop may depend on the loops around it.
-        pairs.sort_by_key(|(_, new_loop)| new.iter().position(|own| own == new_loop));
+        pairs.sort_by_key(|(_, new_loop)| new.iter().position(|candidate| candidate == new_loop));
         pairs.into_iter().for_each(|(old_loop, new_loop)| change.add(old_loop, new_loop));
         change
     }
 
+    /// Records the shift, the change of length and the renaming of one loop.
     fn add(&mut self, old_loop: &LoopBounds, new_loop: &LoopBounds) {
         let gain = |old: &TextualSum, new: &TextualSum| {
             normal_form(&minus(new, &self.expected_index(old, &TextualSum::default())))
@@ -95,9 +120,13 @@ impl LoopChange {
         ) = (&*old_loop.bounds, &*new_loop.bounds)
             && step == old_step
         {
-            let (shift, variable) = (gain(old_first, first), new_loop.variable.to_string());
+            // A loop is shifted if both ends move alike, as from `do i = 1, n` to `do i = 0, n-1`.
+            let shift = gain(old_first, first);
+            let variable = new_loop.variable.to_string();
             match shift.distance_from(&gain(old_last, last)) {
-                Some(0) if !is_zero(&shift) => drop(self.shift.insert(variable, shift)),
+                Some(0) if !is_zero(&shift) => {
+                    self.shift.insert(variable, shift);
+                }
                 Some(0) | None => {}
                 Some(_) => self.resized_loops.push(variable),
             }
@@ -129,13 +158,14 @@ impl LoopChange {
     pub(super) fn expected_index(&self, old: &TextualSum, shift: &TextualSum) -> TextualSum {
         let index = renamed_sum(old, &self.renamings);
         let old_value = |variable: &str| Some(minus(&TextualSum::atom(variable.to_owned()), self.shift.get(variable)?));
-        plus_scaled(&if self.shift.is_empty() { index } else { with_values(&index, &old_value) }, 1, shift)
+        let index = if self.shift.is_empty() { index } else { with_values(&index, &old_value) };
+        plus_scaled(&index, 1, shift)
     }
 }
 
 /// Returns whether the bounds of a loop refer to a dimension of an array, as `size(a, 2)` does.
 fn names_dimension(loop_bounds: &LoopBounds) -> bool {
-    names_in(&loop_bounds.bounds.to_string()).any(|name| matches!(name, "size" | "lbound" | "ubound"))
+    loop_bounds.bounds.names().any(|name| matches!(name, "size" | "lbound" | "ubound"))
 }
 
 /// The old and new version of an array use, with the change to the array's dimensions.
@@ -156,11 +186,14 @@ pub(super) struct UsePair<'s> {
 impl<'s> UsePair<'s> {
     /// Classifies the subscripts of a use. A whole array counts as a section of all its elements.
     pub(super) fn verdict(self) -> UseVerdict {
-        let (layout, new) = (self.layout, self.new);
+        let layout = self.layout;
+        let new = self.new;
         if self.old.subscripts.is_none() && new.subscripts.is_none() {
             return UseVerdict::up_to_date();
         }
-        let (old_subscripts, new_subscripts) = (self.old_subscripts(), self.new_subscripts());
+
+        let old_subscripts = self.old_subscripts();
+        let new_subscripts = self.new_subscripts();
         if new_subscripts.len() != layout.rank() && (layout.is_known || layout.rank() != layout.old_rank) {
             let message = rank_mismatch_message(new, new_subscripts.len(), layout);
             let is_old = new_subscripts.len() == layout.old_rank;
@@ -179,6 +212,7 @@ impl<'s> UsePair<'s> {
                 counted(old_subscripts.len(), "subscript")
             ));
         }
+
         if self.is_bounds() && self.bounds.is_some_and(|[_, new_bounds]| *new_subscripts == *new_bounds) {
             return UseVerdict::up_to_date();
         }
@@ -225,15 +259,18 @@ impl<'s> UsePair<'s> {
     pub(super) fn growth(self, dimension: usize) -> Option<Growth> {
         use SymbolicSubscript::Section;
         let change = self.layout.bounds.get(dimension)?;
-        let (expected, new) = (self.expected_subscript(dimension)?, self.new_subscripts().get(dimension)?.clone());
+        let expected = self.expected_subscript(dimension)?;
+        let new = self.new_subscripts().get(dimension)?.clone();
         let (Section(old_first, old_last, old_stride), Section(first, last, stride)) = (&expected, &new) else {
             return (expected == new).then(Growth::default);
         };
+
         let ends = |version: usize, dimension: usize| {
             let bounds = self.bounds?[version].get(dimension)?;
             Some([bounds.lower(), bounds.upper()?.clone()])
         };
         let (old_ends, new_ends) = (ends(0, self.layout.old_dimensions[dimension]?), ends(1, dimension));
+        // An omitted end is the bound of the array, so `a(:)` grows with the array.
         let gain = |end: usize, old: &Option<TextualSum>, new: &Option<TextualSum>| {
             if old.is_none() && new.is_none() {
                 return Some(change.growth[end].clone());
@@ -243,27 +280,42 @@ impl<'s> UsePair<'s> {
             Some(if end == 0 { minus(&old, &new) } else { minus(&new, &old) })
         };
         let growth = [gain(0, old_first, first)?, gain(1, old_last, last)?];
+        // With a stride, as in `a(1:n:2)`, a distance between indices is not a number of elements.
         (old_stride == stride && (stride.is_none() || growth.iter().all(is_zero))).then_some(growth)
     }
 
-    fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
-        let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
-        let is_wrong = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
-            (Some(expected), new) if expected == new || expected.map(&normal_form) == new.map(&normal_form) => false,
-            (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Section(..)) if !self.is_bounds() => {
+    /// Returns whether the subscript in a current dimension differs from the expected one.
+    fn is_wrong(self, dimension: usize, expected: Option<&SymbolicSubscript>, new: &SymbolicSubscript) -> bool {
+        // A new dimension may have any subscript.
+        let Some(expected) = expected else { return false };
+        if expected == new || expected.map(&normal_form) == new.map(&normal_form) {
+            return false;
+        }
+        match (expected, new) {
+            // `a(:)` and `a(1:n)` may have the same elements.
+            (SymbolicSubscript::Section(..), SymbolicSubscript::Section(..)) if !self.is_bounds() => {
                 !self.may_resize && self.growth(dimension) != Some(Growth::default())
             }
-            (expected, _) => expected.is_some(),
-        };
+            _ => true,
+        }
+    }
+
+    /// Compares the subscripts of a use that has the right rank in both versions.
+    fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
+        let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
+        let is_wrong =
+            |&dimension: &usize| self.is_wrong(dimension, expected[dimension].as_ref(), &new_subscripts[dimension]);
         let differing_dimensions: Vec<usize> = (0..new_subscripts.len()).filter(is_wrong).collect();
         if differing_dimensions.is_empty() {
             return UseVerdict::up_to_date();
         }
+
         let subscript_texts: Vec<String> = expected
             .iter()
             .map(|subscript| subscript.as_ref().map_or("…".to_owned(), SymbolicSubscript::to_string))
             .collect();
         let expected_text = format!("{}({})", self.new.name, subscript_texts.join(","));
+
         let rename = |index: &SymbolicSubscript| index.map(&|index| renamed_sum(index, &self.loop_change.renamings));
         // Every old subscript is still in its old position.
         let is_in_old_order = old.iter().zip(new_subscripts).all(|(old, new)| old == new || rename(old) == *new);
@@ -275,6 +327,7 @@ impl<'s> UsePair<'s> {
         };
         let is_old = is_in_old_order && old.len() <= new_subscripts.len() && self.layout.moves_indices()
             || differing_dimensions.iter().all(is_unshifted);
+
         let text = self.new.text();
         // The variable in a shift may have another name or value here.
         let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
@@ -290,24 +343,23 @@ impl<'s> UsePair<'s> {
             _ => false,
         };
         let (class, message) = if differing_dimensions.iter().all(may_be_equal) {
-            (
-                UseClass::NotCompared,
-                format!("'{text}' may differ from '{expected_text}', which the new layout requires"),
-            )
+            let message = format!("'{text}' may differ from '{expected_text}', which the new layout requires");
+            (UseClass::NotCompared, UseMessage::Text(message))
         } else if differing_dimensions.iter().any(has_unknown_shift) {
-            (
-                UseClass::NotCompared,
-                format!("The indices of '{text}' shift by a variable, which may require '{expected_text}'"),
-            )
+            let message = format!("The indices of '{text}' shift by a variable, which may require '{expected_text}'");
+            (UseClass::NotCompared, UseMessage::Text(message))
         } else if is_old {
-            (UseClass::Stale, format!("'{text}' was not updated: the new layout requires '{expected_text}'"))
+            let message = format!("'{text}' was not updated: the new layout requires '{expected_text}'");
+            (UseClass::Stale, UseMessage::Text(message))
         } else {
-            let message = format!("'{text}' was '{}', so the new layout requires '{expected_text}'", self.old.text());
+            let message = UseMessage::Unexplained { new: text, old: self.old.text(), expected: expected_text };
             (UseClass::UnexplainedChange, message)
         };
+
         let label = |dimension: usize| (dimension, format!("expected '{}'", subscript_texts[dimension]));
         let wrong_subscripts = differing_dimensions.into_iter().map(label).collect();
-        let repair = self.repair(new_subscripts, &expected, is_in_old_order).filter(|_| class == UseClass::Stale);
+        let repair =
+            if class == UseClass::Stale { self.repair(new_subscripts, &expected, is_in_old_order) } else { None };
         UseVerdict { class, message, wrong_subscripts, repair }
     }
 
@@ -320,7 +372,8 @@ impl<'s> UsePair<'s> {
     ) -> Option<Vec<NewSubscript>> {
         let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
             let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
-            let (current_subscript, expected) = (new_subscripts.get(position)?, expected.as_ref()?);
+            let current_subscript = new_subscripts.get(position)?;
+            let expected = expected.as_ref()?;
             if current_subscript == expected {
                 return Some(NewSubscript { stale_position: Some(position), text: None });
             }

@@ -22,11 +22,13 @@ pub(super) fn integer_definitions(
     loops: &[LoopBounds],
     masked_spans: &[Span],
 ) -> Vec<IntegerDefinition> {
-    let (names, statement) = (&file.tree.names, &file.tree.statements[id]);
+    let names = &file.tree.names;
+    let statement = &file.tree.statements[id];
     let mut recorder = DefinitionRecorder { file, id, masked_spans, definitions: Vec::new() };
     for LoopBounds { variable, bounds } in loops {
         recorder.add(names.get(variable).and_then(|name| recorder.variable(name)), || bounds.to_string());
     }
+
     match &statement.kind {
         StatementKind::TypeDeclaration(declaration) => {
             for entity in declaration.entities.iter().filter(|entity| entity.initial.is_some()) {
@@ -45,11 +47,11 @@ pub(super) fn integer_definitions(
             }
         }
         StatementKind::Use { items, .. } => {
-            items
-                .iter()
-                .filter_map(UseItem::renaming)
-                .for_each(|(local, remote)| recorder.define(local.name, remote.span));
+            for (local, remote) in items.iter().filter_map(UseItem::renaming) {
+                recorder.define(local.name, remote.span);
+            }
         }
+        // `common /c/ i` and `common /c/ k` share their storage, so each member and its block define each other.
         StatementKind::Common(groups) => {
             for NamedGroup { name, entities } in groups {
                 let block = format!("${}", name.map_or("", |name| file.text(name.name)));
@@ -64,6 +66,7 @@ pub(super) fn integer_definitions(
         StatementKind::If { condition, .. }
         | StatementKind::IfThen(condition)
         | StatementKind::ElseIf(condition, _) => recorder.restrict(condition, condition.span),
+        // A READ of the group may give any value to its members.
         StatementKind::Namelist(groups) => {
             for member in groups.iter().flat_map(|group| &group.entities) {
                 recorder.add_opaque(recorder.variable(member.name.name));
@@ -79,6 +82,7 @@ pub(super) fn integer_definitions(
         }
         _ => {}
     }
+
     walk_expressions(names, &statement.kind, &mut |expression| {
         if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
             recorder
@@ -157,9 +161,10 @@ impl DefinitionRecorder<'_, '_> {
         let FileRecorder { tree, resolved, .. } = *self.file;
         let type_ = resolved.type_of(tree, self.id, constructor).and_then(|type_| type_.derived());
         for component in type_.into_iter().flat_map(|id| resolved.ancestors(id)).flat_map(|table| &table.components) {
-            let is_integer = component.type_.is_some_and(|type_| type_.is_integer());
-            let target = is_integer.then(|| Target::Global(self.file.texts.intern(format!("%{}", component.name))));
-            self.add_span(target, constructor.span());
+            if component.type_.is_some_and(|type_| type_.is_integer()) {
+                let target = Target::Global(self.file.texts.intern(format!("%{}", component.name)));
+                self.add_span(Some(target), constructor.span());
+            }
         }
     }
 
@@ -173,7 +178,8 @@ impl DefinitionRecorder<'_, '_> {
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "the access mode shows what any other statement defines")]
     fn record_reference(&mut self, reference: &Reference, access: Access) {
-        let (file, statement) = (self.file, &self.file.tree.statements[self.id]);
+        let file = self.file;
+        let statement = &self.file.tree.statements[self.id];
         let is_defined = match statement.kind.executed_statement() {
             StatementKind::PointerAssignment { .. } | StatementKind::Equivalence(_) => true,
             StatementKind::Allocate { options, .. } => access == Access::Allocated && !options.is_empty(),
@@ -182,24 +188,39 @@ impl DefinitionRecorder<'_, '_> {
         if is_defined {
             self.add_span(self.designator(reference), statement.span);
         }
+
         if access == Access::Input {
             self.add_opaque_components(file.resolved.type_of(file.tree, self.id, reference));
         } else if access == Access::Called && callee_name(file, self.id, reference, access).is_none() {
             // An intrinsic subroutine, such as MOVE_ALLOC, may define any argument.
-            reference.arguments().filter_map(Argument::reference).for_each(|own| self.add_opaque(self.designator(own)));
+            for argument in reference.arguments().filter_map(Argument::reference) {
+                self.add_opaque(self.designator(argument));
+            }
         }
-        let assignment = assignment_of(&statement.kind).filter(|_| access == Access::Assigned);
-        if (assignment.is_some() || access == Access::Input)
+
+        if access == Access::Input {
+            self.add_opaque(self.designator(reference));
+        } else if access == Access::Assigned
+            && let Some((_, value, _)) = assignment_of(&statement.kind)
             && let Some(target) = self.designator(reference)
-            && assignment.is_none_or(|(_, value, _)| self.is_opaque(reference, value))
+            && self.is_opaque(reference, value)
         {
             self.add_opaque(Some(target));
         }
+
         if file.resolved.classify(file.tree, self.id, reference).last() == Some(&PartClass::StructureConstructor) {
             self.define_components(reference);
         }
-        let Some(procedure) = callee_name(file, self.id, reference, access) else { return };
-        for (index, argument) in reference.arguments().enumerate() {
+
+        if let Some(procedure) = callee_name(file, self.id, reference, access) {
+            self.define_dummies(&procedure, reference);
+        }
+    }
+
+    /// Records that each actual argument which may be an integer defines its dummy argument.
+    fn define_dummies(&mut self, procedure: &Arc<str>, call: &Reference) {
+        let file = self.file;
+        for (index, argument) in call.arguments().enumerate() {
             let Some(value) = argument.expression() else { continue };
             if file.context(self.id).type_of(value).is_some_and(|type_| type_.category != TypeCategory::Integer) {
                 continue;
@@ -207,7 +228,7 @@ impl DefinitionRecorder<'_, '_> {
             let variable = argument.reference();
             let output = variable.and_then(|variable| self.designator(variable)).map(Box::new);
             let target =
-                Some(Target::Argument(Arc::clone(&procedure), argument_position(file, index, argument), output));
+                Some(Target::Argument(Arc::clone(procedure), argument_position(file, index, argument), output));
             match variable.and_then(Reference::as_name) {
                 Some(name) => self.add(target, || file.text(name.name).to_owned()),
                 None => self.add_span(target, variable.map_or(value.span, Reference::span)),
@@ -215,6 +236,7 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
+    /// Returns the variable or component that a reference denotes, unless it cannot be an integer.
     fn designator(&self, reference: &Reference) -> Option<Target> {
         let type_ = self.file.resolved.type_of(self.file.tree, self.id, reference);
         match reference.parts.as_slice() {
@@ -230,7 +252,8 @@ impl DefinitionRecorder<'_, '_> {
 
     /// Returns the variable with a name, unless it cannot be an integer.
     fn variable(&self, name: Name) -> Option<Target> {
-        let (file, text) = (self.file, self.file.texts.intern(self.file.text(name)));
+        let file = self.file;
+        let text = self.file.texts.intern(self.file.text(name));
         if file.defined_type(self.id).is_some() {
             return Some(self.component(name));
         }

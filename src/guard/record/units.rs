@@ -21,38 +21,43 @@ use super::footprints::{UnitValues, comparison_context, comparison_flow};
 use super::written::Branches;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, TextualSum, sum_of};
 use crate::snapshot::{
-    ArrayDeclaration, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
+    ArrayDeclaration, DeclarationKind, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
 };
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file.
 pub(super) fn record_units(tree: &Tree, resolved: &Resolved, file: &str) -> Vec<UnitSnapshot> {
     let recorder = FileRecorder::new(tree, resolved);
-    let record_unit = |(id, statements): (UnitId, Vec<StatementId>)| {
-        let (flow, no_bounds) =
-            (LazyCell::new(|| comparison_flow(&recorder, id, statements.clone())), Default::default());
-        let scalars = LazyCell::new(|| comparison_context(&recorder, &flow, &no_bounds));
-        let values = LazyCell::new(|| UnitValues::new(&recorder, &scalars));
-        let mut unit = UnitSnapshot {
-            name: tree.unit_path(id),
-            kind: tree.units[id].kind,
-            file: file.to_owned(),
-            dummies: dummies(tree, id),
-            arrays: statements.iter().flat_map(|&id| recorder.declarations(id)).collect(),
-            statements: Arc::default(),
-            mentions: Vec::new(),
-            definitions: Vec::new(),
-            not_understood: 0,
-            footprints: None,
-            bound_dummies: Vec::new(),
-        };
-        for (position, &id) in statements.iter().enumerate() {
-            let evaluate = |index: &Expression| values.evaluate_in_names(FlowPosition::new(position), index);
-            recorder.record_statement(id, &evaluate, &mut unit);
-        }
-        Arc::make_mut(&mut unit.statements).shrink_to_fit();
-        unit
+    let units = own_statements(tree).into_iter_enumerated();
+    units.map(|(id, statements)| record_unit(&recorder, id, &statements, file)).collect()
+}
+
+fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementId], file: &str) -> UnitSnapshot {
+    // The flow is analysed only if a statement has an index to evaluate.
+    let flow = LazyCell::new(|| comparison_flow(recorder, id, statements.to_vec()));
+    let no_bounds = Default::default();
+    let scalars = LazyCell::new(|| comparison_context(recorder, &flow, &no_bounds));
+    let values = LazyCell::new(|| UnitValues::new(recorder, &scalars));
+
+    let tree = recorder.tree;
+    let mut unit = UnitSnapshot {
+        name: tree.unit_path(id),
+        kind: tree.units[id].kind,
+        file: file.to_owned(),
+        dummies: dummies(tree, id),
+        arrays: statements.iter().flat_map(|&id| recorder.declarations(id)).collect(),
+        statements: Arc::default(),
+        mentions: Vec::new(),
+        definitions: Vec::new(),
+        not_understood: 0,
+        footprints: None,
+        bound_dummies: Vec::new(),
     };
-    own_statements(tree).into_iter_enumerated().map(record_unit).collect()
+    for (position, &id) in statements.iter().enumerate() {
+        let evaluate = |index: &Expression| values.evaluate_in_names(FlowPosition::new(position), index);
+        recorder.record_statement(id, &evaluate, &mut unit);
+    }
+    Arc::make_mut(&mut unit.statements).shrink_to_fit();
+    unit
 }
 
 pub(super) fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
@@ -98,7 +103,9 @@ pub(super) struct FileRecorder<'t> {
 
 impl<'t> FileRecorder<'t> {
     pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
-        let (texts, subscripts, bounds) = (Interner::default(), Interner::default(), Interner::default());
+        let texts = Interner::default();
+        let subscripts = Interner::default();
+        let bounds = Interner::default();
         let paths = tree.source.texts.all().iter().map(|text| Arc::new(text.path.clone())).collect();
         let branches = tree.source.texts.all().iter().map(|_| OnceCell::new()).collect();
         FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, branches, texts, subscripts, bounds }
@@ -139,6 +146,7 @@ impl<'t> FileRecorder<'t> {
         {
             return format!("{}::{}", origin.module, origin.name);
         }
+
         let mut scope = Some(symbol.scope);
         let mut block = String::new();
         while let Some(current_scope) = scope {
@@ -213,14 +221,16 @@ impl<'t> FileRecorder<'t> {
         let name = entity.name.name;
         let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names));
         let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
-        let (provenance, written_bounds) = (self.provenance(entity.span), self.written_bounds(id, shape.span, &bounds));
+        let provenance = self.provenance(entity.span);
+        let written_bounds = self.written_bounds(id, shape.span, &bounds);
+
         if let Some(type_name) = self.defined_type(id) {
             let kind = match shape.dimensions.first() {
-                Some(DimensionSpec::Colon(_)) => "deferred shape",
-                _ => "explicit shape",
+                Some(DimensionSpec::Colon(_)) => DeclarationKind::DeferredShape,
+                _ => DeclarationKind::ExplicitShape,
             };
             let array = format!("{type_name}%{}", self.text(name));
-            let (type_, kind) = (self.texts.intern(""), self.texts.intern(kind));
+            let type_ = self.texts.intern("");
             return Some(ArrayDeclaration {
                 array,
                 type_,
@@ -231,23 +241,16 @@ impl<'t> FileRecorder<'t> {
                 provenance,
             });
         }
+
         let symbol_id = self.resolved.symbol_at(id, name)?;
         let symbol = self.resolved.symbol(symbol_id);
         let type_ = symbol.type_.map(|type_| self.type_text(type_)).unwrap_or_default();
-        let (type_, kind) = (self.texts.intern(type_), self.texts.intern(declaration_kind(symbol, shape)));
-        let values = |&Bounds { lower, upper }: &Bounds| {
-            Some(SymbolicSubscript::Section(
-                Some(TextualSum::constant(lower?)),
-                Some(TextualSum::constant(upper?)),
-                None,
-            ))
-        };
         let named_bounds = symbol.shape.as_ref().filter(|shape| shape.has_named_bounds);
-        let constant_bounds = named_bounds.and_then(|shape| shape.bounds.iter().map(values).collect());
+        let constant_bounds = named_bounds.and_then(|shape| shape.bounds.iter().map(constant_section).collect());
         Some(ArrayDeclaration {
             array: self.array_name(symbol_id),
-            type_,
-            kind,
+            type_: self.texts.intern(type_),
+            kind: declaration_kind(symbol, shape),
             bounds,
             constant_bounds,
             written_bounds,
@@ -271,6 +274,7 @@ impl<'t> FileRecorder<'t> {
         unit.not_understood += usize::from(matches!(statement.kind, StatementKind::Unparsed(_)));
         unit.mentions.extend(mentions);
         unit.definitions.extend(integer_definitions(self, id, &loops, &masked_spans));
+
         if uses.is_empty() && loops.is_empty() {
             return;
         }
@@ -298,29 +302,35 @@ impl<'t> FileRecorder<'t> {
                 _ => disjoint_spans.push(span),
             }
         }
+
         let is_masked = |origin: u32| {
             let count = disjoint_spans.partition_point(|span| span.start <= origin);
             count.checked_sub(1).is_some_and(|last| origin < disjoint_spans[last].end)
         };
-        let (start, end) = (statement.start as usize, statement.end as usize);
+        let start = statement.start as usize;
+        let end = statement.end as usize;
         let bytes = source.cooked[start..end].iter().zip(&source.origins[start..end]);
         bytes.filter(|&(_, &origin)| !is_masked(origin)).map(|(&byte, _)| byte).collect()
     }
 }
 
-/// Returns the kind of an array's declaration, such as `explicit shape` or `allocatable`.
-fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> &'static str {
+/// Returns the bounds of a dimension as `lower:upper`, if both are constant.
+fn constant_section(&Bounds { lower, upper }: &Bounds) -> Option<SymbolicSubscript> {
+    Some(SymbolicSubscript::Section(Some(TextualSum::constant(lower?)), Some(TextualSum::constant(upper?)), None))
+}
+
+fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> DeclarationKind {
     if shape.is_assumed_rank {
-        return "assumed rank";
+        return DeclarationKind::AssumedRank;
     }
     match shape.dimensions.last() {
-        Some(DimensionSpec::Star(_)) if symbol.is_dummy => "assumed size",
-        Some(DimensionSpec::Star(_)) => "implied shape",
-        _ if symbol.is_allocatable => "allocatable",
-        _ if symbol.is_pointer => "pointer",
-        Some(DimensionSpec::Colon(_)) if symbol.is_dummy => "assumed shape",
-        Some(DimensionSpec::Colon(_)) => "deferred shape",
-        _ => "explicit shape",
+        Some(DimensionSpec::Star(_)) if symbol.is_dummy => DeclarationKind::AssumedSize,
+        Some(DimensionSpec::Star(_)) => DeclarationKind::ImpliedShape,
+        _ if symbol.is_allocatable => DeclarationKind::Allocatable,
+        _ if symbol.is_pointer => DeclarationKind::Pointer,
+        Some(DimensionSpec::Colon(_)) if symbol.is_dummy => DeclarationKind::AssumedShape,
+        Some(DimensionSpec::Colon(_)) => DeclarationKind::DeferredShape,
+        _ => DeclarationKind::ExplicitShape,
     }
 }
 

@@ -7,7 +7,7 @@ use camfort_source::{LineRole, SourceText, Span, is_name_byte, line_role};
 use camfort_syntax::StatementId;
 
 use super::units::FileRecorder;
-use crate::snapshot::affine::{SymbolicSubscript, names_in};
+use crate::snapshot::affine::{SymbolicSubscript, names_in_list};
 use crate::snapshot::subscripts_text;
 use crate::snapshot::written::{MacroDefinition, UnexpandedSource, WrittenBounds};
 
@@ -20,17 +20,22 @@ pub(super) struct Branches {
 
 impl Branches {
     pub(super) fn new(text: &SourceText) -> Self {
-        let (mut starts, mut macros, mut open_branches) = (Vec::new(), Vec::new(), Vec::<u64>::new());
+        let mut starts = Vec::new();
+        let mut macros = Vec::new();
+        let mut open_branches = Vec::<u64>::new();
         let mut lines = (1..=text.line_count()).map(|number| (number, text.line(number).trim_ascii()));
         while let Some((number, line)) = lines.next() {
             let Some(mut directive) = line.strip_prefix(b"#").map(<[u8]>::to_vec) else { continue };
-            while directive.pop_if(|last| *last == b'\\').is_some() {
+            while directive.ends_with(b"\\") {
+                directive.pop();
                 directive.extend(lines.next().into_iter().flat_map(|(_, line)| line));
             }
+
             let (keyword, rest) = split_name(&directive);
             match keyword {
                 b"if" | b"ifdef" | b"ifndef" => open_branches.push(text_hash(&directive)),
                 b"elif" | b"else" => {
+                    // The conditions of the earlier branches select this branch too.
                     let previous = open_branches.pop().unwrap_or(0);
                     open_branches.push(previous.rotate_left(1) ^ text_hash(&directive));
                 }
@@ -69,7 +74,8 @@ fn text_hash(text: &[u8]) -> u64 {
 /// Returns the macros and the uncompiled lines of a file and of the files that it includes. `views` are its
 /// configurations, the primary one first.
 pub(super) fn unexpanded_source(views: &[FileView<'_>]) -> UnexpandedSource {
-    let (mut source, defines) = (UnexpandedSource::default(), &views[0].project().options().defines);
+    let mut source = UnexpandedSource::default();
+    let defines = &views[0].project().options().defines;
     source.macros.extend(defines.iter().map(|text| macro_definition(text.as_bytes(), 0)));
     for text in views[0].all_texts().all() {
         source.macros.extend(Branches::new(text).macros.into_iter().filter(|definition| !definition.text.is_empty()));
@@ -103,15 +109,18 @@ impl FileRecorder<'_> {
                 lines.map(|line| without_blanks(file.line(line))).collect()
             }
         };
+
         let file = texts.text_at(span.start);
         let line = text_hash(file.line(file.line_at(span.start)));
-        let constant =
-            |name: &str| match self.resolved.symbol(self.resolved.symbol_at(id, self.tree.names.get(name)?)?).kind {
-                SymbolKind::Parameter(value) => Some((name.to_owned(), value?)),
-                _ => None,
-            };
-        let constants = names_in(&subscripts_text(Some(bounds))).filter_map(constant).collect();
+        let constants = names_in_list(bounds).filter_map(|name| self.integer_constant(id, name)).collect();
         WrittenBounds { text: self.texts.intern(text), line, branch: self.branch_at(span.start), constants }
+    }
+
+    /// Returns a name with its value, if it is an integer constant in a statement.
+    fn integer_constant(&self, id: StatementId, name: &str) -> Option<(String, i64)> {
+        let symbol = self.resolved.symbol_at(id, self.tree.names.get(name)?)?;
+        let SymbolKind::Parameter(Some(value)) = self.resolved.symbol(symbol).kind else { return None };
+        Some((name.to_owned(), value))
     }
 
     /// Returns a hash of the directives that select the innermost preprocessor branch around an offset, or 0.

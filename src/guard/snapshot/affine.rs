@@ -88,6 +88,16 @@ pub(crate) fn names_in(text: &str) -> impl Iterator<Item = &str> {
     text.split(|character: char| !(character.is_ascii_alphanumeric() || matches!(character, '_' | '$' | '%')))
 }
 
+/// Returns the names in the atoms of a sum, from left to right. As for [`names_in`], numbers may be among them.
+pub(crate) fn names_in_sum(sum: &TextualSum) -> impl Iterator<Item = &str> {
+    sum.atoms().flat_map(|atom| names_in(atom))
+}
+
+/// Returns the names in a list of subscripts or bounds, from left to right.
+pub(crate) fn names_in_list(subscripts: &[SymbolicSubscript]) -> impl Iterator<Item = &str> {
+    subscripts.iter().flat_map(SymbolicSubscript::names)
+}
+
 /// Replaces each name in an expression's text for which there is a `replacement`.
 pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<String>) -> String {
     let is_part = |character: char| character.is_ascii_alphanumeric() || character == '_' || character == '$';
@@ -99,7 +109,8 @@ pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<Str
         let (token, tail) = rest.split_at(length);
         // A component name is unrelated to a variable with the same name.
         let is_component = result.ends_with('%');
-        result.push_str(replacement(token).as_deref().filter(|_| !is_component).unwrap_or(token));
+        let new_name = if is_component { None } else { replacement(token) };
+        result.push_str(new_name.as_deref().unwrap_or(token));
         rest = tail;
     }
     result
@@ -107,19 +118,26 @@ pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<Str
 
 /// Replaces whole references in the atoms of a sum simultaneously. Each replacement is an old and a new text.
 pub(crate) fn replace_references(sum: &TextualSum, replacements: &[(&str, &str)]) -> TextualSum {
-    let replace = |atom: &String| {
-        let (mut result, mut rest) = (String::new(), atom.as_str());
-        while let Some(next) = rest.chars().next() {
-            let starts_name = !result.bytes().next_back().is_some_and(is_name_byte);
-            let matches = replacements.iter().filter(|(old, _)| starts_name && rest.starts_with(old));
-            let character = &rest[..next.len_utf8()];
-            let (old, new) = matches.copied().max_by_key(|(old, _)| old.len()).unwrap_or((character, character));
+    let result = sum.map_atoms(|atom| Ok::<_, Infallible>(replace_references_in_atom(atom, replacements)));
+    result.ok().flatten().unwrap_or_else(|| sum.clone())
+}
+
+fn replace_references_in_atom(atom: &str, replacements: &[(&str, &str)]) -> String {
+    let mut result = String::new();
+    let mut rest = atom;
+    while let Some(next) = rest.chars().next() {
+        // `map(i)` must not match the end of `remap(i)`.
+        let starts_name = !result.bytes().next_back().is_some_and(is_name_byte);
+        let matches = replacements.iter().filter(|(old, _)| starts_name && rest.starts_with(old));
+        if let Some((old, new)) = matches.max_by_key(|(old, _)| old.len()) {
             result += new;
             rest = &rest[old.len()..];
+        } else {
+            result.push(next);
+            rest = &rest[next.len_utf8()..];
         }
-        Ok::<_, Infallible>(result)
-    };
-    sum.map_atoms(replace).ok().flatten().unwrap_or_else(|| sum.clone())
+    }
+    result
 }
 
 /// The text of a sum, with the constant last: `2*i+n-1`.
@@ -132,13 +150,11 @@ impl Display for SumText<'_> {
             return write!(f, "{constant}");
         }
         for (position, (atom, coefficient)) in sum.terms().enumerate() {
-            f.write_str(if coefficient < 0 {
-                "-"
+            if coefficient < 0 {
+                f.write_str("-")?;
             } else if position > 0 {
-                "+"
-            } else {
-                ""
-            })?;
+                f.write_str("+")?;
+            }
             match coefficient.unsigned_abs() {
                 1 => f.write_str(atom)?,
                 magnitude if is_factor(atom) => write!(f, "{magnitude}*{atom}")?,
@@ -155,10 +171,16 @@ impl Display for SumText<'_> {
 /// Returns whether an atom can be written after `2*` without parentheses.
 fn is_factor(atom: &str) -> bool {
     let mut depth = 0;
-    atom.replace("**", "^").chars().all(|character| {
-        depth += i32::from("([".contains(character)) - i32::from(")]".contains(character));
-        depth > 0 || !"*/<>=".contains(character)
-    })
+    // A power binds more tightly than the factor, so its stars do not count.
+    for character in atom.replace("**", "^").chars() {
+        match character {
+            '(' | '[' => depth += 1,
+            ')' | ']' => depth -= 1,
+            '*' | '/' | '<' | '>' | '=' if depth <= 0 => return false,
+            _ => {}
+        }
+    }
+    true
 }
 
 /// One subscript, one dimension of an allocation, or one dimension of a declaration.
@@ -218,6 +240,16 @@ impl SymbolicSubscript {
             SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
             SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
         }
+    }
+
+    /// Returns the names in the index, or in the bounds and the stride, from left to right.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+        let sums = match self {
+            SymbolicSubscript::Index(index) => [Some(index), None, None],
+            SymbolicSubscript::Section(lower, upper, stride) => [lower.as_ref(), upper.as_ref(), stride.as_ref()],
+            SymbolicSubscript::Star(lower) => [lower.as_ref(), None, None],
+        };
+        sums.into_iter().flatten().flat_map(names_in_sum)
     }
 
     /// Applies a function to the index or the bounds of the subscript. The stride stays as it is.

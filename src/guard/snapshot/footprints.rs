@@ -9,7 +9,9 @@ use camfort_syntax::BinaryOperator;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affine::{SymbolicSubscript, TextualSum, operand_text, plus_scaled, renamed_text, replace_names};
+use super::affine::{
+    SymbolicSubscript, TextualSum, names_in, names_in_list, operand_text, plus_scaled, renamed_text, replace_names,
+};
 use super::{Provenance, subscripts_text};
 
 /// The footprints of a program unit, with the facts that are needed to compare them.
@@ -119,6 +121,11 @@ impl ElementRead {
         ElementRead { name: self.name.clone(), indices: self.indices.iter().map(change).collect(), ..*self }
     }
 
+    /// Returns the name of the array, followed by the names in the indices.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+        names_in(&self.name).chain(names_in_list(&self.indices))
+    }
+
     pub(crate) fn text(&self) -> String {
         format!("{}{}", self.name, subscripts_text(Some(&self.indices)))
     }
@@ -194,10 +201,9 @@ impl Footprint {
         for reads in [&mut self.reads, &mut self.sections] {
             *reads = reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
         }
-        self.formula
-            .iter_mut()
-            .flat_map(|formula| &mut formula.elements)
-            .for_each(|element| *element = element.map(change));
+        for element in self.formula.iter_mut().flat_map(|formula| &mut formula.elements) {
+            *element = element.map(change);
+        }
     }
 
     /// Returns the words for the statement in a sentence: `'v'` or `the condition`. `article` starts a phrase.
@@ -225,20 +231,24 @@ impl Footprint {
 
     /// Returns the formula, with its elements in the form of [`Self::reads_for_comparison`].
     pub(crate) fn formula_for_comparison(&self, other: &Footprint) -> Option<FootprintFormula> {
-        let (mut formula, values) = (self.formula.clone()?, self.origin_values(other));
-        formula
-            .elements
-            .iter_mut()
-            .for_each(|element| *element = element.map(|index| swept_over_origins(index, &values)));
+        let mut formula = self.formula.clone()?;
+        let values = self.origin_values(other);
+        for element in &mut formula.elements {
+            *element = element.map(|index| swept_over_origins(index, &values));
+        }
         Some(formula)
     }
 
+    /// Returns for each dimension the single index that either footprint writes, or else the origin itself.
     fn origin_values(&self, other: &Footprint) -> Vec<SymbolicSubscript> {
-        let value = |(dimension, (own_range, other_range)): (usize, (&SymbolicSubscript, &SymbolicSubscript))| {
-            let single_index = [own_range, other_range].into_iter().find(|range| is_single_index(range));
-            single_index.cloned().unwrap_or_else(|| SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))))
-        };
-        self.range.iter().zip(&other.range).enumerate().map(value).collect()
+        let mut values = Vec::new();
+        for (dimension, (range, other_range)) in self.range.iter().zip(&other.range).enumerate() {
+            values.push(match [range, other_range].into_iter().find(|range| is_single_index(range)) {
+                Some(index) => index.clone(),
+                None => SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))),
+            });
+        }
+        values
     }
 
     /// Returns whether this assignment writes the same elements as another, under the same conditions.
@@ -296,37 +306,45 @@ fn is_single_index(range: &SymbolicSubscript) -> bool {
 
 /// Returns the union of two ranges, if one continues the other.
 pub(crate) fn contiguous_union(left: &SymbolicSubscript, right: &SymbolicSubscript) -> Option<SymbolicSubscript> {
-    let (left_ends, right_ends) = (range_ends(left)?, range_ends(right)?);
-    let (low, high) = [(left_ends, right_ends), (right_ends, left_ends)]
-        .into_iter()
-        .find(|(low, high)| high.0.distance_from(low.1) == Some(1))?;
-    Some(triplet(low.0.clone(), high.1.clone(), None))
+    let (left_first, left_last) = range_ends(left)?;
+    let (right_first, right_last) = range_ends(right)?;
+    if right_first.distance_from(left_last) == Some(1) {
+        Some(triplet(left_first.clone(), right_last.clone(), None))
+    } else if left_first.distance_from(right_last) == Some(1) {
+        Some(triplet(right_first.clone(), left_last.clone(), None))
+    } else {
+        None
+    }
 }
 
 /// Replaces atoms, and names inside the other atoms.
 pub(crate) fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
-    sum.terms().fold(TextualSum::constant(sum.constant_term()), |result, (atom, coefficient)| {
-        let substitute_inside = || {
+    let mut result = TextualSum::constant(sum.constant_term());
+    for (atom, coefficient) in sum.terms() {
+        let replacement = value(atom).unwrap_or_else(|| {
             let text = replace_names(atom, &|name| value(name).as_ref().map(operand_text));
             TextualSum::atom(without_redundant_parentheses(text))
-        };
-        plus_scaled(&result, coefficient, &value(atom).unwrap_or_else(substitute_inside))
-    })
+        });
+        result = plus_scaled(&result, coefficient, &replacement);
+    }
+    result
 }
 
 /// Removes the parentheses around a whole subscript, so that `next((i+1))` equals `next(i+1)`.
 fn without_redundant_parentheses(text: String) -> String {
-    let (mut openings, mut redundant) = (Vec::new(), Vec::new());
+    let mut openings = Vec::new();
+    let mut redundant = Vec::new();
     for (index, parenthesis) in text.match_indices(['(', ')']) {
         if parenthesis == "(" {
             openings.push(index);
-        } else if let Some(start) = openings.pop()
-            && text[..start].ends_with(['(', ','])
-            && text[index + 1..].starts_with([')', ','])
-        {
+            continue;
+        }
+        let Some(start) = openings.pop() else { continue };
+        if text[..start].ends_with(['(', ',']) && text[index + 1..].starts_with([')', ',']) {
             redundant.extend([start, index]);
         }
     }
+
     if redundant.is_empty() {
         return text;
     }
@@ -348,8 +366,9 @@ pub(crate) fn substituted_subscript(
 /// Returns the indices that a subscript takes while an atom runs through `values`: `2:n+1` for `i+1` and `1:n`.
 pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
     let SymbolicSubscript::Section(Some(first), Some(last), step) = values else {
-        return substituted_subscript(subscript, &|name| values.upper().filter(|_| name == atom).cloned());
+        return substituted_subscript(subscript, &|name| if name == atom { values.upper().cloned() } else { None });
     };
+
     let factor = |sum: &TextualSum| sum.terms().find(|(name, _)| *name == atom).map_or(0, |(_, factor)| factor);
     let evaluate_at = |sum: &TextualSum, value| {
         plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &TextualSum::atom(atom.to_owned())))
@@ -367,6 +386,8 @@ pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &Sy
         ),
         _ => subscript.clone(),
     };
+
+    // The atom may also occur inside another, as in `cells(i)`. That becomes `cells([1:n])`.
     substituted_subscript(&result, &|name| (name == atom).then(|| TextualSum::atom(format!("[{values}]"))))
 }
 

@@ -11,6 +11,7 @@ pub(crate) mod written;
 
 use std::borrow::Borrow;
 use std::cell::RefCell;
+use std::fmt::{Display, Formatter};
 use std::hash::Hash;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -21,7 +22,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
-use self::affine::SymbolicSubscript;
+use self::affine::{SymbolicSubscript, names_in_list};
 use self::footprints::{CounterTerm, UnitFootprints};
 use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
@@ -67,7 +68,15 @@ pub struct UnitSnapshot {
 impl UnitSnapshot {
     /// Returns the array uses of all statements, in source order.
     pub(crate) fn uses(&self) -> impl Iterator<Item = &ArrayUse> {
-        self.statements.iter().flat_map(|own| &own.uses)
+        self.statements.iter().flat_map(|statement| &statement.uses)
+    }
+
+    /// Returns the name of the dummy argument at a position.
+    pub(crate) fn dummy_at(&self, position: &ArgumentPosition) -> Option<&String> {
+        match position {
+            ArgumentPosition::Index(index) => self.dummies.get(*index),
+            ArgumentPosition::Keyword(keyword) => self.dummies.iter().find(|dummy| dummy.as_str() == &**keyword),
+        }
     }
 
     /// Returns the terms outside subscripts that have a loop variable.
@@ -77,8 +86,12 @@ impl UnitSnapshot {
 
     /// Returns whether the unit holds nothing that a comparison needs.
     pub(crate) fn is_empty(&self) -> bool {
-        let counts = [self.arrays.len(), self.statements.len(), self.dummies.len(), self.mentions.len()];
-        counts == [0; 4] && self.definitions.is_empty() && self.not_understood == 0
+        self.arrays.is_empty()
+            && self.statements.is_empty()
+            && self.dummies.is_empty()
+            && self.mentions.is_empty()
+            && self.definitions.is_empty()
+            && self.not_understood == 0
     }
 }
 
@@ -111,8 +124,7 @@ pub struct ArrayDeclaration {
     pub array: String,
     /// The element type, such as `real(8)`.
     pub type_: Arc<str>,
-    /// The kind of declaration: `explicit shape`, `allocatable`, …
-    pub kind: Arc<str>,
+    pub kind: DeclarationKind,
     /// The bounds as written, one entry per dimension.
     pub bounds: Arc<[SymbolicSubscript]>,
     /// The values of the bounds, if they are all constant and some are named.
@@ -124,7 +136,43 @@ pub struct ArrayDeclaration {
 impl ArrayDeclaration {
     /// Returns whether the array is allocatable or a pointer, so that its bounds are passed with it.
     pub(crate) fn has_deferred_shape(&self) -> bool {
-        self.bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE) && &*self.kind != "assumed shape"
+        self.bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE) && self.kind != DeclarationKind::AssumedShape
+    }
+}
+
+/// The ways in which a declaration gives an array its shape.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DeclarationKind {
+    ExplicitShape,
+    AssumedShape,
+    AssumedSize,
+    AssumedRank,
+    ImpliedShape,
+    Allocatable,
+    Pointer,
+    /// The bounds are `(:)`, and no attribute is known. This includes all allocatable and pointer components.
+    DeferredShape,
+}
+
+impl DeclarationKind {
+    /// Returns the name of the kind in messages and in JSON output.
+    pub fn name(self) -> &'static str {
+        match self {
+            DeclarationKind::ExplicitShape => "explicit shape",
+            DeclarationKind::AssumedShape => "assumed shape",
+            DeclarationKind::AssumedSize => "assumed size",
+            DeclarationKind::AssumedRank => "assumed rank",
+            DeclarationKind::ImpliedShape => "implied shape",
+            DeclarationKind::Allocatable => "allocatable",
+            DeclarationKind::Pointer => "pointer",
+            DeclarationKind::DeferredShape => "deferred shape",
+        }
+    }
+}
+
+impl Display for DeclarationKind {
+    fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.name())
     }
 }
 
@@ -229,9 +277,9 @@ pub enum UseKind {
     Write,
     /// The array is allocated. The subscripts of the use are the bounds.
     Allocate,
-    /// The array is an actual argument. The fields are the procedure's name, and the argument's keyword or position
-    /// (from 1). The position is empty for an intrinsic procedure.
-    Argument(Arc<str>, Arc<str>),
+    /// The array is an actual argument. The fields are the procedure's name and the argument's position, which is
+    /// `None` for an intrinsic procedure.
+    Argument(Arc<str>, Option<ArgumentPosition>),
     /// An intrinsic function refers to one dimension of the array, counted from 1: `size(a, 2)`, `sum(a, dim=1)`. The
     /// number is 0 if the dimension is not a constant.
     Inquiry(Arc<str>, u32),
@@ -245,6 +293,14 @@ pub enum UseKind {
     Reshape,
     /// The array is named in an unparsed statement.
     Unparsed,
+}
+
+/// The means by which an actual argument selects its dummy argument.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum ArgumentPosition {
+    /// The position in the list, from 0.
+    Index(usize),
+    Keyword(Arc<str>),
 }
 
 /// A statement's contribution to the value of a variable that may be an integer.
@@ -266,7 +322,7 @@ pub(crate) enum Target {
     /// A module variable, a variable in COMMON, a function, or a component as `%name`.
     Global(Arc<str>),
     /// The dummy argument of a procedure at a position or keyword, with the actual argument if that is a variable.
-    Argument(Arc<str>, Arc<str>, Option<Box<Target>>),
+    Argument(Arc<str>, ArgumentPosition, Option<Box<Target>>),
     /// A variable whose values a condition restricts.
     Tested(Arc<str>),
 }
@@ -332,6 +388,11 @@ impl ArrayUse {
     /// Returns whether the use has several elements in a dimension, counted from 0.
     pub fn spans(&self, dimension: usize) -> bool {
         dimension < 16 && self.spanned_dimensions >> dimension & 1 == 1
+    }
+
+    /// Returns whether the value of a subscript depends on a variable.
+    pub(crate) fn is_indexed_by(&self, variable: &str) -> bool {
+        names_in_list(self.values.as_deref().unwrap_or_default()).any(|name| name == variable)
     }
 
     /// Returns the text of the reference for messages, such as `temp(i,j)`.

@@ -10,12 +10,13 @@ use camfort_syntax::{Argument, Part, Reference, StatementId};
 use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::sum_of;
-use crate::snapshot::{MentionKind, UseKind};
+use crate::snapshot::{ArgumentPosition, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     /// Visits the arguments of a procedure that is not intrinsic.
     pub(super) fn collect_call(&mut self, procedure: &Arc<str>, symbol: Option<SymbolId>, part: &'t Part) {
-        let (recorder, names) = (self.recorder, &self.recorder.tree.names);
+        let recorder = self.recorder;
+        let names = &self.recorder.tree.names;
         let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
         let interface: Option<&ProcedureInterface> = kind.and_then(|kind| kind.interface()).map(AsRef::as_ref);
         let arguments = part.lists.iter().flat_map(|list| &list.items);
@@ -24,6 +25,7 @@ impl<'t> UseCollector<'_, 't> {
         {
             return self.collect_operands(arguments, interface.is_some_and(|interface| interface.result.is_none()));
         }
+
         let array_result =
             interface.and_then(|interface| interface.result.as_ref()).filter(|result| result.shape.is_some());
         if let Some(result) = array_result {
@@ -33,12 +35,14 @@ impl<'t> UseCollector<'_, 't> {
         let is_external =
             matches!(kind, Some(SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure));
         self.operands().has_unknown_shape |= array_result.is_some() || interface.is_none() && !is_external;
+
         for (index, argument) in arguments.enumerate() {
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, index, names));
             let is_scalar = dummy.is_some_and(|dummy| dummy.shape.is_none());
-            let kind = match is_scalar {
-                true => UseKind::Sequence,
-                false => UseKind::Argument(Arc::clone(procedure), argument_position(recorder, index, argument)),
+            let kind = if is_scalar {
+                UseKind::Sequence
+            } else {
+                UseKind::Argument(Arc::clone(procedure), Some(argument_position(recorder, index, argument)))
             };
             self.consume(kind, |collector| {
                 walk_argument(collector, argument, Access::Read);
@@ -74,35 +78,46 @@ impl<'t> UseCollector<'_, 't> {
     /// Visits a reference to an intrinsic procedure. If the call names one dimension of an array, as `size(a, 2)` does,
     /// the recorded use includes that dimension.
     pub(super) fn collect_intrinsic(&mut self, function: &'static Intrinsic, call: &'t Reference) {
-        let (recorder, name) = (self.recorder, self.recorder.texts.intern(function.name));
+        let recorder = self.recorder;
+        let name = self.recorder.texts.intern(function.name);
         let Some(list) = last_list(call) else { return };
         if matches!(function.shape, ResultShape::Elemental | ResultShape::Sequence) {
             self.operands().shares_bounds |= function.name == "move_alloc";
             return self.collect_operands(list.items.iter(), intrinsics::function(function.name).is_none());
         }
-        let dimension =
-            function.argument("dim", list, &recorder.tree.names).filter(|_| function.shape != ResultShape::Spread);
-        let dimension = dimension.filter(|&value| !recorder.context(self.id).is_array(value));
-        let number = dimension.map(|value| {
-            sum_of(value, &recorder.tree.names).as_constant().and_then(|number| u32::try_from(number).ok())
-        });
-        // The dimension number may need to change, so it is compared and not used for matching.
-        self.masked_spans.extend(dimension.filter(|_| number.flatten().is_some()).map(|value| value.span));
+
+        // The DIM of `spread(a, 2, n)` is a dimension of the result, and the array in `sum(a, mask)` is not a DIM.
+        let dimension = function
+            .argument("dim", list, &recorder.tree.names)
+            .filter(|&value| function.shape != ResultShape::Spread && !recorder.context(self.id).is_array(value));
+        let constant = dimension.and_then(|value| sum_of(value, &recorder.tree.names).as_constant());
+        let number = constant.and_then(|number| u32::try_from(number).ok());
+        if let Some(dimension) = dimension
+            && number.is_some()
+        {
+            // The dimension number may need to change, so it is compared and not used for matching.
+            self.masked_spans.push(dimension.span);
+        }
+
+        // `cshift(a, 1)` has the shape of `a`, so `a` must conform to the other operands. Its DIM is 1 by default.
         let is_shift = function.shape == ResultShape::Shifted;
         let is_operand = is_shift && self.consumer.kind == UseKind::Read;
-        let kind = match number {
-            _ if is_shift && !is_operand => UseKind::Argument(name, recorder.texts.intern("")),
-            Some(number) => UseKind::Inquiry(name, number.unwrap_or(0)),
+        let kind = match dimension {
+            _ if is_shift && !is_operand => UseKind::Argument(name, None),
+            Some(_) => UseKind::Inquiry(name, number.unwrap_or(0)),
             None if is_shift => UseKind::Inquiry(name, 1),
-            None => UseKind::Argument(name, recorder.texts.intern("")),
+            None => UseKind::Argument(name, None),
         };
+
         let is_scalar = match function.shape {
             ResultShape::Reduction => dimension.is_none(),
             ResultShape::Bounds => dimension.is_some(),
             shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
         };
         self.operands().has_unknown_shape |= !is_scalar && !is_operand;
-        let (first_use, outer_operands) = (self.uses.len(), self.consumer.operands);
+
+        let first_use = self.uses.len();
+        let outer_operands = self.consumer.operands;
         self.consume(kind, |collector| {
             if is_operand {
                 collector.consumer.operands = outer_operands;
@@ -119,6 +134,7 @@ impl<'t> UseCollector<'_, 't> {
                 }
             }
         });
+
         if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
             self.uses[first_use].nested_text = Some(self.text(call.span()));
         }
@@ -134,7 +150,7 @@ pub(crate) fn callee_name(
     access: Access,
 ) -> Option<Arc<str>> {
     let (last, parents) = reference.parts.split_last().filter(|(last, _)| !last.lists.is_empty())?;
-    let symbol = file.resolved.symbol_at(id, last.name.name).filter(|_| parents.is_empty());
+    let symbol = if parents.is_empty() { file.resolved.symbol_at(id, last.name.name) } else { None };
     let is_call = match access {
         Access::Called => {
             !symbol.is_some_and(|symbol| matches!(file.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
@@ -148,8 +164,10 @@ pub(crate) fn callee_name(
     is_call.then(|| file.texts.intern(format!("{prefix}{}", file.text(last.name.name))))
 }
 
-/// Returns the keyword of an actual argument, or else its position from 1.
-pub(crate) fn argument_position(file: &FileRecorder<'_>, index: usize, argument: &Argument) -> Arc<str> {
-    file.texts
-        .intern(argument.keyword.map_or_else(|| (index + 1).to_string(), |keyword| file.text(keyword.name).to_owned()))
+/// Returns the keyword of an actual argument, or else its index.
+pub(crate) fn argument_position(file: &FileRecorder<'_>, index: usize, argument: &Argument) -> ArgumentPosition {
+    match argument.keyword {
+        Some(keyword) => ArgumentPosition::Keyword(file.texts.intern(file.text(keyword.name))),
+        None => ArgumentPosition::Index(index),
+    }
 }

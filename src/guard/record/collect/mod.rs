@@ -4,25 +4,24 @@
 //! subscripts and bounds, which are ignored when statements are matched.
 
 mod arguments;
+mod statements;
 
 pub(super) use arguments::{argument_position, callee_name};
 
 use std::sync::Arc;
 
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
-use camfort_semantics::names::{PartClass, SymbolId, SymbolKind, SymbolType};
+use camfort_semantics::names::{PartClass, SymbolId, SymbolType};
 use camfort_source::Span;
-use camfort_syntax::intrinsics::{self, ResultShape};
-use camfort_syntax::visit::{
-    Access, StatementVisitor, Visitor, walk_expression, walk_list, walk_statement, walk_type_spec,
-};
+use camfort_syntax::intrinsics;
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_list};
 use camfort_syntax::*;
-use thin_vec::ThinVec;
 
+use super::outline::is_procedure;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
 use crate::snapshot::{
-    ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact, plain_name, unqualified_name,
+    ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact, unqualified_name,
 };
 
 /// Collects the array uses of a statement, in source order.
@@ -145,16 +144,19 @@ impl<'r, 't> UseCollector<'r, 't> {
             UseCollector { recorder, id, evaluate, uses, loops, mentions, masked_spans, operand_sets, consumer };
         let tree = recorder.tree;
         collector.collect_statement(&tree.statements[id].kind);
+
         // The mask of a WHERE construct is an operand of each statement in it.
-        let where_constructs = tree.constructs_around(id).filter(|construct| construct.kind == ConstructKind::Where);
-        for &header in where_constructs.filter_map(|construct| construct.headers.first()).take(1) {
-            if let StatementKind::WhereConstruct(mask) = &tree.statements[header].kind
-                && header != id
-                && !collector.uses.is_empty()
-            {
-                collector.expression(mask, Access::Read);
-            }
+        let mut where_constructs =
+            tree.constructs_around(id).filter(|construct| construct.kind == ConstructKind::Where);
+        if let Some(&header) = where_constructs.find_map(|construct| construct.headers.first())
+            && let StatementKind::WhereConstruct(mask) = &tree.statements[header].kind
+            && header != id
+            && !collector.uses.is_empty()
+        {
+            collector.expression(mask, Access::Read);
         }
+
+        // The properties of a set are known only after all its operands have been visited.
         for array_use in &mut collector.uses {
             array_use.operands = collector.operand_sets[array_use.operands.number as usize];
         }
@@ -167,7 +169,8 @@ impl<'r, 't> UseCollector<'r, 't> {
 
     /// Visits the operands of a new consumer.
     fn consume(&mut self, kind: UseKind, visit: impl FnOnce(&mut Self)) {
-        let (outer_consumer, number) = (self.consumer.clone(), self.operand_sets.len() as u32);
+        let outer_consumer = self.consumer.clone();
+        let number = self.operand_sets.len() as u32;
         self.operand_sets.push(OperandSet { number, ..OperandSet::default() });
         self.consumer = Consumer { kind, operands: number, is_operand: false, ..outer_consumer };
         visit(self);
@@ -186,135 +189,6 @@ impl<'r, 't> UseCollector<'r, 't> {
         });
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement depends on the order of elements")]
-    fn collect_statement(&mut self, kind: &'t StatementKind) {
-        match kind {
-            StatementKind::Assignment { target, value } => {
-                self.operands().shares_bounds = self.is_allocatable(target) && is_whole_variable(value);
-                self.reference(target, Access::Assigned);
-                if let Some(shape) = reshape_shape(value, target, &self.recorder.tree.names) {
-                    self.record_reshape(shape);
-                }
-                let context = self.recorder.context(self.id);
-                if context.declared_type(target).is_some_and(|type_| type_.derived().is_some())
-                    && !context.is_derived(value)
-                    && context.type_of(value).is_some()
-                {
-                    // This is a defined assignment.
-                    return self.consume_value(UseKind::Sequence, value);
-                }
-                self.expression(value, Access::Read);
-                if self.operands().has_unknown_shape && !context.is_scalar(value) && self.is_allocatable(target) {
-                    self.mention_reallocation(target);
-                }
-            }
-            StatementKind::Entry { name, .. } => {
-                let unit = self.recorder.tree.unit_of[self.id].map(|unit| self.recorder.tree.unit_path(unit));
-                self.mention(MentionKind::Procedure, plain_name(&unit.unwrap_or_default()), name.span);
-            }
-            StatementKind::PointerAssignment { target, value } => self.collect_pointer_assignment(target, value),
-            StatementKind::Allocate { type_spec, objects, options } => {
-                let is_source =
-                    |(keyword, _): &&(Identifier, _)| matches!(self.recorder.text(keyword.name), "source" | "mold");
-                if let Some((_, source)) = options.iter().find(is_source) {
-                    for object in objects.iter().filter(|object| last_list(object).is_none()) {
-                        self.operands().shares_bounds = true;
-                        if !is_whole_variable(source) {
-                            self.mention_reallocation(object);
-                        }
-                    }
-                    return walk_statement(self, kind);
-                }
-                type_spec.iter().for_each(|type_spec| walk_type_spec(self, type_spec));
-                for object in objects {
-                    self.consume(UseKind::Allocate, |collector| collector.reference(object, Access::Allocated));
-                }
-                options.iter().for_each(|(_, value)| self.consume_value(UseKind::Read, value));
-            }
-            StatementKind::Forall { header, .. }
-            | StatementKind::ForallConstruct(header)
-            | StatementKind::Do { control: DoControl::Concurrent(header), .. } => {
-                self.collect_loop_bounds(kind);
-                header.mask.iter().for_each(|mask| self.expression(mask, Access::Read));
-                kind.action().into_iter().for_each(|action| self.action(action));
-            }
-            StatementKind::Do { control: DoControl::Counted { .. }, .. } => self.collect_loop_bounds(kind),
-            StatementKind::Common(groups) => {
-                for group in groups {
-                    let span = group.name.map_or(self.recorder.tree.statements[self.id].span, |name| name.span);
-                    self.mention(
-                        MentionKind::CommonBlock,
-                        group.name.map_or("", |name| self.recorder.text(name.name)),
-                        span,
-                    );
-                    for Entity { name, .. } in &group.entities {
-                        let symbol = self.recorder.resolved.symbol_at(self.id, name.name);
-                        let type_ = symbol.and_then(|id| self.recorder.resolved.symbol(id).type_);
-                        self.mention_structure(MentionKind::Structure, type_, name.span);
-                    }
-                }
-            }
-            StatementKind::TypeDeclaration(declaration) => {
-                for entity in &declaration.entities {
-                    let is_scalar = |value| self.recorder.context(self.id).is_scalar(value);
-                    match entity.initial.as_deref() {
-                        Some(Initializer::Value(value)) if is_scalar(value) => {}
-                        Some(Initializer::Value(_) | Initializer::Slashes(_)) => {
-                            self.record_whole_use(entity.name, UseKind::Data)
-                        }
-                        Some(Initializer::Pointer(_)) | None => {}
-                    }
-                }
-                self.consume(UseKind::Sequence, |collector| walk_statement(collector, kind));
-            }
-            StatementKind::Parameter(constants) => {
-                constants.iter().for_each(|&(name, _)| self.record_whole_use(name, UseKind::Data));
-                self.consume(UseKind::Sequence, |collector| walk_statement(collector, kind));
-            }
-            StatementKind::If { .. }
-            | StatementKind::Where { .. }
-            | StatementKind::WhereConstruct(_)
-            | StatementKind::ElseWhere(..) => {
-                walk_statement(self, kind);
-            }
-            // The access mode of each name determines how the other statements use arrays. By default, order matters.
-            _ => self.consume(UseKind::Sequence, |collector| walk_statement(collector, kind)),
-        }
-    }
-
-    /// Collects `p => a`, or `p(0:) => a`, in which the list gives the pointer its bounds as an allocation does.
-    fn collect_pointer_assignment(&mut self, pointer: &'t Reference, value: &'t Expression) {
-        let Some(list) = last_list(pointer) else {
-            self.operands().shares_bounds = true;
-            self.reference(pointer, Access::PointerAssigned);
-            return self.expression(value, Access::Read);
-        };
-        self.reference(pointer, Access::Allocated);
-        let is_remapped = list
-            .items
-            .iter()
-            .any(|bounds| matches!(&bounds.value, ArgumentValue::Section(section) if section.upper.is_some()));
-        self.operands().has_unknown_shape = is_remapped;
-        if is_remapped { self.consume_value(UseKind::Sequence, value) } else { self.expression(value, Access::Read) }
-    }
-
-    /// Returns whether a reference is a whole allocatable variable or component.
-    fn is_allocatable(&self, reference: &Reference) -> bool {
-        let FileRecorder { tree, resolved, .. } = *self.recorder;
-        let is_deferred = || {
-            resolved
-                .part_shapes(tree, self.id, reference)
-                .last()
-                .is_some_and(|shape| shape.is_some_and(|shape| !shape.is_explicit))
-        };
-        match reference.as_name() {
-            Some(name) => {
-                resolved.symbol_at(self.id, name.name).is_some_and(|symbol| resolved.symbol(symbol).is_allocatable)
-            }
-            None => last_list(reference).is_none() && is_deferred(),
-        }
-    }
-
     /// Returns whether an associate name for a reference without final subscripts is an alias of its last part.
     fn is_alias(&self, selector: &Reference) -> bool {
         let classes = self.recorder.resolved.classify(self.recorder.tree, self.id, selector);
@@ -323,14 +197,17 @@ impl<'r, 't> UseCollector<'r, 't> {
 
     /// Records a use of a whole array, or of the component that a type definition declares.
     fn record_whole_use(&mut self, name: Identifier, role: UseKind) {
-        let (recorder, text) = (self.recorder, self.recorder.text(name.name));
+        let recorder = self.recorder;
+        let text = self.recorder.text(name.name);
         let symbol = recorder.resolved.symbol_at(self.id, name.name);
         let kind = if role == UseKind::Namelist { MentionKind::Namelist } else { MentionKind::Structure };
-        let variable =
-            symbol.filter(|_| recorder.defined_type(self.id).is_none()).map(|id| recorder.resolved.symbol(id));
-        if let Some(variable) = variable.filter(|variable| variable.shape.is_none() || role == UseKind::Namelist) {
+        if recorder.defined_type(self.id).is_none()
+            && let Some(variable) = symbol.map(|id| recorder.resolved.symbol(id))
+            && (variable.shape.is_none() || role == UseKind::Namelist)
+        {
             self.mention_structure(kind, variable.type_, name.span);
         }
+
         let array = match (recorder.defined_type(self.id), symbol) {
             (Some(type_name), _) => format!("{type_name}%{text}"),
             (None, Some(symbol)) if recorder.resolved.symbol(symbol).shape.is_some() => recorder.array_name(symbol),
@@ -355,19 +232,6 @@ impl<'r, 't> UseCollector<'r, 't> {
         }
     }
 
-    fn collect_loop_bounds(&mut self, kind: &'t StatementKind) {
-        for (variable, lower, upper, step) in kind.loop_controls() {
-            let value = |bound: &Expression| Some((self.evaluate)(bound));
-            let bounds = SymbolicSubscript::Section(value(lower), value(upper), step.and_then(value));
-            let variable = self.recorder.texts.intern(self.recorder.text(variable.name));
-            self.loops.push(LoopBounds { variable, bounds: self.recorder.bounds.intern(bounds) });
-            for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
-                self.masked_spans.push(bound.span);
-                self.expression(bound, Access::Read);
-            }
-        }
-    }
-
     /// Visits parenthesised lists that may be subscripts.
     fn collect_indices(&mut self, part: &'t Part) {
         for list in part.all_lists() {
@@ -384,34 +248,41 @@ impl<'r, 't> UseCollector<'r, 't> {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
         let classes = resolved.classify(tree, self.id, reference);
         let callee = callee_name(self.recorder, self.id, reference, access);
-        let (mut path, mut type_) = (String::new(), None::<SymbolType>);
+        let mut path = String::new();
+        let mut type_ = None::<SymbolType>;
         for (part_index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
-            let (name, is_last) = (tree.names.text(part.name.name), part_index + 1 == reference.parts.len());
-            let symbol = resolved.symbol_at(self.id, part.name.name).filter(|_| part_index == 0);
+            let name = tree.names.text(part.name.name);
+            let is_last = part_index + 1 == reference.parts.len();
+            let symbol = if part_index == 0 { resolved.symbol_at(self.id, part.name.name) } else { None };
             let component = type_.and_then(|owner| resolved.component_with_owner(owner.derived()?, name));
-            type_ = component.map_or_else(
-                || symbol.and_then(|symbol| resolved.symbol(symbol).type_),
-                |(component, _)| component.type_,
-            );
-            let own_name = if part_index == 0 { name.to_owned() } else { format!("%{name}") };
-            path += &own_name;
+            type_ = match component {
+                Some((component, _)) => component.type_,
+                None => symbol.and_then(|symbol| resolved.symbol(symbol).type_),
+            };
+            let part_name = if part_index == 0 { name.to_owned() } else { format!("%{name}") };
+            path += &part_name;
             let span = Span::new(reference.parts[0].name.span.start, part.end());
+
             let is_doubtful = symbol.is_some_and(|symbol| resolved.symbol(symbol).is_doubtful);
             if (*class == PartClass::Unknown || is_doubtful) && !(is_last && access == Access::Called) {
-                self.mention(MentionKind::Unresolved, &own_name, span);
+                self.mention(MentionKind::Unresolved, &part_name, span);
                 self.operands().has_unknown_shape |= is_last && part.lists.is_empty();
             }
-            if let Some(procedure) = callee.as_ref().filter(|_| is_last) {
+
+            if is_last && let Some(procedure) = &callee {
                 self.collect_call(procedure, symbol, part);
             } else if let PartClass::Array { rank } = *class {
                 let array = match (symbol, component) {
                     (Some(symbol), _) => self.array_of(symbol),
                     (None, Some((_, owner))) => format!("{}%{name}", owner.name),
-                    (None, None) => own_name,
+                    (None, None) => part_name,
                 };
                 let list = part.lists.first();
                 let is_bounds = is_last && role == UseKind::Allocate;
-                let spanned_dimensions = self.spanned_dimensions(list.filter(|_| !is_bounds), rank);
+                // The list in `allocate(a(n))` holds bounds, so the use spans all dimensions.
+                let subscripts = if is_bounds { None } else { list };
+                let spanned_dimensions = self.spanned_dimensions(subscripts, rank);
+                // `a(i)` is only read in `allocate(a(i)%b(n))` and in `call f(a(i) + 1)`.
                 let role = match &role {
                     UseKind::Allocate if !is_last => UseKind::Read,
                     _ if spanned_dimensions != 0 || is_last && !self.consumer.is_operand => role.clone(),
@@ -419,8 +290,9 @@ impl<'r, 't> UseCollector<'r, 't> {
                 };
                 self.record_use(role, array, (&path, span), list, spanned_dimensions);
                 self.collect_indices(part);
-            } else if let Some(function) = intrinsics::procedure(name)
-                .filter(|_| is_last && (*class == PartClass::Intrinsic || access == Access::Called))
+            } else if is_last
+                && (*class == PartClass::Intrinsic || access == Access::Called)
+                && let Some(function) = intrinsics::procedure(name)
             {
                 self.collect_intrinsic(function, reference);
             } else if *class == PartClass::StructureConstructor {
@@ -428,13 +300,10 @@ impl<'r, 't> UseCollector<'r, 't> {
             } else {
                 self.collect_indices(part);
             }
-            let is_procedure = |symbol| {
-                matches!(
-                    resolved.symbol(symbol).kind,
-                    SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
-                )
-            };
-            if part.lists.is_empty() && access != Access::Called && symbol.is_some_and(is_procedure) {
+
+            // A procedure that is passed on, as in `call solve(f)`, gets arguments that are not known here.
+            let names_procedure = symbol.is_some_and(|symbol| is_procedure(&resolved.symbol(symbol).kind));
+            if part.lists.is_empty() && access != Access::Called && names_procedure {
                 self.mention(MentionKind::Procedure, name, span);
             } else if is_last && depends_on_storage(&role) {
                 self.mention_structure(MentionKind::Structure, type_, span);
@@ -457,18 +326,21 @@ impl<'r, 't> UseCollector<'r, 't> {
 
     /// Returns the qualified name of an array. An associate name for a whole array or component is an alias of it.
     fn array_of(&self, symbol: SymbolId) -> String {
+        let symbol = canonical_symbol(self.recorder.resolved, symbol);
+        self.associated_component(symbol).unwrap_or_else(|| self.recorder.array_name(symbol))
+    }
+
+    /// Returns the qualified name of the array component that a name denotes, as `t` does in `associate (t => grid%t)`.
+    fn associated_component(&self, symbol: SymbolId) -> Option<String> {
         let FileRecorder { tree, resolved, .. } = *self.recorder;
-        let symbol = canonical_symbol(resolved, symbol);
-        let component = selector_of(tree, resolved, symbol).and_then(|(statement, selector)| {
-            let ExpressionKind::Reference(reference) = &selector.kind else { return None };
-            let (last, parents) = reference.parts.split_last().filter(|(last, _)| last.lists.is_empty())?;
-            let parent = Reference { parts: parents.iter().cloned().collect() };
-            let name = tree.names.text(last.name.name);
-            let (component, owner) =
-                resolved.component_with_owner(resolved.type_of(tree, statement, &parent)?.derived()?, name)?;
-            component.shape.as_ref().map(|_| format!("{}%{name}", owner.name))
-        });
-        component.unwrap_or_else(|| self.recorder.array_name(symbol))
+        let (statement, selector) = selector_of(tree, resolved, symbol)?;
+        let ExpressionKind::Reference(reference) = &selector.kind else { return None };
+        let (last, parents) = reference.parts.split_last().filter(|(last, _)| last.lists.is_empty())?;
+        let parent = Reference { parts: parents.iter().cloned().collect() };
+        let name = tree.names.text(last.name.name);
+        let (component, owner) =
+            resolved.component_with_owner(resolved.type_of(tree, statement, &parent)?.derived()?, name)?;
+        component.shape.as_ref().map(|_| format!("{}%{name}", owner.name))
     }
 
     fn record_use(
@@ -488,9 +360,15 @@ impl<'r, 't> UseCollector<'r, 't> {
         let arguments = list.map(|list| list.items.as_slice()).unwrap_or_default();
         let nested_text = (self.consumer.is_in_subscript && list.is_some()).then(|| self.text(span));
         self.masked_spans.extend(list.map(|list| list.span));
-        let bounds = list.zip(subscripts.as_ref()).filter(|_| role == UseKind::Allocate);
+        let written_bounds = match (&role, list, &subscripts) {
+            (UseKind::Allocate, Some(list), Some(bounds)) => {
+                Some(Box::new(recorder.written_bounds(self.id, list.span, bounds)))
+            }
+            _ => None,
+        };
+
         self.uses.push(ArrayUse {
-            written_bounds: bounds.map(|(list, bounds)| Box::new(recorder.written_bounds(self.id, list.span, bounds))),
+            written_bounds,
             role,
             array: recorder.texts.intern(array),
             name: recorder.texts.intern(path),
@@ -507,50 +385,14 @@ impl<'r, 't> UseCollector<'r, 't> {
     fn text(&self, span: Span) -> Arc<str> {
         self.recorder.texts.intern(self.recorder.context(self.id).text(span))
     }
-
-    /// Records the shape that RESHAPE gives to the array that is assigned.
-    fn record_reshape(&mut self, shape: Vec<SymbolicSubscript>) {
-        let Some(array_use) = self.uses.iter().rfind(|array_use| array_use.role == UseKind::Write).cloned() else {
-            return;
-        };
-        let subscripts = Some(self.recorder.subscripts.intern(shape));
-        self.uses.push(ArrayUse {
-            role: UseKind::Reshape,
-            values: subscripts.clone(),
-            subscripts,
-            places: ThinVec::new(),
-            ..array_use
-        });
-    }
 }
 
 /// Returns whether a use of a structure depends on the order of the elements of its components.
 fn depends_on_storage(role: &UseKind) -> bool {
     matches!(role, UseKind::InputOutput | UseKind::Equivalence)
-        || matches!(role, UseKind::Argument(name, position) if &**name == "transfer" && position.is_empty())
+        || matches!(role, UseKind::Argument(name, None) if &**name == "transfer")
 }
 
 fn last_list(reference: &Reference) -> Option<&ArgumentList> {
     reference.parts.last()?.lists.first()
-}
-
-fn is_whole_variable(value: &Expression) -> bool {
-    matches!(&value.kind, ExpressionKind::Reference(reference) if last_list(reference).is_none())
-}
-
-/// Returns the shape in `target = reshape(source, [shape])`, if the shape is an array constructor and the target is a
-/// whole array.
-fn reshape_shape(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
-    let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
-    let [part] = parts.as_slice() else { return None };
-    let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
-    let function = intrinsics::function(names.text(part.name.name))?;
-    if !is_whole_array || function.shape != ResultShape::Reshaped {
-        return None;
-    }
-    let shape = function.argument("shape", part.lists.first()?, names)?;
-    let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
-    let is_explicit_value = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
-    let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, names)));
-    values.iter().all(is_explicit_value).then(|| extents.collect())
 }

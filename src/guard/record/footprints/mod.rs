@@ -30,7 +30,7 @@ use self::target::{Target, root_footprint};
 pub(super) use self::values::{UnitValues, comparison_context, comparison_flow};
 use super::branches::{configuration_views, extend_with_new};
 use super::units::FileRecorder;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum};
 use crate::snapshot::footprints::{ElementRead, FootprintKind, UnitFootprints};
 use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
 
@@ -63,16 +63,22 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
     let uses = unit.uses();
     let subscripts = uses.flat_map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
     let sections = subscripts.filter(|subscript| matches!(subscript, SymbolicSubscript::Section(..)));
-    let texts: FxHashSet<String> = declared_bounds.chain(loops).chain(sections).map(ToString::to_string).collect();
-    let names: FxHashSet<&str> = texts.iter().flat_map(|text| names_in(text)).collect();
+    let names: FxHashSet<&str> =
+        declared_bounds.chain(loops).chain(sections).flat_map(SymbolicSubscript::names).collect();
+
     let is_array = |dummy: &str| unit.arrays.iter().any(|array| unqualified_name(&array.array) == dummy);
     unit.dummies.iter().filter(|dummy| names.contains(dummy.as_str()) && !is_array(dummy)).cloned().collect()
 }
 
+/// Returns the name and the footprints of each unit in one configuration of a file.
 fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrary) -> Vec<(String, UnitFootprints)> {
-    let (mut shapes, mut units, specifications) = (FxHashMap::default(), Vec::new(), specified_arrays(file.tree));
-    let (procedures, no_bounds) = (FileProcedures::new(file.tree, file.resolved), Default::default());
+    let mut shapes = FxHashMap::default();
+    let mut units = Vec::new();
+    let specifications = specified_arrays(file.tree);
+    let procedures = FileProcedures::new(file.tree, file.resolved);
+    let no_bounds = Default::default();
     let summaries = ReadSummaries::new(&procedures, library);
+
     for (unit, statements) in procedures.all_statements().iter_enumerated() {
         if statements.is_empty() || file.tree.units[unit].kind == UnitKind::InterfaceBody {
             continue;
@@ -81,6 +87,7 @@ fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrar
         let flow = comparison_flow(file, unit, statements.clone());
         let context = UnitContext::new(comparison_context(file, &flow, &no_bounds), &summaries, false);
         let values = UnitValues::new(file, &context.values);
+
         let footprints = UnitFootprints {
             text_hashes: FxHashSet::from_iter([fnv1a(&text)]),
             counter_terms: counter_terms(&values),
@@ -91,11 +98,16 @@ fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrar
         recorder.record_roots(&context, &specifications);
         units.push((unit, recorder.arrays, recorder.footprints));
     }
+
+    // The bounds of an array are known if all its declarations and allocations in the file agree.
     for (_, arrays, footprints) in &mut units {
-        for array in arrays.iter() {
-            let unique_bounds =
-                shapes.get(array).filter(|bounds| bounds.len() == 1).and_then(|bounds| bounds.iter().next());
-            footprints.bounds.extend(unique_bounds.map(|bounds| (array.1.clone(), bounds.clone())));
+        for array @ (_, name) in arrays.iter() {
+            if let Some(all_bounds) = shapes.get(array)
+                && all_bounds.len() == 1
+                && let Some(bounds) = all_bounds.iter().next()
+            {
+                footprints.bounds.insert(name.clone(), bounds.clone());
+            }
         }
     }
     units.into_iter().map(|(unit, _, footprints)| (file.tree.unit_path(unit), footprints)).collect()
@@ -113,15 +125,18 @@ struct UnitRecorder<'v, 't> {
 impl UnitRecorder<'_, '_> {
     /// Records the declarations, allocations and calls of a statement.
     fn record_statement(&mut self, position: FlowPosition) {
-        let (values, file) = (self.values, self.values.file);
+        let values = self.values;
+        let file = self.values.file;
         let kind = &values.statement(position).kind;
         for (entity, shape) in kind.shapes() {
             let name = file.text(entity.name.name).to_owned();
             // A component has no symbol, but a variable may have the same name.
-            let symbol = values
-                .symbol(position, entity.name.name)
-                .filter(|_| file.defined_type(values.flow.statements[position]).is_none());
-            self.footprints.temporaries.extend(symbol.filter(|&symbol| values.is_local(symbol)).map(|_| name.clone()));
+            let is_component = file.defined_type(values.flow.statements[position]).is_some();
+            let symbol = if is_component { None } else { values.symbol(position, entity.name.name) };
+            if symbol.is_some_and(|symbol| values.is_local(symbol)) {
+                self.footprints.temporaries.insert(name.clone());
+            }
+
             let evaluate =
                 |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| values.evaluate(position, bound));
             let subscripts: Vec<_> = shape.dimensions.iter().map(evaluate).collect();
@@ -131,17 +146,21 @@ impl UnitRecorder<'_, '_> {
                 self.record_bounds(position, (symbol, name), &subscripts, file.provenance(entity.span));
             }
         }
+
         walk_references(&file.tree.names, kind, &mut |reference, access| {
             self.record_reference(position, reference, access)
         });
     }
 
     fn record_reference(&mut self, position: FlowPosition, reference: &Reference, access: Access) {
-        let (values, file, id) = (self.values, self.values.file, self.values.flow.statements[position]);
+        let values = self.values;
+        let file = self.values.file;
+        let id = self.values.flow.statements[position];
         let classes = file.resolved.classify(file.tree, id, reference);
         if access == Access::Called || classes[..] == [PartClass::Function] {
             return self.record_call(position, reference);
         }
+
         let Some(symbol) = values.symbol(position, reference.parts[0].name.name) else { return };
         if let SymbolKind::Parameter(Some(value)) = file.resolved.symbol(symbol).kind {
             self.footprints.constants.insert(values.name(symbol).to_owned(), value);
@@ -149,6 +168,7 @@ impl UnitRecorder<'_, '_> {
         if !reference.parts.iter().zip(&classes).any(may_be_array) {
             return;
         }
+
         let array = (Some(symbol), values.array_name(&ArrayKey::new(symbol, &reference.parts)));
         if self.arrays.insert(array.clone()) {
             let shapes = file.resolved.part_shapes(file.tree, id, reference);
@@ -158,6 +178,7 @@ impl UnitRecorder<'_, '_> {
             });
             self.footprints.bounds.insert(array.1.clone(), bounds.collect());
         }
+
         let is_assignment =
             matches!(values.statement(position).kind.executed_statement(), StatementKind::Assignment { .. });
         if access == Access::Allocated && reference.arguments().next().is_some() {
@@ -165,6 +186,7 @@ impl UnitRecorder<'_, '_> {
             let subscripts: Vec<_> = subscripts.map(|bounds| values.evaluate_subscript(position, bounds)).collect();
             self.record_bounds(position, array, &subscripts, file.provenance(reference.span()));
         } else if access != Access::Deallocated && !is_assignment {
+            // A statement such as `read *, a` may define elements that no assignment shows.
             self.footprints.temporaries.remove(&array.1);
         }
     }
@@ -174,19 +196,20 @@ impl UnitRecorder<'_, '_> {
         position: FlowPosition,
         array: FileArray,
         bounds: &[SymbolicSubscript],
-        at: Provenance,
+        location: Provenance,
     ) {
         let with_both_bounds = |subscript: &SymbolicSubscript| {
             SymbolicSubscript::Section(Some(subscript.lower()), subscript.upper().cloned(), None)
         };
         let target = Target::new(self.values, position, array.1.clone(), bounds.iter().map(with_both_bounds).collect());
-        let footprint = target.footprint(FootprintKind::Bounds, at);
+        let footprint = target.footprint(FootprintKind::Bounds, location);
         self.shapes.entry(array).or_default().insert(footprint.range.clone());
         self.footprints.footprints.push(footprint);
     }
 
     fn record_call(&mut self, position: FlowPosition, reference: &Reference) {
-        let (values, file) = (self.values, self.values.file);
+        let values = self.values;
+        let file = self.values.file;
         self.footprints.calls.extend(resolved_call(values, position, reference));
         let [part] = reference.parts.as_slice() else { return };
         let target = Target::new(values, position, file.text(part.name.name).to_owned(), Vec::new());
@@ -202,15 +225,17 @@ impl UnitRecorder<'_, '_> {
 
     /// Records the assignments, and the conditions and arguments that read an array.
     fn record_roots(&mut self, unit: &UnitContext<'_>, specifications: &[(RangeInclusive<StatementId>, String)]) {
-        let (values, mut footprints, mut regions) = (self.values, BTreeMap::new(), FxHashMap::default());
+        let values = self.values;
+        let mut footprints = BTreeMap::new();
+        let mut regions = FxHashMap::default();
         unit.visit_compared_roots(|root, kind, formula| {
             if kind != RootKind::Assignment && root.contributions.is_empty() {
                 return;
             }
             let mut footprint = root_footprint(values, root, kind, formula, &mut regions);
             let id = values.flow.statements[root.position];
-            let own_specifications = specifications.iter().filter(|(statements, _)| statements.contains(&id));
-            footprint.specified_arrays = own_specifications.map(|(_, array)| array.clone()).collect();
+            let attached_specifications = specifications.iter().filter(|(statements, _)| statements.contains(&id));
+            footprint.specified_arrays = attached_specifications.map(|(_, array)| array.clone()).collect();
             footprints.insert((root.position, kind), footprint);
         });
         self.footprints.footprints.extend(footprints.into_values());

@@ -1,5 +1,6 @@
 //! Expresses the reads of a statement through the origins of its target.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use camfort_semantics::flow::FlowPosition;
@@ -43,8 +44,11 @@ pub(super) fn root_footprint(
     formula: Option<SplicedFormula>,
     regions: &mut FxHashMap<FlowPosition, u64>,
 ) -> Footprint {
-    let (file, position, written) = (values.file, root.position, root.statement.written.first().map(|left| &**left));
-    let left_side = values.scalars.assignment(position).filter(|_| kind != RootKind::Operands).map(|sides| sides.0);
+    let file = values.file;
+    let position = root.position;
+    let written = root.statement.written.first().map(|left| &**left);
+    let left_side =
+        if kind == RootKind::Operands { None } else { values.scalars.assignment(position).map(|sides| sides.0) };
     let (name, indices) = match (written, left_side) {
         (Some(array), _) => (values.array_name(&array.array), written_indices(values, position, array)),
         (None, Some(scalar)) => {
@@ -56,6 +60,7 @@ pub(super) fn root_footprint(
     regions.insert(position, target.region.conditions_hash);
     let span = left_side.map_or(values.statement(position).span, Reference::span);
     let mut footprint = target.footprint(FootprintKind::Root(kind), file.provenance(span));
+
     // If several statements read an element, the location nearest to the root is retained.
     let mut contributions: Vec<&Contribution> = root.contributions.iter().filter(|site| has_elements(site)).collect();
     contributions.sort_by_key(|site| site.position.raw().abs_diff(position.raw()));
@@ -72,6 +77,7 @@ pub(super) fn root_footprint(
             footprint.sections.entry(target.read(site, None)).or_insert_with(provenance);
         }
     }
+
     footprint.formula = formula.map(|SplicedFormula { formula, elements, .. }| FootprintFormula {
         elements: elements.iter().map(|site| target.read(site, written)).collect(),
         locations: Arc::new(formula.nodes.iter().map(|node| file.provenance(node.span)).collect()),
@@ -110,10 +116,8 @@ fn operands_target(values: &UnitValues<'_>, position: FlowPosition) -> (String, 
     };
     let mut counters: Vec<usize> = values.active_counters(position).collect();
     counters.sort_by_key(|&counter| values.file.text(values.counters[counter].name));
-    (
-        name,
-        counters.into_iter().map(|counter| SymbolicSubscript::Index(TextualSum::atom(counter_atom(counter)))).collect(),
-    )
+    let indices = counters.into_iter().map(|counter| SymbolicSubscript::Index(TextualSum::atom(counter_atom(counter))));
+    (name, indices.collect())
 }
 
 /// Returns the subscripts of a reference in terms of the counters, with LBOUND and UBOUND for omitted bounds.
@@ -148,9 +152,9 @@ fn section(
     let range = array.subscripts[dimension].section.as_deref();
     let sum = |index: Option<&Index>| index.map(|index| values.sum(position, &index.form));
     let bound = |function| TextualSum::atom(inquiry_atom(function, &values.array_name(&array.array), dimension));
+    let written_lower = range.filter(|range| !range.is_lower_omitted).and_then(|range| range.lower.as_ref());
     [
-        sum(range.and_then(|range| range.lower.as_ref().filter(|_| !range.is_lower_omitted)))
-            .unwrap_or_else(|| bound("lbound")),
+        sum(written_lower).unwrap_or_else(|| bound("lbound")),
         sum(range.and_then(|range| range.upper.as_ref())).unwrap_or_else(|| bound("ubound")),
         sum(range.and_then(|range| range.stride.as_ref())).unwrap_or_else(|| TextualSum::constant(1)),
     ]
@@ -181,33 +185,30 @@ impl<'v, 't> Target<'v, 't> {
 
     /// Returns a footprint without reads.
     pub(super) fn footprint(&self, kind: FootprintKind, location: Provenance) -> Footprint {
-        let (values, indices) = (self.values, self.indices.iter());
-        let header = |index: &SymbolicSubscript| {
-            let counter = values.counters.get(counters_in(&index.to_string()).pop_last()?)?;
-            Some(values.file.provenance(values.statement(counter.header).span))
-        };
-        let (reads, sections, reference_count, formula, specified_arrays) = Default::default();
+        let range =
+            self.indices.iter().enumerate().map(|(dimension, index)| self.without_counters(index, Some(dimension)));
+        let with_names = |index| substituted_subscript(index, &|atom| self.values.counter_name(atom));
         Footprint {
             kind,
             target: self.name.clone(),
-            range: indices
-                .clone()
-                .zip(0..)
-                .map(|(index, dimension)| self.without_counters(index, Some(dimension)))
-                .collect(),
-            target_subscripts: indices
-                .clone()
-                .map(|index| substituted_subscript(index, &|atom| values.counter_name(atom)))
-                .collect(),
-            loops: indices.map(header).collect(),
-            reads,
-            sections,
-            reference_count,
-            formula,
-            specified_arrays,
+            range: range.collect(),
+            target_subscripts: self.indices.iter().map(with_names).collect(),
+            loops: self.indices.iter().map(|index| self.loop_header(index)).collect(),
+            reads: BTreeMap::new(),
+            sections: BTreeMap::new(),
+            reference_count: 0,
+            formula: None,
+            specified_arrays: Vec::new(),
             region_hash: self.region.residual_hash,
             location,
         }
+    }
+
+    /// Returns the location of the innermost loop whose counter is in an index.
+    fn loop_header(&self, index: &SymbolicSubscript) -> Option<Provenance> {
+        let values = self.values;
+        let counter = values.counters.get(index.names().filter_map(as_counter).max()?)?;
+        Some(values.file.provenance(values.statement(counter.header).span))
     }
 
     /// Returns the element that a reference reads for the origin. A section that corresponds to one of the left side
@@ -221,6 +222,7 @@ impl<'v, 't> Target<'v, 't> {
             let (carrier, iterations) = loops.find(|(carrier, _)| carrier.first_position == header)?;
             Some(shifted(&TextualSum::atom(atom.to_owned()), carrier.variables.first()?.change_over(-iterations?)?))
         };
+
         let mut indices = written_indices(values, site.position, &site.read);
         for (dimension, index) in indices.iter_mut().enumerate() {
             let aligned =
@@ -231,12 +233,15 @@ impl<'v, 't> Target<'v, 't> {
         ElementRead { name: values.array_name(&site.read.array), indices, region_hash: 0 }
     }
 
+    /// Returns the index that a section reads for the origin of the left side: origin - 1 for `b(2:n) = a(1:n-1)`.
     fn aligned_index(&self, site: &Contribution, dimension: usize, left: &ArrayReference) -> Option<TextualSum> {
         let subscript = &site.read.subscripts[dimension];
         let SubscriptKind::Aligned { axis, offset, .. } = subscript.kind else { return None };
-        let is_on_axis = |own: &Subscript| matches!(own.kind, SubscriptKind::Aligned { axis: own, .. } if own == axis);
+        let is_on_axis =
+            |left: &Subscript| matches!(left.kind, SubscriptKind::Aligned { axis: left_axis, .. } if left_axis == axis);
         let left_dimension = left.subscripts.iter().position(is_on_axis)?;
         let origin = TextualSum::atom(origin_atom(left_dimension));
+
         let is_whole = |subscript: &Subscript| {
             subscript.section.as_ref().is_some_and(|range| range.is_lower_omitted && range.stride.is_none())
         };
@@ -244,31 +249,38 @@ impl<'v, 't> Target<'v, 't> {
         if offset.is_ok() || is_whole(subscript) && is_whole(&left.subscripts[left_dimension]) {
             return Some(shifted(&origin, offset.unwrap_or(0)));
         }
+
         let [first, _, stride] = section(self.values, site.position, &site.read, dimension);
         let [start, _, step] = section(self.values, site.position, left, left_dimension);
-        let factor = if stride == step { 1 } else { stride.as_constant().filter(|_| step.as_constant() == Some(1))? };
+        // In `b(1:n) = a(1:2*n:2)`, the index of `a` moves twice as fast as the origin.
+        let factor = if stride == step {
+            1
+        } else if step.as_constant() == Some(1) {
+            stride.as_constant()?
+        } else {
+            return None;
+        };
         Some(plus_scaled(&first, factor, &minus(&origin, &start)))
     }
 
-    /// Replaces the counters in an index with their solutions, except for that of `own_dimension`, and the other
+    /// Replaces the counters in an index with their solutions, except for that of `swept_dimension`, and the other
     /// counters with their ranges.
     pub(super) fn without_counters(
         &self,
         index: &SymbolicSubscript,
-        own_dimension: Option<usize>,
+        swept_dimension: Option<usize>,
     ) -> SymbolicSubscript {
         let solution = |atom: &str| {
             self.origins
                 .get(atom)
-                .filter(|(dimension, _)| Some(*dimension) != own_dimension)
+                .filter(|(dimension, _)| Some(*dimension) != swept_dimension)
                 .map(|(_, sum)| sum.clone())
         };
         let mut index = substituted_subscript(index, &solution);
         // The range of a counter depends only on earlier counters, so the last counter goes first.
         let mut counter_limit = self.values.counters.len();
-        while let text = index.to_string()
-            && !limits::exceeds!(text.len(), MAX_INDEX_LENGTH)
-            && let Some(&last) = counters_in(&text).range(..counter_limit).next_back()
+        while !limits::exceeds!(index.to_string().len(), MAX_INDEX_LENGTH)
+            && let Some(last) = last_counter_before(&index, counter_limit)
             && let Some(range) = self.region.range(self.values, last)
         {
             let atom = counter_atom(last);
@@ -277,4 +289,9 @@ impl<'v, 't> Target<'v, 't> {
         }
         substituted_subscript(&index, &|atom| self.values.counter_name(atom))
     }
+}
+
+/// Returns the last of the counters in an index that come before `limit`.
+fn last_counter_before(index: &SymbolicSubscript, limit: usize) -> Option<usize> {
+    index.names().filter_map(as_counter).filter(|&counter| counter < limit).max()
 }

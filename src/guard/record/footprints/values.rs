@@ -20,7 +20,9 @@ use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{SumText, SymbolicSubscript, TextualSum, names_in, plus_scaled, sum_with, text_of};
+use crate::snapshot::affine::{
+    SumText, SymbolicSubscript, TextualSum, names_in, names_in_sum, plus_scaled, sum_with, text_of,
+};
 use crate::snapshot::footprints::{inquiry_atom, substituted, triplet};
 
 /// The variable of one counted loop.
@@ -50,21 +52,28 @@ pub(super) fn counters_in(text: &str) -> BTreeSet<usize> {
 pub(crate) fn comparison_flow(file: &FileRecorder<'_>, unit: UnitId, statements: Vec<StatementId>) -> UnitFlow {
     let FileRecorder { tree, resolved, .. } = *file;
     let mut effects = effects(tree, resolved, &statements);
+
     // The effects omit the scalars in loop bounds, allocations and most arguments.
     for (position, &id) in (0..).map(FlowPosition::new).zip(&statements) {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-            let scalar = scalar_variable(tree, resolved, id, reference).filter(|_| access != Access::Assigned);
+            if access == Access::Assigned {
+                return;
+            }
+            let scalar = scalar_variable(tree, resolved, id, reference);
             let variable = scalar.and_then(|(symbol, components)| effects.variables.get(symbol, components));
             effects.uses.extend(variable.map(|variable| Use { position, variable, is_data_flow: false }));
         });
     }
     effects.uses.sort_unstable_by_key(|usage| (usage.position, usage.variable, !usage.is_data_flow));
     effects.uses.dedup_by_key(|usage| (usage.position, usage.variable));
+
     // Bounds are often passed to callees without INTENT, which rarely change them. A number may be only a default.
     let mut is_bound: FxHashMap<VariableId, bool> = FxHashMap::default();
     for Definition { position, variable, kind, .. } in effects.definitions.iter().copied() {
         let assignment = assignment_of(&tree.statements[statements[position.index()]].kind);
-        if let Some((_, value, _)) = assignment.filter(|_| kind == DefinitionKind::Assignment) {
+        if kind == DefinitionKind::Assignment
+            && let Some((_, value, _)) = assignment
+        {
             let is_integer =
                 resolved.symbol(effects.variables.symbol(variable)).type_.is_some_and(|type_| type_.is_integer());
             *is_bound.entry(variable).or_insert(is_integer) &= constant_value(value, &integer_literal).is_none();
@@ -74,6 +83,7 @@ pub(crate) fn comparison_flow(file: &FileRecorder<'_>, unit: UnitId, statements:
         let is_passed = matches!(definition.kind, DefinitionKind::CallArgument | DefinitionKind::FunctionArgument);
         !is_passed || definition.kills || is_bound.get(&definition.variable) != Some(&true)
     });
+
     effects.calls.clear();
     unit_flow(tree, resolved, unit, statements, effects)
 }
@@ -161,7 +171,8 @@ impl<'t> UnitValues<'t> {
     pub(super) fn evaluate(&self, position: FlowPosition, expression: &Expression) -> TextualSum {
         let evaluator = Evaluator::new(self.scalars, position);
         let values = evaluator.evaluate(expression);
-        self.choice(position, &values, (values.len() > 1).then(|| evaluator.exact(expression)).as_ref())
+        let exact = if values.len() > 1 { Some(evaluator.exact(expression)) } else { None };
+        self.choice(position, &values, exact.as_ref())
     }
 
     pub(super) fn evaluate_subscript(&self, position: FlowPosition, argument: &Argument) -> SymbolicSubscript {
@@ -173,11 +184,14 @@ impl<'t> UnitValues<'t> {
     pub(crate) fn evaluate_in_names(&self, position: FlowPosition, index: &Expression) -> TextualSum {
         let names = &self.file.tree.names;
         sum_with(index, names, &|operand| {
-            let is_plain = |value: &TextualSum| !value.atoms().any(|atom| atom.contains(['(', '{']));
-            match as_name(operand).map(|_| self.evaluate(position, operand)).filter(is_plain) {
-                Some(value) => substituted(&value, &|atom| self.counter_name(atom)),
-                None => TextualSum::atom(text_of(operand, names)),
+            if as_name(operand).is_some() {
+                let value = self.evaluate(position, operand);
+                let has_reference_or_choice = value.atoms().any(|atom| atom.contains(['(', '{']));
+                if !has_reference_or_choice {
+                    return substituted(&value, &|atom| self.counter_name(atom));
+                }
             }
+            TextualSum::atom(text_of(operand, names))
         })
     }
 
@@ -188,10 +202,17 @@ impl<'t> UnitValues<'t> {
         if sums.len() == 1 {
             return sums.pop_first().unwrap_or_default();
         }
+
+        if let Some(exact) = exact {
+            let exact = self.sum(position, &exact.form);
+            let visible_counters = BTreeSet::from_iter(names_in_sum(&exact).filter_map(as_counter));
+            let mut counters = sums.iter().flat_map(names_in_sum).filter_map(as_counter);
+            if counters.all(|counter| visible_counters.contains(&counter)) {
+                return exact;
+            }
+        }
         let list = sums.iter().map(|sum| SumText(sum).to_string()).collect::<Vec<_>>().join("|");
-        let is_complete = |exact: &TextualSum| counters_in(&list).is_subset(&counters_in(&SumText(exact).to_string()));
-        let exact = exact.map(|exact| self.sum(position, &exact.form)).filter(is_complete);
-        exact.unwrap_or_else(|| TextualSum::atom(format!("{{{list}}}")))
+        TextualSum::atom(format!("{{{list}}}"))
     }
 
     pub(super) fn sum(&self, position: FlowPosition, form: &IndexSum) -> TextualSum {

@@ -1,0 +1,198 @@
+//! Determines the consumers of the values in each kind of statement.
+
+use camfort_syntax::intrinsics::{self, ResultShape};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_statement, walk_type_spec};
+use camfort_syntax::*;
+use thin_vec::ThinVec;
+
+use super::{UseCollector, last_list};
+use crate::record::units::FileRecorder;
+use crate::snapshot::affine::{SymbolicSubscript, sum_of};
+use crate::snapshot::{ArrayUse, LoopBounds, MentionKind, UseKind, plain_name};
+
+impl<'t> UseCollector<'_, 't> {
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement depends on the order of elements")]
+    pub(super) fn collect_statement(&mut self, kind: &'t StatementKind) {
+        match kind {
+            StatementKind::Assignment { target, value } => self.collect_assignment(target, value),
+            // The procedure may get its arguments through the entry, whose calls are not compared.
+            StatementKind::Entry { name, .. } => {
+                let unit = self.recorder.tree.unit_of[self.id].map(|unit| self.recorder.tree.unit_path(unit));
+                self.mention(MentionKind::Procedure, plain_name(&unit.unwrap_or_default()), name.span);
+            }
+            StatementKind::PointerAssignment { target, value } => self.collect_pointer_assignment(target, value),
+            StatementKind::Allocate { type_spec, objects, options } => {
+                let is_source =
+                    |(keyword, _): &&(Identifier, _)| matches!(self.recorder.text(keyword.name), "source" | "mold");
+                if let Some((_, source)) = options.iter().find(is_source) {
+                    // `allocate(a, source=b)` gives `a` the bounds of `b`. The bounds of an expression start at 1.
+                    for object in objects.iter().filter(|object| last_list(object).is_none()) {
+                        self.operands().shares_bounds = true;
+                        if !is_whole_variable(source) {
+                            self.mention_reallocation(object);
+                        }
+                    }
+                    return walk_statement(self, kind);
+                }
+                type_spec.iter().for_each(|type_spec| walk_type_spec(self, type_spec));
+                for object in objects {
+                    self.consume(UseKind::Allocate, |collector| collector.reference(object, Access::Allocated));
+                }
+                options.iter().for_each(|(_, value)| self.consume_value(UseKind::Read, value));
+            }
+            StatementKind::Forall { header, .. }
+            | StatementKind::ForallConstruct(header)
+            | StatementKind::Do { control: DoControl::Concurrent(header), .. } => {
+                self.collect_loop_bounds(kind);
+                header.mask.iter().for_each(|mask| self.expression(mask, Access::Read));
+                kind.action().into_iter().for_each(|action| self.action(action));
+            }
+            StatementKind::Do { control: DoControl::Counted { .. }, .. } => self.collect_loop_bounds(kind),
+            StatementKind::Common(groups) => groups.iter().for_each(|group| self.collect_common_block(group)),
+            StatementKind::TypeDeclaration(declaration) => {
+                for entity in &declaration.entities {
+                    let is_scalar = |value| self.recorder.context(self.id).is_scalar(value);
+                    match entity.initial.as_deref() {
+                        // `real :: a(n) = 0` is right for any layout.
+                        Some(Initializer::Value(value)) if is_scalar(value) => {}
+                        Some(Initializer::Value(_) | Initializer::Slashes(_)) => {
+                            self.record_whole_use(entity.name, UseKind::Data)
+                        }
+                        Some(Initializer::Pointer(_)) | None => {}
+                    }
+                }
+                self.consume(UseKind::Sequence, |collector| walk_statement(collector, kind));
+            }
+            StatementKind::Parameter(constants) => {
+                constants.iter().for_each(|&(name, _)| self.record_whole_use(name, UseKind::Data));
+                self.consume(UseKind::Sequence, |collector| walk_statement(collector, kind));
+            }
+            StatementKind::If { .. }
+            | StatementKind::Where { .. }
+            | StatementKind::WhereConstruct(_)
+            | StatementKind::ElseWhere(..) => {
+                walk_statement(self, kind);
+            }
+            // The access mode of each name determines how the other statements use arrays. By default, order matters.
+            _ => self.consume(UseKind::Sequence, |collector| walk_statement(collector, kind)),
+        }
+    }
+
+    fn collect_assignment(&mut self, target: &'t Reference, value: &'t Expression) {
+        // `a = b` may allocate `a` with the bounds of `b`.
+        self.operands().shares_bounds = self.is_allocatable(target) && is_whole_variable(value);
+        self.reference(target, Access::Assigned);
+        if let Some(shape) = reshape_shape(value, target, &self.recorder.tree.names) {
+            self.record_reshape(shape);
+        }
+
+        let context = self.recorder.context(self.id);
+        if context.declared_type(target).is_some_and(|type_| type_.derived().is_some())
+            && !context.is_derived(value)
+            && context.type_of(value).is_some()
+        {
+            // This is a defined assignment.
+            return self.consume_value(UseKind::Sequence, value);
+        }
+
+        self.expression(value, Access::Read);
+        if self.operands().has_unknown_shape && !context.is_scalar(value) && self.is_allocatable(target) {
+            self.mention_reallocation(target);
+        }
+    }
+
+    fn collect_common_block(&mut self, group: &NamedGroup) {
+        let span = group.name.map_or(self.recorder.tree.statements[self.id].span, |name| name.span);
+        self.mention(MentionKind::CommonBlock, group.name.map_or("", |name| self.recorder.text(name.name)), span);
+
+        for Entity { name, .. } in &group.entities {
+            let symbol = self.recorder.resolved.symbol_at(self.id, name.name);
+            let type_ = symbol.and_then(|id| self.recorder.resolved.symbol(id).type_);
+            self.mention_structure(MentionKind::Structure, type_, name.span);
+        }
+    }
+
+    /// Collects `p => a`, or `p(0:) => a`, in which the list gives the pointer its bounds as an allocation does.
+    fn collect_pointer_assignment(&mut self, pointer: &'t Reference, value: &'t Expression) {
+        let Some(list) = last_list(pointer) else {
+            self.operands().shares_bounds = true;
+            self.reference(pointer, Access::PointerAssigned);
+            return self.expression(value, Access::Read);
+        };
+        self.reference(pointer, Access::Allocated);
+
+        // `p(1:m,1:n) => a` takes the elements of `a` in their order.
+        let is_remapped = list
+            .items
+            .iter()
+            .any(|bounds| matches!(&bounds.value, ArgumentValue::Section(section) if section.upper.is_some()));
+        self.operands().has_unknown_shape = is_remapped;
+        if is_remapped { self.consume_value(UseKind::Sequence, value) } else { self.expression(value, Access::Read) }
+    }
+
+    /// Returns whether a reference is a whole allocatable variable or component.
+    fn is_allocatable(&self, reference: &Reference) -> bool {
+        let FileRecorder { tree, resolved, .. } = *self.recorder;
+        let is_deferred = || {
+            resolved
+                .part_shapes(tree, self.id, reference)
+                .last()
+                .is_some_and(|shape| shape.is_some_and(|shape| !shape.is_explicit))
+        };
+        match reference.as_name() {
+            Some(name) => {
+                resolved.symbol_at(self.id, name.name).is_some_and(|symbol| resolved.symbol(symbol).is_allocatable)
+            }
+            None => last_list(reference).is_none() && is_deferred(),
+        }
+    }
+
+    fn collect_loop_bounds(&mut self, kind: &'t StatementKind) {
+        for (variable, lower, upper, step) in kind.loop_controls() {
+            let value = |bound: &Expression| Some((self.evaluate)(bound));
+            let bounds = SymbolicSubscript::Section(value(lower), value(upper), step.and_then(value));
+            let variable = self.recorder.texts.intern(self.recorder.text(variable.name));
+            self.loops.push(LoopBounds { variable, bounds: self.recorder.bounds.intern(bounds) });
+            for bound in [Some(lower), Some(upper), step].into_iter().flatten() {
+                self.masked_spans.push(bound.span);
+                self.expression(bound, Access::Read);
+            }
+        }
+    }
+
+    /// Records the shape that RESHAPE gives to the array that is assigned.
+    fn record_reshape(&mut self, shape: Vec<SymbolicSubscript>) {
+        let Some(array_use) = self.uses.iter().rfind(|array_use| array_use.role == UseKind::Write).cloned() else {
+            return;
+        };
+        let subscripts = Some(self.recorder.subscripts.intern(shape));
+        self.uses.push(ArrayUse {
+            role: UseKind::Reshape,
+            values: subscripts.clone(),
+            subscripts,
+            places: ThinVec::new(),
+            ..array_use
+        });
+    }
+}
+
+fn is_whole_variable(value: &Expression) -> bool {
+    matches!(&value.kind, ExpressionKind::Reference(reference) if last_list(reference).is_none())
+}
+
+/// Returns the shape in `target = reshape(source, [shape])`, if the shape is an array constructor and the target is a
+/// whole array.
+fn reshape_shape(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
+    let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
+    let [part] = parts.as_slice() else { return None };
+    let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
+    let function = intrinsics::function(names.text(part.name.name))?;
+    if !is_whole_array || function.shape != ResultShape::Reshaped {
+        return None;
+    }
+    let shape = function.argument("shape", part.lists.first()?, names)?;
+    let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
+    let is_explicit_value = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
+    let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, names)));
+    values.iter().all(is_explicit_value).then(|| extents.collect())
+}
