@@ -120,6 +120,28 @@ fn a_macro_for_the_precision_of_a_literal_hides_no_weights() {
 }
 
 #[test]
+fn check_requires_only_the_comments_that_infer_can_write() {
+    let body = "#define F a\n#include \"step.h\"\n#undef F\n#define F c\n#include \"step.h\"";
+    let folder = Folder::with(&[("a.F90", &procedure(body)), ("step.h", "b(i) = F(i+1)\np(i,j) = q(i+1,j)\n")]);
+    let missing = folder.run(&["check", "--require"]).output;
+    assert!(missing.contains("for 'q'") && !missing.contains("for 'a'"), "{missing}");
+    folder.run(&["infer"]);
+    assert_eq!(folder.run(&["check", "--require"]).output, "");
+}
+
+#[test]
+fn outside_loops_a_comment_keeps_the_names_and_the_offsets_that_the_statement_shows() {
+    for (body, expected) in [
+        ("t = f(i+1,j) - f(i-1,j)", "fixed(at=j, dim=2)"),
+        ("10 i = i + 1\nif (x(i) < t) go to 10\nt = x(i+1) - x(i)", "diff(dim=1, at=1/2)"),
+    ] {
+        let text = format!("subroutine s(i, j, f, x, t)\nreal :: f(:,:), x(:)\n{body}\nend\n");
+        let diff = Folder::with(&[("a.f90", &text)]).run(&["infer", "--diff"]).output;
+        assert!(diff.contains(expected), "{diff}");
+    }
+}
+
+#[test]
 fn regions_replace_all_operators_on_request() {
     for options in [&["--regions"][..], &["--config", "regions = true"]] {
         assert_inferred(options, "!= stencil readOnce, forward(depth=1, dim=1) :: a\nb(i) = a(i+1) - a(i)");

@@ -1,9 +1,10 @@
 //! The analysis `check`: verifies every specification of a file against its code.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use camfort_diagnostics::{Finding, Rule, sort_findings};
-use camfort_project::analysis::{Analysis, Context};
+use camfort_diagnostics::{Finding, Location, Rule, sort_findings};
+use camfort_project::analysis::{Analysis, Context, analyse};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with_condition};
 use camfort_solve::Solver;
 use camfort_syntax::nesting::Omission;
@@ -13,8 +14,8 @@ use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::Combinations;
 use crate::computations::FileReadSummaries;
-use crate::infer::Annotation;
-use crate::{AnalysisDepth, StencilOptions, Stencils, rules, slips};
+use crate::infer::{Annotation, without_covered};
+use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules, slips};
 
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]
@@ -32,11 +33,34 @@ pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     pub verdicts: SpecificationVerdicts,
-    /// Whether the file was checked as in the paper.
-    is_paper: bool,
+    /// The options of the run, with the required level of annotation.
+    options: Arc<StencilOptions>,
 }
 
 impl CheckOutcome {
+    /// Removes the findings for missing specifications that `infer` would not write, because the builds or the users of
+    /// an included file need different ones.
+    fn withdraw_impossible_requirements(&mut self, view: &FileView<'_>) {
+        let has_builds = !view.tree().source.conditionals.is_empty();
+        let is_doubtful = |finding: &Finding| {
+            finding.rule == &rules::MISSING_SPECIFICATION && (has_builds || finding.location.path != view.path())
+        };
+        if !self.findings.iter().any(is_doubtful) {
+            return;
+        }
+
+        let options = InferOptions { stencils: (*self.options).clone(), omits_pointwise: true, ..Default::default() };
+        let InferOutcome { inference, covered, .. } = analyse::<Infer>(view, options);
+        let mut missing = BTreeSet::new();
+        for computation in &inference.computations {
+            let covered_names = covered.get(&computation.id());
+            if computation.specifications.iter().any(|line| without_covered(line, covered_names).is_some()) {
+                missing.insert(Location::from_span(view.all_texts(), computation.span));
+            }
+        }
+        self.findings.retain(|finding| !is_doubtful(finding) || missing.contains(&finding.location));
+    }
+
     /// Adds the wrong reads that occur only where a statement meets other `#if` branches. Other findings are not added,
     /// because such a combination may lack declarations and never be built.
     fn add_combinations(&mut self, view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) {
@@ -84,6 +108,8 @@ impl CheckOutcome {
 pub struct Check {
     stencils: Stencils,
     require: Option<Annotation>,
+    /// The options with which `infer` would write the required specifications.
+    required_options: Arc<StencilOptions>,
     finds_slips: bool,
 }
 
@@ -97,7 +123,10 @@ impl Analysis for Check {
     type Outcome = CheckOutcome;
 
     fn new(options: CheckOptions) -> Self {
-        Check { stencils: Stencils::new(options.stencils), require: options.require, finds_slips: options.finds_slips }
+        let CheckOptions { stencils, require, finds_slips } = options;
+        let annotation = require.unwrap_or(stencils.annotation);
+        let required_options = Arc::new(StencilOptions { annotation, finds_hints: false, ..stencils.clone() });
+        Check { stencils: Stencils::new(stencils), require, required_options, finds_slips }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -113,9 +142,10 @@ impl Analysis for Check {
         other_outcomes
             .into_iter()
             .for_each(|outcome| merged_outcome.verdicts.add_configuration(view, outcome.verdicts));
-        if !merged_outcome.is_paper {
+        if !merged_outcome.options.paper {
             merged_outcome.add_combinations(view, analyse);
         }
+        merged_outcome.withdraw_impossible_requirements(view);
         merged_outcome
     }
 }
@@ -145,7 +175,7 @@ impl Check {
         // The specified lines alone can show that all specifications hold.
         let quick_result = if depth == AnalysisDepth::Specified { Some(check(AnalysisDepth::Lines)) } else { None };
         let CheckedFile { findings, verdicts, .. } = quick_result.filter(all_hold).unwrap_or_else(|| check(depth));
-        CheckOutcome { findings, verdicts, is_paper: self.stencils.options.paper }
+        CheckOutcome { findings, verdicts, options: Arc::clone(&self.required_options) }
     }
 
     /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can

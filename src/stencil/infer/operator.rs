@@ -63,7 +63,7 @@ pub fn operator_of(
         for term in &mut sum.terms {
             term.names = term.names.powers().map(|(name, power)| (formula.spelling_of(name), power)).collect();
         }
-        state_directions(sum, access, measured)?;
+        state_directions(sum, computation, access, measured)?;
     }
     let is_short = sum.without_names().to_string().len() <= MAX_LENGTH;
     (is_short && allows_all_reads(&sum, measured)).then_some(ArrayOperator { kind: measured.kind, sum, plain })
@@ -86,7 +86,12 @@ fn spell_out(sum: &mut OperatorSum, rank: usize, has_false_name: impl Fn(&Term) 
 /// Gives each operator the loop variable that its dimension follows, and adds `value(dim=…)` for each other dimension
 /// that `pointed` does not describe well enough. Returns `None` if the result would miss a slip that the region of
 /// `access` catches. `measured` has the reads as `check` measures them for an operator.
-fn state_directions(sum: &mut OperatorSum, access: &ArrayAccess, measured: &ArrayAccess) -> Option<()> {
+fn state_directions(
+    sum: &mut OperatorSum,
+    computation: &Computation,
+    access: &ArrayAccess,
+    measured: &ArrayAccess,
+) -> Option<()> {
     for (dimension, pointed) in measured.pointed_components().into_iter().enumerate() {
         let number = dimension + 1;
         let indices = codes(measured, dimension);
@@ -97,8 +102,10 @@ fn state_directions(sum: &mut OperatorSum, access: &ArrayAccess, measured: &Arra
         if !is_named && (is_unstated || is_implied(access, dimension)) && allows_all(pointed, &indices) {
             continue;
         }
-        // With `j` as an origin, `x - f(i+1,k)` would pass for `x - f(i+1,j)`.
-        if is_fixed && !is_unstated && !has_two_references(access) {
+        // With `j` as an origin, `x - f(i+1,k)` would pass for `x - f(i+1,j)`. Outside loops, any name can be an
+        // origin, so even `f(i+1,i) - f(i-1,i)` would pass.
+        let has_no_anchor = !computation.left.is_in_loop && measured.kind == ComputationKind::Access;
+        if is_fixed && !is_unstated && (has_no_anchor || !has_two_references(access)) {
             return None;
         }
 

@@ -50,10 +50,10 @@ impl Classifier<'_, '_> {
         let is_constant =
             |&(symbol, _): &(SymbolId, i64)| matches!(resolved.symbol(symbol).kind, SymbolKind::Parameter(_));
         let source = if index.form.as_constant().is_some() { None } else { index.derivation.source };
-        // After `m = m + 1` in a loop, `a(m)` is not a neighbour of the old value.
-        let is_counter = |&(symbol, _): &(SymbolId, i64)| {
-            kind == BaseKind::Moving && source.is_some_and(|(source, _)| source == symbol)
-        };
+        // After `m = m + 1` in a loop, also in one made with GO TO, `a(m)` is not a neighbour of the old value.
+        let may_count = kind == BaseKind::Moving || self.outermost_loop().is_none();
+        let is_counter =
+            |&(symbol, _): &(SymbolId, i64)| may_count && source.is_some_and(|(source, _)| source == symbol);
         let base = written
             .filter(|name| is_constant(name) || is_counter(name))
             .or(source.map(|(symbol, _)| (symbol, index.offset())));
