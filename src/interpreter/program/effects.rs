@@ -8,7 +8,7 @@ use std::sync::{Arc, PoisonError};
 
 use camfort_project::program::Termination;
 use camfort_semantics::flow::{ends_program, may_jump};
-use camfort_semantics::names::{ExpressionContext, PartClass, ScopeId, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, PartClass, ProcedureInterface, ScopeId, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{self, KnownProcedures, effects_with_known_callees, namelist_symbols};
 use camfort_source::contains_word;
 use camfort_syntax::intrinsics::{self, IntrinsicClass, library_procedure};
@@ -144,25 +144,43 @@ impl Program<'_> {
         }
         let EffectSearch { mut effects, aliased, .. } = search;
         effects.may_read_others |= !aliased.is_empty();
-        effects.may_change_others = !aliased.is_disjoint(&effects.changed);
+        effects.may_change_others |= !aliased.is_disjoint(&effects.changed);
         effects
     }
 
-    /// Returns whether a function may change one of its arguments. One whose source is missing is taken to change none,
-    /// as it is when a run calls it.
+    /// Returns whether a function may change one of its arguments. One with neither a body nor an interface is taken to
+    /// change none, as it is when a run calls it.
     pub(crate) fn may_change_arguments(&self, function: Entity<'_>, scope: ScopeId) -> bool {
-        let Some(body) = self.procedure(function.file, scope, function.name()) else { return false };
-        let is_definable = |dummy: &Entity<'_>| dummy.symbol().intent != Some(Intent::In) && !dummy.symbol().is_value;
-        let dummies = Vec::from_iter(body.dummies().into_iter().flatten().filter(is_definable).map(|dummy| dummy.id));
-        if dummies.is_empty() {
-            return false;
+        let (file, symbol) = (function.file, function.symbol());
+        if let SymbolKind::Generic { .. } = symbol.kind {
+            let specifics = file.names.specifics(&file.tree, scope, function.name()).procedures;
+            return specifics.iter().filter_map(|specific| specific.interface).any(has_definable_dummy);
         }
-        // The range includes internal procedures, which may change the arguments of their host.
-        let Unit { first, last, .. } = body.file.tree.units[body.id];
-        let statements = Vec::from_iter((first.index()..=last.index()).map(StatementId::new));
-        let changes = procedures::effects(&body.file.tree, &body.file.names, &statements).changes;
-        changes.iter().any(|(symbol, _)| dummies.contains(symbol))
+        let Some(body) = self.procedure(file, scope, function.name()) else {
+            return symbol.kind.interface().is_some_and(|interface| has_definable_dummy(interface));
+        };
+        let mut cache = self.changes_arguments.lock().unwrap_or_else(PoisonError::into_inner);
+        *cache.entry(body.key()).or_insert_with(|| may_change_dummies(body))
     }
+}
+
+fn has_definable_dummy(function: &ProcedureInterface) -> bool {
+    let mut attributes = function.dummies.iter().map(|dummy| &dummy.attributes);
+    !function.is_pure && attributes.any(|dummy| dummy.intent != Some(Intent::In) && !dummy.value)
+}
+
+/// Returns whether the statements of a procedure may change one of its dummy arguments.
+fn may_change_dummies(procedure: ProgramUnit<'_>) -> bool {
+    // The range includes internal procedures, which may change the arguments of their host.
+    let Unit { first, last, .. } = procedure.file.tree.units[procedure.id];
+    let statements = Vec::from_iter((first.index()..=last.index()).map(StatementId::new));
+    let changes = procedures::effects(&procedure.file.tree, &procedure.file.names, &statements).changes;
+    procedure.dummies().into_iter().flatten().any(|dummy| {
+        let symbol = dummy.symbol();
+        // INTENT(IN) does not protect the target of a pointer.
+        let is_protected = symbol.is_value || symbol.intent == Some(Intent::In) && !symbol.is_pointer;
+        !is_protected && (symbol.is_target || changes.iter().any(|&(changed, _)| changed == dummy.id))
+    })
 }
 
 /// Returns whether a library procedure with this lower-case name always ends the program.
@@ -245,6 +263,8 @@ impl<'p> EffectSearch<'p> {
                     self.aliased.insert(entity.storage_key());
                 }
             }
+            // A saved pointer may have got its target in an earlier call.
+            SymbolKind::Variable => self.effects.may_read_others |= symbol.is_saved && symbol.is_pointer,
             SymbolKind::Namelist => {
                 let members = namelist_symbols(&file.tree, &file.names, id, symbol.name);
                 // The members of an imported group are not known here.
@@ -279,6 +299,7 @@ impl<'p> EffectSearch<'p> {
             return;
         }
         self.effects.is_impure |= entity.symbol().is_saved;
+        self.effects.may_change_others |= entity.symbol().is_saved && entity.symbol().is_pointer;
         if self.is_in_first_file(entity) {
             self.effects.changed_locals.insert(entity.id);
         }

@@ -177,6 +177,8 @@ pub struct Program<'p> {
     /// The index of the project, which all its configurations share.
     pub(crate) definitions: Arc<Definitions>,
     effects: Mutex<FxHashMap<UnitKey, Arc<Effects>>>,
+    /// A cache of whether each function may change its arguments.
+    changes_arguments: Mutex<FxHashMap<UnitKey, bool>>,
 }
 
 impl<'p> Program<'p> {
@@ -191,6 +193,7 @@ impl<'p> Program<'p> {
             paths,
             definitions: Arc::default(),
             effects: Mutex::default(),
+            changes_arguments: Mutex::default(),
         }
     }
 

@@ -213,7 +213,10 @@ impl<'p> Machine<'p> {
         let file = self.file;
         let Some(symbol) = file.names.symbol_at(id, call.parts[0].name.name) else { return Vec::new() };
         let callee = Entity { file, id: symbol };
-        let is_function = matches!(callee.symbol().kind, SymbolKind::Function { .. } | SymbolKind::ExternalProcedure);
+        let is_function = matches!(
+            callee.symbol().kind,
+            SymbolKind::Function { .. } | SymbolKind::ExternalProcedure | SymbolKind::Generic { .. }
+        );
         if !is_function || !self.program.may_change_arguments(callee, file.names.scope_of(id)) {
             return Vec::new();
         }

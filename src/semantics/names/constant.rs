@@ -366,27 +366,33 @@ fn evaluate_intrinsic<N>(
             if evaluation != Evaluation::Bits {
                 return evaluation.evaluate_scalars(&values);
             }
-            let kind = integer_kind(arguments.first()?, environment)?;
-            intrinsics::bit_function(function.name, &values, kind.try_into().ok()?)
+            // A name without a known kind has the default one, or one such as `i8` from a missing module.
+            let [narrow, wide] = [DEFAULT_KIND, 8].map(|unknown_kind| {
+                let kind = integer_kind(arguments.first()?, unknown_kind, environment)?;
+                intrinsics::bit_function(function.name, &values, kind.try_into().ok()?)
+            });
+            if narrow == wide { narrow } else { None }
         }
     }
 }
 
-/// Returns the kind of an expression that is known to be an integer (Fortran 2023, 10.1.9.3).
-fn integer_kind<N>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
-    let wider = |kind: i64, operand| Some(kind.max(integer_kind(operand, environment)?));
+/// Returns the kind of an expression that is known to be an integer (Fortran 2023, 10.1.9.3). A name whose kind is not
+/// known counts as having `unknown_kind`.
+fn integer_kind<N>(constant: &Constant<N>, unknown_kind: i64, environment: &impl Environment<N>) -> Option<i64> {
+    let kind_of = |operand| integer_kind(operand, unknown_kind, environment);
+    let wider = |kind: i64, operand| Some(kind.max(kind_of(operand)?));
     match constant {
-        Constant::Negate(operand) => integer_kind(operand, environment),
+        Constant::Negate(operand) => kind_of(operand),
         Constant::Chain(first, rest) => rest.iter().map(|(_, operand)| operand).chain([&**first]).try_fold(0, wider),
-        Constant::Call(name, _) if environment.is_declared(name) => {
-            Some(environment.type_of(name)?.kind.unwrap_or(DEFAULT_KIND))
+        Constant::Name(name) | Constant::Call(name, _) if environment.is_declared(name) => {
+            Some(environment.type_of(name)?.kind.unwrap_or(unknown_kind))
         }
         Constant::Call(name, arguments) => {
             let function = intrinsics::function(environment.text(name))?;
             match function.position("kind").and_then(|position| arguments.get(position)) {
                 Some(kind) => evaluate(kind, environment),
                 None if function.result != ResultType::OfArgument => Some(DEFAULT_KIND),
-                None if function.evaluation == Some(Evaluation::Bits) => integer_kind(arguments.first()?, environment),
+                None if function.evaluation == Some(Evaluation::Bits) => kind_of(arguments.first()?),
                 None => arguments.iter().try_fold(0, wider),
             }
         }

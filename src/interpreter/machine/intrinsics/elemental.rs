@@ -181,14 +181,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let value = match (name, &values[..]) {
             ("char" | "achar", &[code]) => return Some(Data::Text([code as u8].into())),
             ("btest", &[value, position]) => {
-                let bit = bit_function("ibits", &[value, position, 1], kind);
-                return Some(bit.map_or(Data::Undefined(Type::Logical), |bit| Data::Logical(bit == 1)));
+                return Some(Data::Logical(bit_function("ibits", &[value, position, 1], kind)? == 1));
             }
             ("popcnt" | "leadz" | "trailz", _) => return bit_function(name, &values, kind).map(Data::integer),
             ("abs" | "mod" | "modulo" | "sign" | "dim" | "iand" | "ior" | "ieor", _) => {
                 intrinsics::function(name)?.evaluation?.evaluate_scalars(&values)
             }
-            _ if BIT_FUNCTIONS.contains(&name) => bit_function(name, &values, kind),
+            _ if BIT_FUNCTIONS.contains(&name) => Some(bit_function(name, &values, kind)?),
             _ => return None,
         };
         if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {

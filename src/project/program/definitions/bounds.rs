@@ -181,9 +181,10 @@ fn with_actuals(
 ) -> Option<Formula> {
     let mut formula = Formula { dummies: Vec::new(), ..bound.is_closed.then_some(bound)?.clone() };
     for name in &bound.dummies {
-        let position = procedure.dummies.as_ref()?.iter().position(|dummy| dummy.name == *name)?;
+        let dummies = procedure.dummies.as_ref()?.iter().map(|dummy| &*dummy.name);
+        let position = dummies.clone().position(|dummy| dummy == name)?;
         let is_for_dummy = |(index, (keyword, _)): &(usize, &(Option<String>, Formula))| {
-            keyword.as_ref().map_or(*index == position, |keyword| keyword == name)
+            camfort_syntax::dummy_index(keyword.as_deref(), *index, dummies.clone()) == Some(position)
         };
         let (index, (_, actual)) = actuals.iter().enumerate().find(is_for_dummy)?;
         let actual = Some(actual).filter(|actual| actual.is_closed && actual.dummies.is_empty())?;
