@@ -14,7 +14,7 @@
 //!
 //! Each step is a module, and imports only the modules before it in this list:
 //!
-//! 1. [`rules`] and [`base`]: the G rules, and the directory or git revision that holds the old version.
+//! 1. [`rules`], [`base`] and `side`: the G rules, the source of the old version, and the enum of the two versions.
 //! 2. [`snapshot`]: the recorded data and its algebra.
 //! 3. `record`: builds the snapshots from files.
 //! 4. `align`: finds what was renamed or moved, and matches the units, statements and dimensions of the two versions.
@@ -37,6 +37,7 @@ mod record;
 pub mod results;
 pub mod rules;
 mod scope;
+mod side;
 pub mod snapshot;
 #[cfg(test)]
 mod tests;

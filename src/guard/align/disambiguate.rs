@@ -12,6 +12,7 @@ use std::sync::Arc;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name};
 
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
@@ -53,18 +54,18 @@ pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
             }
         }
     }
-    let new_name = |version: ProgramVersion, unit: &UnitSnapshot, name: &str| -> Option<String> {
+    let new_name = |version: Side, unit: &UnitSnapshot, name: &str| -> Option<String> {
         let outermost_unit = name.find('%').map_or(outermost_name(name), |end| &name[..=end]);
         if !in_several.contains(outermost_unit) {
             return None;
         }
-        let files = owners[version as usize].get(outermost_unit)?;
+        let files = owners[version].get(outermost_unit)?;
         let owner = if files.contains(&unit.file) { &unit.file } else { nearest_file(files, &unit.file)? };
         let (head, tail) = name.split_at(outermost_unit.trim_end_matches('%').len());
         Some(format!("{head} ({owner}){tail}"))
     };
     rename_arrays(old, new, &new_name);
-    for (version, snapshot) in [(ProgramVersion::Old, old), (ProgramVersion::New, new)] {
+    for (version, snapshot) in [(Old, old), (New, new)] {
         for unit in &mut snapshot.units {
             if let Some(name) = new_name(version, unit, &unit.name) {
                 unit.name = name;
@@ -82,24 +83,17 @@ fn files_by_unit(snapshot: &Snapshot) -> FxHashMap<String, BTreeSet<String>> {
     owners
 }
 
-/// The old or the new version of a program.
-#[derive(Clone, Copy)]
-enum ProgramVersion {
-    Old,
-    New,
-}
-
 /// A callback that returns the replacement name for an array in a unit of one program version, or `None` to keep the
 /// name.
-type ArrayRenamer<'n> = &'n dyn Fn(ProgramVersion, &UnitSnapshot, &str) -> Option<String>;
+type ArrayRenamer<'n> = &'n dyn Fn(Side, &UnitSnapshot, &str) -> Option<String>;
 
 /// Renames arrays throughout both snapshots. Statement lists that the snapshots share in memory stay shared if the same
 /// renamings apply to both.
 fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<'_>) {
-    let names = |version: ProgramVersion, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
+    let names = |version: Side, snapshot: &Snapshot| -> Vec<ArrayRenamings> {
         snapshot.units.iter().map(|unit| array_renamings(unit, version, new_name)).collect()
     };
-    let (old_names, new_names) = (names(ProgramVersion::Old, old), names(ProgramVersion::New, new));
+    let (old_names, new_names) = (names(Old, old), names(New, new));
     let by_statements: FxHashMap<*const Vec<StatementSnapshot>, usize> =
         new.units.iter().enumerate().map(|(index, unit)| (Arc::as_ptr(&unit.statements), index)).collect();
     let mut shared_units: Vec<(usize, usize)> = Vec::new();
@@ -111,9 +105,7 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<
             shared_units.push((old_index, new_index));
         }
     }
-    for (version, snapshot, names) in
-        [(ProgramVersion::Old, &mut *old, old_names), (ProgramVersion::New, &mut *new, new_names)]
-    {
+    for (version, snapshot, names) in [(Old, &mut *old, old_names), (New, &mut *new, new_names)] {
         for (unit, names) in snapshot.units.iter_mut().zip(&names) {
             for index in 0..unit.arrays.len() {
                 if let Some(name) = new_name(version, unit, &unit.arrays[index].array) {
@@ -132,7 +124,7 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<
 type ArrayRenamings = FxHashMap<Arc<str>, Arc<str>>;
 
 /// Returns the replacement names of the arrays that a unit uses.
-fn array_renamings(unit: &UnitSnapshot, version: ProgramVersion, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
+fn array_renamings(unit: &UnitSnapshot, version: Side, new_name: ArrayRenamer<'_>) -> ArrayRenamings {
     let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
     let mut names = ArrayRenamings::default();
     for array_use in unit.uses() {
@@ -199,9 +191,9 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
     if groups.is_empty() {
         return;
     }
-    let new_name = |version: ProgramVersion, unit: &UnitSnapshot, array: &str| -> Option<String> {
+    let new_name = |version: Side, unit: &UnitSnapshot, array: &str| -> Option<String> {
         groups.get(array)?;
-        let group_of = [&old_group_by_member, &new_group_by_member][version as usize];
+        let group_of = [&old_group_by_member, &new_group_by_member][version];
         // An internal procedure uses the declarations of its host.
         let mut scopes = std::iter::successors(Some(unit.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
         let group = scopes.find_map(|scope| group_of.get(&(scope.to_owned(), array.to_owned())))?;

@@ -16,8 +16,9 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 
-use super::correspondence::{Correspondence, NEW, OLD, UnitPair};
+use super::correspondence::{Correspondence, UnitPair};
 use super::disambiguate::without_file;
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::renamed_text;
 use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, plain_name, unqualified_name};
 
@@ -75,14 +76,14 @@ impl UnitMatching<'_> {
     /// Pairs the units that were renamed or have moved.
     fn pair_renamed(&mut self, correspondence: &Correspondence) {
         for UnitPair { paths, files, .. } in
-            correspondence.units.iter().filter(|pair| pair.paths[OLD] != pair.paths[NEW])
+            correspondence.units.iter().filter(|pair| pair.paths[Old] != pair.paths[New])
         {
-            let find = |side: usize, units: &[UnitSnapshot], is_unmatched: &[bool]| {
+            let find = |side: Side, units: &[UnitSnapshot], is_unmatched: &[bool]| {
                 let is_it = |unit: &UnitSnapshot| unit.file == files[side] && without_file(&unit.name).0 == paths[side];
                 (0..units.len()).find(|&index| is_unmatched[index] && is_it(&units[index]))
             };
             if let (Some(old), Some(new)) =
-                (find(OLD, self.old, &self.old_unmatched), find(NEW, self.new, &self.new_unmatched))
+                (find(Old, self.old, &self.old_unmatched), find(New, self.new, &self.new_unmatched))
             {
                 self.pair(old, new);
             }

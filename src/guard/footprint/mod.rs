@@ -27,11 +27,12 @@ use rustc_hash::{FxHashMap, FxHashSet};
 pub use self::difference::FootprintChange;
 use self::pairing::TargetFootprints;
 use crate::align::AlignedVersions;
-use crate::align::correspondence::{Correspondence, OLD};
+use crate::align::correspondence::Correspondence;
 use crate::align::disambiguate::without_file;
 use crate::layout::ChangedArrays;
 use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
+use crate::side::Side::Old;
 use crate::snapshot::affine::{
     SymbolicSubscript, TextualSum, names_in, names_in_list, plus_scaled, renamed_text, shifted,
 };
@@ -95,7 +96,7 @@ fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
 
 /// Returns the new text of each name in the old version of a unit that has changed.
 fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> FxHashMap<String, String> {
-    let pair = correspondence.unit(OLD, &without_file(&unit.name).0, Path::new(&unit.file));
+    let pair = correspondence.unit(Old, &without_file(&unit.name).0, Path::new(&unit.file));
     pair.into_iter().flat_map(|pair| pair.new_names.clone()).collect()
 }
 

@@ -2,6 +2,7 @@
 
 use rustc_hash::FxHashSet;
 
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::names_in;
 use crate::snapshot::written::{UnexpandedSource, WrittenBounds};
 
@@ -35,14 +36,15 @@ impl<'s> SourceVersions<'s> {
         let texts: FxHashSet<&str> = all().map(|bounds| &*bounds.text).collect();
         // If there are several texts, an edit of a condition may select another one.
         let key = |bounds: &WrittenBounds| (bounds.text.clone(), (texts.len() > 1).then_some(bounds.branch));
-        let is_in_other_version = |side: usize| {
-            let other_keys: FxHashSet<_> = versions[1 - side].iter().copied().map(key).collect();
-            let uncompiled_lines = &self.sources[1 - side].uncompiled_lines;
+        let is_in_other_version = |side: Side| {
+            let other_keys: FxHashSet<_> = versions[side.other()].iter().copied().map(key).collect();
+            let uncompiled_lines = &self.sources[side.other()].uncompiled_lines;
             versions[side]
                 .iter()
                 .all(|bounds| other_keys.contains(&key(bounds)) || uncompiled_lines.contains(&bounds.line))
         };
-        (0..2).all(is_in_other_version) && !texts.iter().any(|text| mentions_any(text, &self.edited_macros))
+        [Old, New].into_iter().all(is_in_other_version)
+            && !texts.iter().any(|text| mentions_any(text, &self.edited_macros))
     }
 }
 

@@ -15,7 +15,7 @@ use rustc_hash::FxHashSet;
 use super::changes::{ChangedStatement, location, most_similar, running_units, statement_words};
 use super::declarations::declaration_of;
 use super::variant::Variant;
-use super::versions::{NEW, OLD};
+use crate::side::Side::{self, New, Old};
 
 /// The number of characters of an old statement that a finding shows.
 const MAX_EXCERPT: usize = 200;
@@ -42,17 +42,17 @@ pub(super) struct Edit<'v> {
 
 impl<'v> Edit<'v> {
     /// Returns the edit of a statement of `side`, if it has changed.
-    pub(super) fn at(variant: &'v Variant<'_>, side: usize, site: Site) -> Option<Self> {
+    pub(super) fn at(variant: &'v Variant<'_>, side: Side, site: Site) -> Option<Self> {
         let unit = variant.unit_at(side, site)?;
         let (statements, programs) = (variant.changed_statements(side, unit), variant.pair.programs);
         let changed = statements.iter().find(|own| own.id == site.statement)?;
         let is_move = changed.has_copy;
         let other = |id: Option<StatementId>| Some((variant.counterpart(side, unit)?.file, id?));
-        if side == NEW {
+        if side == New {
             let operand = if let [only] = changed.operands[..] { Some(only.span) } else { None };
             let similar = || {
-                let old_unit = variant.counterpart(NEW, unit)?;
-                let others = variant.changed_statements(OLD, old_unit);
+                let old_unit = variant.counterpart(New, unit)?;
+                let others = variant.changed_statements(Old, old_unit);
                 other(most_similar((unit.file, changed.id), old_unit.file, others.iter().map(|own| own.id)))
             };
             return Some(Edit {
@@ -66,13 +66,13 @@ impl<'v> Edit<'v> {
             });
         }
         let (new, old) = (other(changed.partner.or(changed.place))?, Some((unit.file, changed.id)));
-        let operand = changed.partner.and_then(|_| Edit::at(variant, NEW, new.0.site(new.1))?.operand);
+        let operand = changed.partner.and_then(|_| Edit::at(variant, New, new.0.site(new.1))?.operand);
         Some(Edit { new, old, similar: None, is_removal: changed.partner.is_none(), operand, is_move, programs })
     }
 
     /// Returns the first edit in a procedure. If there is a `name`, the edit must contain it.
     pub(super) fn first(variant: &'v Variant<'_>, name: Option<&str>) -> Option<Self> {
-        let mut changes = [NEW, OLD].into_iter().flat_map(|side| variant.own_changes(side).map(move |id| (side, id)));
+        let mut changes = [New, Old].into_iter().flat_map(|side| variant.own_changes(side).map(move |id| (side, id)));
         let (side, id) = changes.find(|&(side, id)| {
             name.is_none_or(|name| statement_words(variant.units[side].file, [id]).contains(name))
         })?;
@@ -213,7 +213,7 @@ impl<'v> Edit<'v> {
 
     /// Returns the first name in two equal statements that is declared differently, with a phrase for each declaration.
     fn changed_declaration(&self, statements: [Statement<'v>; 2]) -> Option<(String, [String; 2])> {
-        let [old, new] = [OLD, NEW].map(|side| {
+        let [old, new] = [Old, New].map(|side| {
             let ((file, id), mut names) = (statements[side], Vec::new());
             walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
                 let entity = file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id });
@@ -307,7 +307,7 @@ pub(super) struct Suspects<'s> {
 
 impl<'s> Suspects<'s> {
     pub(super) fn new(variant: &'s Variant<'s>, runs: &'s [Execution; 2]) -> Self {
-        let statements = [OLD, NEW].map(|side| {
+        let statements = [Old, New].map(|side| {
             let (mut units, mut seen) = (running_units(variant.units[side]), FxHashSet::default());
             units.extend(runs[side].executed.keys().filter_map(|&site| variant.unit_at(side, site)));
             units.retain(|unit| seen.insert(unit.key()));
@@ -332,14 +332,14 @@ impl<'s> Suspects<'s> {
     }
 
     fn most_suspect(&self, origins: [Trace; 2], least: Suspicion) -> Option<Edit<'s>> {
-        let nearest_first = [OLD, NEW].map(|side| {
+        let nearest_first = [Old, New].map(|side| {
             let traces = &self.runs[side].traces;
             let sites = traces.slice([origins[side]]).into_iter().rev().filter_map(|trace| traces.step(trace).site());
             Vec::from_iter(sites.filter_map(|site| Some((site, *self.statements[side].get(&site)?))))
         });
         let on_the_way = |least: Suspicion| {
             let nearest_first = &nearest_first;
-            [NEW, OLD]
+            [New, Old]
                 .into_iter()
                 .flat_map(move |side| nearest_first[side].iter().map(move |own| (side, own)))
                 .filter(move |(_, own)| own.1 >= least)
@@ -347,7 +347,7 @@ impl<'s> Suspects<'s> {
         };
         // A branch that was not taken, or a statement that was overwritten, leaves no trace in the value.
         let anywhere = |least: Suspicion| {
-            [NEW, OLD].into_iter().flat_map(move |side| {
+            [New, Old].into_iter().flat_map(move |side| {
                 self.statements[side].iter().filter(move |own| *own.1 >= least).map(move |own| (side, *own.0))
             })
         };
@@ -357,16 +357,16 @@ impl<'s> Suspects<'s> {
             .chain([Suspicion::Edited, Suspicion::Moved, Suspicion::Idle].into_iter().flat_map(anywhere));
         let mut seen = FxHashSet::default();
         candidates.filter(|&own| seen.insert(own)).find_map(|(side, site)| {
-            let call = || nearest_first[NEW].iter().map(|own| own.0).find(|&call| self.passes_operands(call, site));
-            Edit::at(self.variant, side, (side == NEW).then(call).flatten().unwrap_or(site))
+            let call = || nearest_first[New].iter().map(|own| own.0).find(|&call| self.passes_operands(call, site));
+            Edit::at(self.variant, side, (side == New).then(call).flatten().unwrap_or(site))
         })
     }
 
     /// Returns whether a CALL supplies all that distinguishes a statement of a new callee from an old statement. The
     /// statement was then extracted as it was, and only its arguments can be wrong.
     fn passes_operands(&self, call: Site, statement: Site) -> bool {
-        let words = |side: usize, site: Site| Some(tokens(self.variant.unit_at(side, site)?.file, site.statement));
-        let (Some(caller), Some(callee)) = (self.variant.unit_at(NEW, call), self.variant.unit_at(NEW, statement))
+        let words = |side: Side, site: Site| Some(tokens(self.variant.unit_at(side, site)?.file, site.statement));
+        let (Some(caller), Some(callee)) = (self.variant.unit_at(New, call), self.variant.unit_at(New, statement))
         else {
             return false;
         };
@@ -379,9 +379,9 @@ impl<'s> Suspects<'s> {
             old.len() == new.len() && old.iter().zip(new).all(|(old, new)| old == new || is_dummy(new))
         };
         caller.file.text(procedure.parts[0].name.name) == callee.name()
-            && self.variant.counterpart(NEW, callee).is_none()
-            && words(NEW, statement).is_some_and(|new| {
-                self.statements[OLD].keys().filter_map(|&old| words(OLD, old)).any(|old| is_renamed(old, &new))
+            && self.variant.counterpart(New, callee).is_none()
+            && words(New, statement).is_some_and(|new| {
+                self.statements[Old].keys().filter_map(|&old| words(Old, old)).any(|old| is_renamed(old, &new))
             })
     }
 }
@@ -396,14 +396,14 @@ fn tokens(file: &File, id: StatementId) -> Vec<Vec<u8>> {
 fn suspicion(
     variant: &Variant<'_>,
     runs: &[Execution; 2],
-    side: usize,
+    side: Side,
     unit: ProgramUnit<'_>,
     changed: &ChangedStatement,
 ) -> Suspicion {
     let (site, other_file) = (unit.file.site(changed.id), variant.counterpart(side, unit).map(|other| other.file));
     let digests = other_file
         .zip(changed.counterpart)
-        .map(|(file, id)| [runs[side].digests.get(&site), runs[1 - side].digests.get(&file.site(id))]);
+        .map(|(file, id)| [runs[side].digests.get(&site), runs[side.other()].digests.get(&file.site(id))]);
     let is_copy = other_file
         .zip(changed.partner)
         .is_some_and(|(file, id)| file.source_text(id) == unit.file.source_text(changed.id));

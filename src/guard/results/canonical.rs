@@ -19,7 +19,7 @@ use rustc_hash::FxBuildHasher;
 use super::layouts::ChangedLayout;
 use super::meaning::Meanings;
 use super::signature::{Fate, Signature};
-use super::versions::{NEW, OLD, VERSION_NAMES};
+use crate::side::Side::{New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
 use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};
 
@@ -89,7 +89,7 @@ impl<'m> Canonical<'_, 'm> {
     }
 
     pub(super) fn mark(&self, is_needed: bool) -> &'static str {
-        if is_needed { VERSION_NAMES[self.meanings.side] } else { "" }
+        if is_needed { self.meanings.side.name() } else { "" }
     }
 
     /// Returns the mark if a module entity or a component with one of these names has another declaration.
@@ -157,12 +157,12 @@ impl<'m> Canonical<'_, 'm> {
         }
         let callee = pair.programs[*side].procedure(self.file, self.file.names.scope_of(self.id), entity.name())?;
         let other = pair.counterpart(*side, callee, None)?;
-        let units = if *side == OLD { [callee, other] } else { [other, callee] };
+        let units = if *side == Old { [callee, other] } else { [other, callee] };
         let signature = Signature::new(pair, units);
         self.meanings.has_moves.set(true);
         let result =
             entity.symbol().type_.map(|type_| (type_.bytes(), type_.length, self.mark(signature.has_other_result())));
-        Some(with_hash(format!("{}({})", units[OLD].path(), self.actual_arguments(&signature, call)), result))
+        Some(with_hash(format!("{}({})", units[Old].path(), self.actual_arguments(&signature, call)), result))
     }
 
     /// Names each actual argument after its dummy argument, and omits those that make no difference.
@@ -190,11 +190,11 @@ impl<'m> Canonical<'_, 'm> {
                 }
                 Fate::Replaced(pair)
                     if self.is_variable(argument, &pair.identity)
-                        && pair.places[1 - side].lifetime == Some(Lifetime::Global) =>
+                        && pair.places[side.other()].lifetime == Some(Lifetime::Global) =>
                 {
                     continue;
                 }
-                Fate::Paired(old) if side == NEW => old.to_string(),
+                Fate::Paired(old) if side == New => old.to_string(),
                 Fate::Paired(_) => position.to_string(),
                 _ => format!("{}{}", signature.identity(side, dummies[position]), self.mark(true)),
             };
@@ -333,7 +333,7 @@ impl<'m> Canonical<'_, 'm> {
         }
         let location = Location::from_span(&self.file.tree.source.texts, span);
         let is_up_to_date =
-            self.meanings.side == OLD || self.meanings.pair.surroundings.layouts.is_up_to_date(&location);
+            self.meanings.side == Old || self.meanings.pair.surroundings.layouts.is_up_to_date(&location);
         let ordered = axes.iter().filter_map(|axis| texts.get(axis.position).cloned());
         let is_kept = layout.keeps_indices && is_up_to_date && texts.len() == rank;
         if is_kept { ordered.collect() } else { [texts, vec![self.mark(true).to_owned()]].concat() }

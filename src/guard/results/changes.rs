@@ -19,7 +19,8 @@ use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices};
 use super::meaning::Meanings;
 use super::operands::{ChangedOperand, OperandCounts, changed_operands};
 use super::signature::Signature;
-use super::versions::{NEW, OLD, ProgramPair, with_internal_procedures};
+use super::versions::{ProgramPair, with_internal_procedures};
+use crate::side::Side::{self, New, Old};
 
 /// The maximum number of statements that are tested because one moved statement has crossed them.
 const MAX_CROSSED: usize = 4;
@@ -85,11 +86,11 @@ pub(super) struct UnitChanges {
 
 impl UnitChanges {
     pub(super) fn new<'p>(pair: &'p ProgramPair<'p>, units: [ProgramUnit<'p>; 2]) -> Self {
-        let [old, mut new] = [OLD, NEW].map(|side| Meanings::new(units[side], side, pair));
+        let [old, mut new] = [Old, New].map(|side| Meanings::new(units[side], side, pair));
         new.take_labels(&old);
         let meanings = [old, new];
         let diff = StatementDiff::new(&meanings);
-        let ids = [OLD, NEW].map(|side| {
+        let ids = [Old, New].map(|side| {
             let changed = diff.changed_positions(side).map(|(position, _)| diff.ids[side][position]);
             let mut ids = Vec::from_iter(changed.filter_map(|id| responsible_statement(units[side], id)));
             ids.extend(diff.regrouping_headers(&meanings, side));
@@ -97,17 +98,17 @@ impl UnitChanges {
             ids.dedup();
             ids
         });
-        let counts = [OLD, NEW].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
-        let statements = [OLD, NEW]
-            .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[1 - side]]));
+        let counts = [Old, New].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
+        let statements = [Old, New]
+            .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[side.other()]]));
         let signature = Signature::new(pair, units);
         let layouts = || {
-            signature.dummies[NEW].iter().flatten().filter(|&&dummy| pair.surroundings.layouts.of(NEW, dummy).is_some())
+            signature.dummies[New].iter().flatten().filter(|&&dummy| pair.surroundings.layouts.of(New, dummy).is_some())
         };
         // The callee may give such an array its bounds.
         let has_other_arguments =
             signature.is_changed() || layouts().any(|own| own.symbol().is_allocatable || own.symbol().is_pointer);
-        let has_other_name = meanings[OLD].path != meanings[NEW].path;
+        let has_other_name = meanings[Old].path != meanings[New].path;
         UnitChanges {
             statements: statements.map(Arc::from),
             matches: diff.matches,
@@ -116,17 +117,17 @@ impl UnitChanges {
             has_moves: has_other_arguments
                 || has_other_name
                 || layouts().next().is_some()
-                || meanings[NEW].has_moves.get(),
+                || meanings[New].has_moves.get(),
         }
     }
 
     /// Returns the other version of a statement of `side` that has not changed.
-    pub(super) fn twin(&self, side: usize, id: StatementId) -> Option<StatementId> {
+    pub(super) fn twin(&self, side: Side, id: StatementId) -> Option<StatementId> {
         twin(&self.matches, side, id)
     }
 
     /// Returns the changed statements of `side` in a range.
-    pub(super) fn within(&self, side: usize, range: RangeInclusive<StatementId>) -> impl Iterator<Item = StatementId> {
+    pub(super) fn within(&self, side: Side, range: RangeInclusive<StatementId>) -> impl Iterator<Item = StatementId> {
         self.statements[side].iter().map(|own| own.id).filter(move |id| range.contains(id))
     }
 
@@ -148,30 +149,33 @@ struct StatementDiff {
 impl StatementDiff {
     fn new(meanings: &[Meanings<'_>; 2]) -> Self {
         let ids = meanings.each_ref().map(|meanings| control_statements(meanings.unit));
-        let hashes = [OLD, NEW].map(|side| Vec::from_iter(ids[side].iter().map(|&id| meanings[side].statement(id))));
-        let operations = capture_diff_slices(Algorithm::Myers, &hashes[OLD], &hashes[NEW]);
+        let hashes = [Old, New].map(|side| Vec::from_iter(ids[side].iter().map(|&id| meanings[side].statement(id))));
+        let operations = capture_diff_slices(Algorithm::Myers, &hashes[Old], &hashes[New]);
         let changes = operations.iter().filter(|operation| operation.tag() != DiffTag::Equal);
         let hunks = changes.map(|change: &DiffOp| [change.old_range(), change.new_range()]).collect();
         let equal = operations.iter().filter(|operation| operation.tag() == DiffTag::Equal);
         let positions = equal.flat_map(|operation| operation.old_range().zip(operation.new_range()));
-        let matches = positions.map(|(old, new)| [ids[OLD][old], ids[NEW][new]]).collect();
+        let matches = positions.map(|(old, new)| [ids[Old][old], ids[New][new]]).collect();
         StatementDiff { ids, hashes, hunks, matches }
     }
 
-    fn changed_positions(&self, side: usize) -> impl Iterator<Item = (usize, &[Range<usize>; 2])> {
+    fn changed_positions(&self, side: Side) -> impl Iterator<Item = (usize, &[Range<usize>; 2])> {
         self.hunks.iter().flat_map(move |hunk| hunk[side].clone().map(move |position| (position, hunk)))
     }
 
     /// Returns the unchanged conditions of one version that control other statements than in the other: those before
     /// an ELSE that is added or removed, and those of a branch that a statement has left or entered.
-    fn regrouping_headers(&self, meanings: &[Meanings<'_>; 2], side: usize) -> Vec<StatementId> {
+    fn regrouping_headers(&self, meanings: &[Meanings<'_>; 2], side: Side) -> Vec<StatementId> {
         let ([tree, other_tree], mut headers) =
-            ([side, 1 - side].map(|own| &*meanings[own].unit.file.tree), Vec::new());
+            ([side, side.other()].map(|own| &*meanings[own].unit.file.tree), Vec::new());
         for (position, hunk) in self.changed_positions(side) {
             let id = self.ids[side][position];
-            let is_copy = |&other: &usize| self.hashes[1 - side][other] == self.hashes[side][position];
+            let is_copy = |&other: &usize| self.hashes[side.other()][other] == self.hashes[side][position];
             let copies = Vec::from_iter(
-                self.changed_positions(1 - side).map(|own| own.0).filter(is_copy).map(|own| self.ids[1 - side][own]),
+                self.changed_positions(side.other())
+                    .map(|own| own.0)
+                    .filter(is_copy)
+                    .map(|own| self.ids[side.other()][own]),
             );
             if self.counterpart(meanings, side, position, hunk).is_some() {
                 continue;
@@ -202,7 +206,7 @@ impl StatementDiff {
     fn changed_statements(
         &self,
         meanings: &[Meanings<'_>; 2],
-        side: usize,
+        side: Side,
         ids: &[StatementId],
         counts: [&OperandCounts; 2],
     ) -> Vec<ChangedStatement> {
@@ -213,7 +217,7 @@ impl StatementDiff {
             let Some(index) = responsible_statement(unit, id).and_then(|own| ids.binary_search(&own).ok()) else {
                 continue;
             };
-            statements[index].place = Some(self.place(meanings[1 - side].unit, 1 - side, hunk));
+            statements[index].place = Some(self.place(meanings[side.other()].unit, side.other(), hunk));
             if ids[index] == id {
                 statements[index].partner = self.partner(meanings, side, position, hunk);
                 statements[index].counterpart = self.counterpart(meanings, side, position, hunk);
@@ -232,47 +236,49 @@ impl StatementDiff {
     }
 
     /// Returns the hunks of the other version's changed statements that equal the one at a position.
-    fn copies(&self, side: usize, position: usize) -> impl Iterator<Item = &[Range<usize>; 2]> {
-        let is_equal = move |other: usize| self.hashes[1 - side][other] == self.hashes[side][position];
-        self.changed_positions(1 - side).filter_map(move |(other, hunk)| is_equal(other).then_some(hunk))
+    fn copies(&self, side: Side, position: usize) -> impl Iterator<Item = &[Range<usize>; 2]> {
+        let is_equal = move |other: usize| self.hashes[side.other()][other] == self.hashes[side][position];
+        self.changed_positions(side.other()).filter_map(move |(other, hunk)| is_equal(other).then_some(hunk))
     }
 
     /// See [`ChangedStatement::counterpart`].
     fn counterpart(
         &self,
         meanings: &[Meanings<'_>; 2],
-        side: usize,
+        side: Side,
         position: usize,
         hunk: &[Range<usize>; 2],
     ) -> Option<StatementId> {
-        let ids = |side: usize| &self.ids[side][hunk[side].clone()];
-        let frames = |side: usize| ids(side).iter().map(move |&id| meanings[side].frame(id));
-        frames(OLD).eq(frames(NEW)).then(|| ids(1 - side)[position - hunk[side].start])
+        let ids = |side: Side| &self.ids[side][hunk[side].clone()];
+        let frames = |side: Side| ids(side).iter().map(move |&id| meanings[side].frame(id));
+        frames(Old).eq(frames(New)).then(|| ids(side.other())[position - hunk[side].start])
     }
 
     /// See [`ChangedStatement::partner`].
     fn partner(
         &self,
         meanings: &[Meanings<'_>; 2],
-        side: usize,
+        side: Side,
         position: usize,
         hunk: &[Range<usize>; 2],
     ) -> Option<StatementId> {
-        let mut others = self.changed_positions(1 - side).map(|(other, _)| other);
-        let (file, other_file) = (meanings[side].unit.file, meanings[1 - side].unit.file);
-        let closest = || match &self.ids[1 - side][hunk[1 - side].clone()] {
+        let mut others = self.changed_positions(side.other()).map(|(other, _)| other);
+        let (file, other_file) = (meanings[side].unit.file, meanings[side.other()].unit.file);
+        let closest = || match &self.ids[side.other()][hunk[side.other()].clone()] {
             [only] if hunk[side].len() == 1 => Some(*only),
             others => {
                 most_similar((file, self.ids[side][position]), other_file, others.iter().take(MAX_PARTNERS).copied())
             }
         };
-        let mut copy = || others.find(|&other| self.hashes[1 - side][other] == self.hashes[side][position]);
-        self.counterpart(meanings, side, position, hunk).or_else(|| Some(self.ids[1 - side][copy()?])).or_else(closest)
+        let mut copy = || others.find(|&other| self.hashes[side.other()][other] == self.hashes[side][position]);
+        self.counterpart(meanings, side, position, hunk)
+            .or_else(|| Some(self.ids[side.other()][copy()?]))
+            .or_else(closest)
     }
 
     /// Returns the first statement of a hunk in one version. If it has none, returns a CONTINUE at its place, or else
     /// the next statement.
-    fn place(&self, unit: ProgramUnit<'_>, side: usize, hunk: &[Range<usize>; 2]) -> StatementId {
+    fn place(&self, unit: ProgramUnit<'_>, side: Side, hunk: &[Range<usize>; 2]) -> StatementId {
         let (tree, start) = (&unit.file.tree, hunk[side].start);
         let next = self.ids[side]
             .get(start)
@@ -290,7 +296,7 @@ impl StatementDiff {
     }
 
     /// See [`ChangedStatement::crossed`].
-    fn crossed(&self, unit: ProgramUnit<'_>, side: usize, position: usize) -> Vec<StatementId> {
+    fn crossed(&self, unit: ProgramUnit<'_>, side: Side, position: usize) -> Vec<StatementId> {
         let (file, id) = (unit.file, self.ids[side][position]);
         let Some(place) =
             self.copies(side, position).map(|hunk| hunk[side].start).min_by_key(|own| own.abs_diff(position))
@@ -314,8 +320,8 @@ impl StatementDiff {
 }
 
 /// Returns the other version of a statement of `side`, given the pairs of unchanged statements in their order.
-fn twin(matches: &[[StatementId; 2]], side: usize, id: StatementId) -> Option<StatementId> {
-    Some(matches[matches.binary_search_by_key(&id, |ids| ids[side]).ok()?][1 - side])
+fn twin(matches: &[[StatementId; 2]], side: Side, id: StatementId) -> Option<StatementId> {
+    Some(matches[matches.binary_search_by_key(&id, |ids| ids[side]).ok()?][side.other()])
 }
 
 /// Returns whether two statements are in different branches of one construct.

@@ -18,7 +18,8 @@ use super::goal::{Check, Gap, Goal, Lead, Target};
 use super::liveness::Liveness;
 use super::slips::Influences;
 use super::variant::Variant;
-use super::versions::{NEW, with_internal_procedures};
+use super::versions::with_internal_procedures;
+use crate::side::Side::{self, New};
 
 /// The number of nodes before a condition that are searched for inputs that can change it.
 const CONDITION_SEARCH: usize = 200;
@@ -35,21 +36,21 @@ pub(super) struct Coverage {
 
 impl Coverage {
     /// Adds a goal for each changed statement of a unit of `side` that can affect a result.
-    pub(super) fn add_unit(&mut self, variant: &Variant<'_>, side: usize, unit: ProgramUnit<'_>) {
+    pub(super) fn add_unit(&mut self, variant: &Variant<'_>, side: Side, unit: ProgramUnit<'_>) {
         let (file, statements) = (unit.file, variant.changed_statements(side, unit));
         if statements.is_empty() {
             return;
         }
         let (liveness, other_unit) =
             (Liveness::new(&variant.pair.programs[side], unit), variant.counterpart(side, unit));
-        let other = variant.units[1 - side];
+        let other = variant.units[side.other()];
         let other_texts = FxHashSet::from_iter(
             with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
         );
         for statement in statements.iter() {
             let id = statement.id;
             self.probes.statements.insert(file.site(id));
-            let is_added = side == NEW && statement.counterpart.is_none() && statement.crossed.is_empty();
+            let is_added = side == New && statement.counterpart.is_none() && statement.crossed.is_empty();
             if liveness.is_dead(id)
                 || is_added && liveness.is_initialisation(id)
                 || variant.allocates_own_variables(side, unit, id)

@@ -20,7 +20,7 @@ use super::differences::{Difference, changed_argument, subject};
 use super::obstacle::Obstacle;
 use super::runner::Runner;
 use super::shortcuts::MAX_ITERATIONS;
-use super::versions::{NEW, OLD, VERSION_NAMES};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::Lifetime;
 use crate::snapshot::unqualified_name;
 
@@ -58,7 +58,7 @@ pub(super) fn guessed_bounds(array: &str) -> Obstacle {
 
 impl<'c> Critic<'c> {
     pub(super) fn new(runner: &'c Runner<'c>, runs: &'c [Execution; 2]) -> Self {
-        let paired = runs[NEW].calls.iter().filter_map(|call| call.counterpart).collect();
+        let paired = runs[New].calls.iter().filter_map(|call| call.counterpart).collect();
         Critic { runner, runs, paired, words: OnceCell::new() }
     }
 
@@ -80,7 +80,7 @@ impl<'c> Critic<'c> {
         };
         let gets_other_scalar =
             argument.is_some_and(|own| own.element.subscripts.is_empty() && own.value.data.type_().is_floating());
-        let one_side = |side: usize| {
+        let one_side = |side: Side| {
             let Sources { inputs, calls } = &sources[side];
             let callee = calls.iter().find_map(|(_, call)| self.unknown_callee(side, call, gets_other_scalar));
             callee
@@ -89,8 +89,8 @@ impl<'c> Critic<'c> {
         };
         let objection = self
             .renamed_macro()
-            .or_else(|| one_side(NEW))
-            .or_else(|| one_side(OLD))
+            .or_else(|| one_side(New))
+            .or_else(|| one_side(Old))
             .or_else(|| self.missing_kind())
             .or_else(|| self.untyped_values(difference))
             .or_else(|| self.guessed_argument(difference))
@@ -108,7 +108,7 @@ impl<'c> Critic<'c> {
     /// Collects the sources of some values. A value also depends on the branches that were not taken, so
     /// `with_branches` adds the sources of all conditions.
     fn sources(&self, traces: [Trace; 2], with_branches: bool) -> [Sources<'c>; 2] {
-        [OLD, NEW].map(|side| {
+        [Old, New].map(|side| {
             let (run, mut sources) = (&self.runs[side], Sources::default());
             let is_earlier = |own: &Trace| with_branches && (traces[side] == Trace::NONE || *own < traces[side]);
             let conditions =
@@ -129,22 +129,22 @@ impl<'c> Critic<'c> {
     /// Returns the first call among some sources that differs between the runs. Everything that it may change was
     /// invented afresh, so the later differences say nothing more.
     fn first_mismatch(&self, sources: &[Sources<'c>; 2]) -> Option<Difference<'c>> {
-        let mut unpaired = self.runs[OLD].calls.iter().enumerate().filter(|(index, _)| !self.paired.contains(index));
-        let mut new_calls = sources[NEW].calls.iter().map(|&(_, call)| call).filter(|call| call.counterpart.is_none());
+        let mut unpaired = self.runs[Old].calls.iter().enumerate().filter(|(index, _)| !self.paired.contains(index));
+        let mut new_calls = sources[New].calls.iter().map(|&(_, call)| call).filter(|call| call.counterpart.is_none());
         let new = new_calls.find_map(|call| {
             let is_earlier = |own: &&Call| own.name == call.name && own.counterpart.is_none() && own.trace < call.trace;
-            let rank = self.runs[NEW].calls.iter().filter(is_earlier).count();
+            let rank = self.runs[New].calls.iter().filter(is_earlier).count();
             let namesake = unpaired.clone().map(|(_, old)| old).filter(|old| old.name == call.name).nth(rank);
             let is_mismatch = call.side_effects != SideEffects::None
                 || namesake.is_some_and(|old| changed_argument(old, call).is_some());
-            is_mismatch.then_some(Difference::Call(NEW, call, namesake))
+            is_mismatch.then_some(Difference::Call(New, call, namesake))
         });
-        let is_source = |index: usize| sources[OLD].calls.iter().any(|own| own.0 == index);
+        let is_source = |index: usize| sources[Old].calls.iter().any(|own| own.0 == index);
         new.or_else(|| {
             let (_, lost) =
                 unpaired.find(|&(index, call)| call.side_effects != SideEffects::None && is_source(index))?;
-            let namesake = self.runs[NEW].calls.iter().find(|new| new.name == lost.name && new.counterpart.is_none());
-            Some(namesake.map_or(Difference::Call(OLD, lost, None), |new| Difference::Call(NEW, new, Some(lost))))
+            let namesake = self.runs[New].calls.iter().find(|new| new.name == lost.name && new.counterpart.is_none());
+            Some(namesake.map_or(Difference::Call(Old, lost, None), |new| Difference::Call(New, new, Some(lost))))
         })
     }
 
@@ -154,16 +154,16 @@ impl<'c> Critic<'c> {
             let all = variant
                 .units
                 .map(|unit| statement_words(unit.file, running_units(unit).into_iter().flat_map(control_statements)));
-            [[OLD, NEW].map(|side| variant.with_other_names(side, all[side].clone())), variant.changed_words()]
+            [[Old, New].map(|side| variant.with_other_names(side, all[side].clone())), variant.changed_words()]
         })
     }
 
     fn is_one_sided(&self, variable: &str) -> bool {
-        self.runner.environments[NEW].one_sided_words.contains(last_name(variable))
+        self.runner.environments[New].one_sided_words.contains(last_name(variable))
     }
 
     /// Returns a changed statement of `side` that names a variable.
-    fn mention(&self, side: usize, variable: &str) -> Option<Site> {
+    fn mention(&self, side: Side, variable: &str) -> Option<Site> {
         let (variant, file) = (&self.runner.variant, self.runner.variant.units[side].file);
         variant
             .own_changes(side)
@@ -173,14 +173,14 @@ impl<'c> Critic<'c> {
 
     /// Objects to a call that cannot be run, and that the other version does not make.
     /// Skipped code may ignore most elements of an array, but not a scalar that it reads.
-    fn unknown_callee(&self, side: usize, call: &Call, gets_other_scalar: bool) -> Option<Obstacle> {
-        let (name, version) = (&*call.name, VERSION_NAMES[side]);
+    fn unknown_callee(&self, side: Side, call: &Call, gets_other_scalar: bool) -> Option<Obstacle> {
+        let (name, version) = (&*call.name, side.name());
         let is_one_sided = || {
-            !self.words()[0][1 - side].contains(name)
-                && self.runs[1 - side].calls.iter().all(|own| own.name != call.name)
+            !self.words()[0][side.other()].contains(name)
+                && self.runs[side.other()].calls.iter().all(|own| own.name != call.name)
         };
         let is_unpaired =
-            if side == NEW { call.counterpart.is_none() } else { call.kind == CallKind::Skipped && is_one_sided() };
+            if side == New { call.counterpart.is_none() } else { call.kind == CallKind::Skipped && is_one_sided() };
         let obstacle = match call.kind {
             CallKind::Skipped if is_unpaired && !gets_other_scalar => {
                 Obstacle::new(format!("{} gets other values", subject(call)))
@@ -204,8 +204,8 @@ impl<'c> Critic<'c> {
 
     /// Objects to an input that only one version reads and that the program cannot choose freely, or to an unlikely
     /// value of a constant whose declaration is missing.
-    fn unknown_value(&self, side: usize, inputs: &[&Input], is_fault: bool) -> Option<Obstacle> {
-        let (other, version) = (&self.runs[1 - side], VERSION_NAMES[side]);
+    fn unknown_value(&self, side: Side, inputs: &[&Input], is_fault: bool) -> Option<Obstacle> {
+        let (other, version) = (&self.runs[side.other()], side.name());
         let other_variables = OnceCell::new();
         let is_own = |variable: &str| {
             let variables = || FxHashSet::from_iter(other.inputs.iter().map(|input| &*input.element.variable));
@@ -290,18 +290,18 @@ impl<'c> Critic<'c> {
                 || intrinsics::function(word).is_some()
         };
         self.runner.inputs.scenario().reals == Reals::Positive
-            && !self.runner.environments[NEW].one_sided_words.iter().any(is_particular)
+            && !self.runner.environments[New].one_sided_words.iter().any(is_particular)
     }
 
     /// Objects to values from skipped code, if the difference may need particular ones.
-    fn skipped_values(&self, side: usize, calls: &[(usize, &Call)]) -> Option<Obstacle> {
+    fn skipped_values(&self, side: Side, calls: &[(usize, &Call)]) -> Option<Obstacle> {
         let (_, call) = calls.iter().find(|(index, call)| call.kind == CallKind::Skipped && *index != usize::MAX)?;
         let is_general =
             self.is_general() && !self.runs[side].skipped_results.iter().any(|name| self.is_one_sided(name));
         let line = location(self.runner.program(side).file(call.site.file)?, call.site.statement).start.line;
         let reason = format!(
             "the difference may need particular values from line {line} of the {} version, which cannot be run",
-            VERSION_NAMES[side]
+            side.name()
         );
         (!is_general).then(|| Obstacle::new(reason).at(side, call.site))
     }
@@ -310,7 +310,7 @@ impl<'c> Critic<'c> {
     fn renamed_macro(&self) -> Option<Obstacle> {
         let (macros, overrides) = (
             &self.runner.variant.pair.surroundings.exchanged_macros,
-            &self.runner.program(NEW).configuration().overrides,
+            &self.runner.program(New).configuration().overrides,
         );
         overrides.iter().find(|own| macros.iter().any(|names| names.contains(&own.name)))?;
         let [old, new] = macros.each_ref().map(|names| join_with_and(names.iter().take(3).cloned().collect()));
@@ -322,7 +322,7 @@ impl<'c> Critic<'c> {
 
     /// Objects to kinds that the runs had to guess, unless both versions have the same.
     fn missing_kind(&self) -> Option<Obstacle> {
-        let kind = self.runs[OLD].missing_kinds.symmetric_difference(&self.runs[NEW].missing_kinds).next()?;
+        let kind = self.runs[Old].missing_kinds.symmetric_difference(&self.runs[New].missing_kinds).next()?;
         let is_single = self.runner.inputs.scenario().reals == Reals::Signed;
         is_single.then(|| {
             Obstacle::new(format!("only one version uses the kind '{kind}', whose declaration is missing"))
@@ -334,7 +334,7 @@ impl<'c> Critic<'c> {
     fn untyped_values(&self, difference: Difference<'_>) -> Option<Obstacle> {
         let (new, site) = match difference {
             Difference::Call(_, new, Some(old)) => (changed_argument(old, new)?.new?, new.site),
-            Difference::Value(_, new) => (new, self.runs[NEW].traces.step(new.value.trace).site()?),
+            Difference::Value(_, new) => (new, self.runs[New].traces.step(new.value.trace).site()?),
             _ => return None,
         };
         let [old_inputs, new_inputs] = self
@@ -342,37 +342,38 @@ impl<'c> Critic<'c> {
             .map(|own| BTreeSet::from_iter(own.inputs.iter().map(|input| input.element.key)));
         let is_computed = old_inputs == new_inputs && old_inputs.len() > 1 && new.element.origin != Origin::Result;
         (matches!(new.value.data, Data::Token(_)) && is_computed)
-            .then(|| Obstacle::new("an operation on values whose declarations are missing has changed").at(NEW, site))
+            .then(|| Obstacle::new("an operation on values whose declarations are missing has changed").at(New, site))
     }
 
     /// Objects to a call that gets an array with guessed bounds in place of one whose bounds are known, or the reverse.
     fn guessed_argument(&self, difference: Difference<'_>) -> Option<Obstacle> {
         let Difference::Call(_, new, Some(old)) = difference else { return None };
         let sites = [old.site, new.site];
-        let words = [OLD, NEW].map(|side| {
+        let words = [Old, New].map(|side| {
             self.runner
                 .program(side)
                 .file(sites[side].file)
                 .map(|file| statement_words(file, [sites[side].statement]))
                 .unwrap_or_default()
         });
-        let guessed = |side: usize| {
+        let guessed = |side: Side| {
             let mut names = self.runs[side].guessed_bounds.iter().map(|(name, _)| &**name);
-            names.find(|name| words[side].contains(last_name(name)) && !words[1 - side].contains(last_name(name)))
+            names.find(|name| words[side].contains(last_name(name)) && !words[side.other()].contains(last_name(name)))
         };
-        let is_exchange = !words[OLD].is_subset(&words[NEW]) && !words[NEW].is_subset(&words[OLD]);
-        guessed(OLD).xor(guessed(NEW)).filter(|_| is_exchange).map(guessed_bounds)
+        let is_exchange = !words[Old].is_subset(&words[New]) && !words[New].is_subset(&words[Old]);
+        guessed(Old).xor(guessed(New)).filter(|_| is_exchange).map(guessed_bounds)
     }
 
     /// Objects if an array is local in one version, while the other has it in a module and its bounds were guessed.
     fn guessed_work_array(&self) -> Option<Obstacle> {
         let pairs = &self.runner.variant.pair.surroundings.correspondence.variables;
-        let is_local_in = |side: usize, name: &str| {
+        let is_local_in = |side: Side, name: &str| {
             let mut moved = pairs.iter().filter(|own| !own.is_equivalent).map(|own| &own.places);
-            moved.any(|own| own[side].lifetime == Some(Lifetime::Local) && own[1 - side].last().own_name() == name)
+            moved.any(|own| own[side].lifetime == Some(Lifetime::Local) && own[side.other()].last().own_name() == name)
         };
-        let guessed = |side: usize| self.runs[side].guessed_bounds.iter().find(|(name, _)| is_local_in(1 - side, name));
-        guessed(OLD).or_else(|| guessed(NEW)).map(|(name, _)| guessed_bounds(name))
+        let guessed =
+            |side: Side| self.runs[side].guessed_bounds.iter().find(|(name, _)| is_local_in(side.other(), name));
+        guessed(Old).or_else(|| guessed(New)).map(|(name, _)| guessed_bounds(name))
     }
 
     /// Objects if a dummy array has an assumed shape in only one version, and the runs gave it two different shapes.
@@ -415,17 +416,17 @@ impl<'c> Critic<'c> {
     /// Returns whether a dummy array of a callee has a new layout, through which its elements were compared.
     fn has_dummy_layout(&self, call: &Call) -> bool {
         let CallKind::Known((file, id)) = call.kind else { return false };
-        let dummies = self.runner.program(NEW).file(file).map(|file| ProgramUnit { file, id }.dummies());
+        let dummies = self.runner.program(New).file(file).map(|file| ProgramUnit { file, id }.dummies());
         dummies
             .into_iter()
             .flatten()
             .flatten()
-            .any(|dummy| self.runner.variant.pair.surroundings.layouts.of(NEW, dummy).is_some())
+            .any(|dummy| self.runner.variant.pair.surroundings.layouts.of(New, dummy).is_some())
     }
 
     /// Objects if an array has gained a dimension, and the new version does not use its first index at all.
     fn other_slice(&self) -> Option<Obstacle> {
-        let (run, array) = (&self.runs[NEW], self.runs[NEW].sliced_array.as_ref()?);
+        let (run, array) = (&self.runs[New], self.runs[New].sliced_array.as_ref()?);
         let mut elements = run.inputs.iter().map(|own| &own.element).chain(run.outputs.iter().map(|own| &own.element));
         let reason =
             format!("'{array}' has gained a dimension, and its old elements are not those with the first index");
@@ -440,11 +441,11 @@ impl<'c> Critic<'c> {
         let [old, new] = self.sources(difference.traces(), false).map(|own| own.calls);
         let is_shared = |call: &Call| old.iter().any(|own| Some(own.0) == call.counterpart);
         let only_new =
-            new.iter().filter(|(_, call)| call.counterpart.is_some() && !is_shared(call)).map(|own| (NEW, own.1));
+            new.iter().filter(|(_, call)| call.counterpart.is_some() && !is_shared(call)).map(|own| (New, own.1));
         let only_old = old
             .iter()
             .filter(|(index, _)| self.paired.contains(index) && new.iter().all(|own| own.1.counterpart != Some(*index)))
-            .map(|own| (OLD, own.1));
+            .map(|own| (Old, own.1));
         let (side, call) = only_new
             .chain(only_old)
             .find(|(_, call)| call.kind == CallKind::Missing && call.side_effects != SideEffects::None)?;
@@ -459,7 +460,7 @@ impl<'c> Critic<'c> {
     /// Objects to a run that went on after a conditional call of a procedure that is named like an error handler.
     fn fatal_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
         let traces = difference.traces();
-        let side = if traces[NEW] == Trace::NONE { OLD } else { NEW };
+        let side = if traces[New] == Trace::NONE { Old } else { New };
         let (graph, goals) = (&self.runs[side].traces, &self.runner.coverage[side].goals);
         let is_changed = |own: &Trace| graph.step(*own).site().is_some_and(|site| goals.contains_key(&site));
         let first_change = graph.slice([traces[side]]).into_iter().find(is_changed).unwrap_or(traces[side]);
@@ -474,7 +475,7 @@ impl<'c> Critic<'c> {
             matches!(call.kind, CallKind::Known(_) | CallKind::Missing)
                 && call.side_effects == SideEffects::Ordered
                 && call.trace < first_change
-                && (if side == NEW { call.counterpart.is_some() } else { self.paired.contains(index) })
+                && (if side == New { call.counterpart.is_some() } else { self.paired.contains(index) })
                 && is_named_like_stop(&call.name)
                 && is_conditional(call.site)
         };
@@ -492,7 +493,7 @@ impl<'c> Critic<'c> {
     fn shortened_loop(&self) -> Option<Obstacle> {
         let variant = &self.runner.variant;
         let mut places = BTreeSet::new();
-        for side in [OLD, NEW] {
+        for side in [Old, New] {
             let header = self.runs[side].shortened_loop?;
             let unit = variant.unit_at(side, header)?;
             places.extend(
@@ -511,7 +512,7 @@ impl<'c> Critic<'c> {
     /// Objects to inputs for which only the old version would compute NaN.
     fn invalid_argument(&self) -> Option<Obstacle> {
         let reason = "the versions differ only if the old one calls a function such as SQRT outside its domain";
-        (!self.runs[OLD].mirrored.is_subset(&self.runs[NEW].mirrored) && !self.is_general()).then(|| {
+        (!self.runs[Old].mirrored.is_subset(&self.runs[New].mirrored) && !self.is_general()).then(|| {
             Obstacle::new(reason).with_help("state the ranges of the inputs under `[guard] assume` in camfort.toml")
         })
     }

@@ -13,6 +13,7 @@ use super::canonical::Canonical;
 use super::layouts::ChangedLayout;
 use super::meaning::Meanings;
 use super::versions::{ProgramPair, is_procedure, units};
+use crate::side::Side;
 
 /// The depth to which the names in a declaration are followed.
 const MAX_DECLARATION_DEPTH: usize = 5;
@@ -196,7 +197,7 @@ pub(super) fn declaration_of(declaration: &TypeDeclaration, entity: &camfort_syn
 
 /// Returns a hash of the declaration of each variable, constant and component in the modules of a file of `side`, by
 /// its qualified name. It omits the bounds of an array whose layout has changed in a known way.
-pub(super) fn module_declarations<'m>(pair: &'m ProgramPair<'m>, side: usize, file: &'m File) -> Vec<(String, u64)> {
+pub(super) fn module_declarations<'m>(pair: &'m ProgramPair<'m>, side: Side, file: &'m File) -> Vec<(String, u64)> {
     let mut hashes = Vec::new();
     for module in units(file).filter(|&unit| !is_procedure(unit)) {
         let meanings = Meanings::new(module, side, pair);

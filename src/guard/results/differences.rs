@@ -10,7 +10,7 @@ use camfort_interpreter::{Execution, Halt, HaltKind};
 use rustc_hash::FxHashSet;
 
 use super::obstacle::Obstacle;
-use super::versions::{NEW, OLD};
+use crate::side::Side::{self, New, Old};
 
 /// The maximum number of differences of each kind that are taken from one run.
 const MAX_DIFFERENCES: usize = 4;
@@ -23,9 +23,9 @@ pub(super) enum Difference<'e> {
     /// The values of an element agree only in exact arithmetic.
     Rounding(&'e Output, &'e Output),
     /// Only one run assigns an element: the side, and the element.
-    Assigned(usize, &'e Output),
+    Assigned(Side, &'e Output),
     /// A call of one side has no counterpart. The other side's unpaired call of the same procedure may follow.
-    Call(usize, &'e Call, Option<&'e Call>),
+    Call(Side, &'e Call, Option<&'e Call>),
     /// A statement of the new version prints or reads before one that it used to follow.
     Order(&'e Call),
     /// Only the new version has a fault: its statement, a clause that describes it, and its origin.
@@ -35,7 +35,7 @@ pub(super) enum Difference<'e> {
 impl Difference<'_> {
     /// Returns the origin of the difference in each run.
     pub(super) fn traces(&self) -> [Trace; 2] {
-        let on = |side: usize, trace: Trace| [OLD, NEW].map(|own| if own == side { trace } else { Trace::NONE });
+        let on = |side: Side, trace: Trace| [Old, New].map(|own| if own == side { trace } else { Trace::NONE });
         match *self {
             Difference::Value(old, new) | Difference::Rounding(old, new) => [old.value.trace, new.value.trace],
             Difference::Assigned(side, output) => on(side, output.value.trace),
@@ -46,8 +46,8 @@ impl Difference<'_> {
                 _ => [old.trace, new.trace],
             },
             Difference::Call(side, call, None) => on(side, call.trace),
-            Difference::Order(call) => on(NEW, call.trace),
-            Difference::Fault(.., trace) => on(NEW, trace),
+            Difference::Order(call) => on(New, call.trace),
+            Difference::Fault(.., trace) => on(New, trace),
         }
     }
 }
@@ -112,21 +112,21 @@ pub(super) fn have_other_scalars(runs: [&Execution; 2]) -> bool {
     };
     let mut comparison = RunComparison::default();
     comparison.compare_calls(runs);
-    comparison.has_exact_difference() || OutputPair::all(&runs[OLD].outputs, &runs[NEW].outputs).iter().any(differs)
+    comparison.has_exact_difference() || OutputPair::all(&runs[Old].outputs, &runs[New].outputs).iter().any(differs)
 }
 
 /// Compares two runs.
 pub(super) fn compare_runs(runs: [&Execution; 2]) -> RunComparison<'_> {
     let mut comparison = RunComparison::default();
     comparison.compare_calls(runs);
-    for (name, length, hash) in &runs[NEW].tables {
-        if runs[OLD].tables.iter().any(|old| (&old.0, &old.1) == (name, length) && old.2 != *hash) {
+    for (name, length, hash) in &runs[New].tables {
+        if runs[Old].tables.iter().any(|old| (&old.0, &old.1) == (name, length) && old.2 != *hash) {
             comparison.doubt = Some(Obstacle::new(format!(
                 "the array '{name}' has other initial values, but no run showed their effect"
             )));
         }
     }
-    if runs[OLD].full_lengths != runs[NEW].full_lengths {
+    if runs[Old].full_lengths != runs[New].full_lengths {
         comparison.doubt = Some(Obstacle::new("a loop that is too long to run has another number of iterations"));
     }
     // The variables do not matter once the program has stopped.
@@ -143,15 +143,15 @@ impl<'e> RunComparison<'e> {
     }
 
     fn compare_outputs(&mut self, runs: [&'e Execution; 2]) {
-        let is_foreign = |side: usize, output: &Output| {
-            output.element.unshared.is_some_and(|key| !runs[1 - side].unshared.contains(&key))
+        let is_foreign = |side: Side, output: &Output| {
+            output.element.unshared.is_some_and(|key| !runs[side.other()].unshared.contains(&key))
         };
         let mut foreign = [None, None];
         let mut seen = FxHashSet::default();
-        for pair in OutputPair::all(&runs[OLD].outputs, &runs[NEW].outputs) {
+        for pair in OutputPair::all(&runs[Old].outputs, &runs[New].outputs) {
             let (side, output) = match (pair.old, pair.new) {
-                (_, Some(new)) => (NEW, new),
-                (Some(old), None) => (OLD, old),
+                (_, Some(new)) => (New, new),
+                (Some(old), None) => (Old, old),
                 (None, None) => continue,
             };
             if is_foreign(side, output) {
@@ -211,12 +211,12 @@ impl<'e> RunComparison<'e> {
             let Some(index) = call.counterpart else {
                 let namesake =
                     unpaired.iter().position(|old| old.name == call.name).map(|position| unpaired.remove(position));
-                self.roots[OLD].others.extend(namesake.map(|old| old.trace));
-                self.roots[NEW].others.push(call.trace);
-                differences.push(Difference::Call(NEW, call, namesake));
+                self.roots[Old].others.extend(namesake.map(|old| old.trace));
+                self.roots[New].others.push(call.trace);
+                differences.push(Difference::Call(New, call, namesake));
                 continue;
             };
-            let old = &runs[OLD].calls[index];
+            let old = &runs[Old].calls[index];
             for pair in OutputPair::all(&old.arguments, &call.arguments) {
                 self.add_roots(pair);
                 if let (Agreement::Rounding, Some(old), Some(new)) = (pair.agreement(), pair.old, pair.new)
@@ -225,19 +225,19 @@ impl<'e> RunComparison<'e> {
                     differences.push(Difference::Rounding(old, new));
                 }
             }
-            self.roots[OLD].others.push(old.trace);
-            self.roots[NEW].others.push(call.trace);
+            self.roots[Old].others.push(old.trace);
+            self.roots[New].others.push(call.trace);
             if call.kind == CallKind::Transfer && latest_transfer.replace(index) > Some(index) {
                 differences.push(Difference::Order(call));
             }
             if call.side_effects == SideEffects::Ordered
                 && let Some(previous) = latest_call.replace(index).filter(|&previous| previous > index)
             {
-                let (later, earlier) = (subject(call), subject(&runs[OLD].calls[previous]));
+                let (later, earlier) = (subject(call), subject(&runs[Old].calls[previous]));
                 let reason = format!("{later} now runs after {earlier}, and both may have side effects");
                 let help = "restore the order; or check that neither call depends on the other, and then accept this \
                             with `! camfort: allow(G015)`";
-                self.doubt = Some(Obstacle::new(reason).with_help(help).about(&call.name).at(NEW, call.site));
+                self.doubt = Some(Obstacle::new(reason).with_help(help).about(&call.name).at(New, call.site));
             }
             let differs = |(key, (_, hash)): &(&u64, &(Rc<str>, u64))| {
                 [old, call].iter().any(|own| own.context.get(key).is_none_or(|own| own.1 != *hash))
@@ -247,10 +247,10 @@ impl<'e> RunComparison<'e> {
                 let help = format!(
                     "check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`"
                 );
-                self.doubt = Some(Obstacle::new(reason).with_help(help).about(name).at(NEW, call.site));
+                self.doubt = Some(Obstacle::new(reason).with_help(help).about(name).at(New, call.site));
             }
         }
-        differences.extend(unpaired.into_iter().map(|call| Difference::Call(OLD, call, None)));
+        differences.extend(unpaired.into_iter().map(|call| Difference::Call(Old, call, None)));
         let mut sites = FxHashSet::default();
         differences.retain(|difference| match difference {
             Difference::Call(side, call, _) => sites.insert((*side, call.site)),

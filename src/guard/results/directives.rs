@@ -13,7 +13,7 @@ use camfort_syntax::StatementId;
 use camfort_syntax::directives::{Clause, DirectiveId, DirectiveLeaf, Directives, ParsedDirective};
 
 use super::obstacle::Obstacle;
-use super::versions::{NEW, OLD};
+use crate::side::Side::{New, Old};
 
 /// The directives that order threads, or keep all but one from running a block.
 const SYNCHRONISING_DIRECTIVES: &[&str] = &[
@@ -167,9 +167,9 @@ pub(super) fn removed_safeguard(
         let [old, new] = code.each_ref().map(|code| code.safeguards.get(safeguard).copied().unwrap_or(0));
         new < old
     };
-    let candidates = procedure[OLD].safeguards.keys().chain(procedure[NEW].safeguards.keys());
+    let candidates = procedure[Old].safeguards.keys().chain(procedure[New].safeguards.keys());
     // The rules for races see across a NOWAIT, and serial code had no wait to lose.
-    let is_first_nowait = |own: &Safeguard| *own == Safeguard::ImpliedWait("nowait") && procedure[OLD].texts.is_empty();
+    let is_first_nowait = |own: &Safeguard| *own == Safeguard::ImpliedWait("nowait") && procedure[Old].texts.is_empty();
     let lost = Vec::from_iter(candidates.filter(|own| is_lost(procedure, own) && !is_first_nowait(own)));
     let whole_change = (!lost.is_empty()).then(whole_change)?;
     let safeguard = lost.into_iter().find(|safeguard| is_lost(&whole_change, safeguard))?;
@@ -181,11 +181,11 @@ pub(super) fn removed_safeguard(
         Safeguard::SharedLoop => "a loop is no longer divided among the threads of a caller".to_owned(),
         Safeguard::ImpliedWait(clause) => format!("a new {} clause removes a wait", clause.to_uppercase()),
     };
-    let side = if let Safeguard::ImpliedWait(_) = safeguard { NEW } else { OLD };
+    let side = if let Safeguard::ImpliedWait(_) = safeguard { New } else { Old };
     let location = procedure[side].locations.get(safeguard);
     let old_line =
-        location.filter(|_| side == OLD).map(|own| format!(" (see line {} of the old version)", own.start.line));
+        location.filter(|_| side == Old).map(|own| format!(" (see line {} of the old version)", own.start.line));
     let obstacle = Obstacle::new(format!("{change}{}, which a serial run cannot test", old_line.unwrap_or_default()));
     let help = "compare the results of a parallel build, and then accept this with `! camfort: allow(G015)`";
-    Some(obstacle.marking(location.filter(|_| side == NEW).cloned()).with_help(help))
+    Some(obstacle.marking(location.filter(|_| side == New).cloned()).with_help(help))
 }

@@ -15,7 +15,7 @@ use super::changes::{called_names, callees_at};
 use super::moves::Moves;
 use super::shortcuts::Shortcuts;
 use super::variant::Variant;
-use super::versions::{NEW, OLD};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::unqualified_name;
 
 /// The maximum number of executable statements in an unchanged callee that is inlined.
@@ -37,7 +37,7 @@ pub(super) enum Inlining {
 /// The environment of one version of a procedure.
 pub(super) struct OtherVersion<'p> {
     variant: Variant<'p>,
-    side: usize,
+    side: Side,
     /// The names that only one version calls, and the subroutines that one calls more often than the other.
     one_sided_callees: FxHashSet<String>,
     recounted_callees: FxHashSet<String>,
@@ -58,10 +58,10 @@ pub(super) struct OtherVersion<'p> {
 }
 
 impl<'p> OtherVersion<'p> {
-    pub(super) fn new(variant: Variant<'p>, side: usize) -> Self {
+    pub(super) fn new(variant: Variant<'p>, side: Side) -> Self {
         let [old_words, new_words] = variant.changed_words();
         let mut surplus: FxHashMap<String, i64> = FxHashMap::default();
-        for (side, sign) in [(OLD, -1), (NEW, 1)] {
+        for (side, sign) in [(Old, -1), (New, 1)] {
             let file = variant.units[side].file;
             let is_call = |&id: &StatementId| {
                 matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Call { .. })
@@ -70,14 +70,14 @@ impl<'p> OtherVersion<'p> {
             let names = names.flat_map(|name| variant.with_other_names(side, FxHashSet::from_iter([name.to_owned()])));
             names.for_each(|name| *surplus.entry(name).or_default() += sign);
         }
-        let [old_callees, new_callees] = [OLD, NEW].map(|side| {
+        let [old_callees, new_callees] = [Old, New].map(|side| {
             variant.with_other_names(side, called_names(variant.units[side]).into_iter().map(str::to_owned).collect())
         });
-        let (signature, file) = (variant.signature(), variant.units[NEW].file);
+        let (signature, file) = (variant.signature(), variant.units[New].file);
         let arrays = Vec::from_iter(variant.pair.surroundings.layouts.names().map(unqualified_name));
         let has_layout =
             |&id: &StatementId| arrays.iter().any(|name| contains_word(file.source_text(id), name.as_bytes()));
-        let layout_callees = variant.own_changes(NEW).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
+        let layout_callees = variant.own_changes(New).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
         OtherVersion {
             variant,
             side,
@@ -110,7 +110,7 @@ impl<'p> OtherVersion<'p> {
         };
         let is_message = !callee.dummies().is_empty() && callee.dummies().iter().flatten().all(is_text);
         let is_unconfirmed = |paths: &FxHashSet<String>| {
-            let new = if self.side == NEW { Some(callee) } else { self.variant.counterpart(OLD, callee) };
+            let new = if self.side == New { Some(callee) } else { self.variant.counterpart(Old, callee) };
             new.is_some_and(|own| paths.contains(&own.path()))
         };
         let unconfirmed = self.variant.pair.surroundings.unconfirmed_arguments.get();
@@ -147,7 +147,7 @@ impl<'p> OtherVersion<'p> {
             .flat_map(|&id| callees_at(unit.file, id))
             .filter_map(|name| self.variant.pair.programs[side].procedure(unit.file, unit.scope(), name));
         Some(
-            changes.within(side, statements.clone()).chain(changes.within(1 - side, others)).next().is_none()
+            changes.within(side, statements.clone()).chain(changes.within(side.other(), others)).next().is_none()
                 && callees.all(|callee| matches!(self.inlining(callee), Inlining::Optional | Inlining::Never)),
         )
     }
@@ -204,7 +204,7 @@ impl Environment for OtherVersion<'_> {
         let has_layout = self.layout(component.owner.file, &name).is_some();
         let look_up = || {
             let (program, unit) = (
-                &self.variant.pair.programs[1 - self.side],
+                &self.variant.pair.programs[self.side.other()],
                 self.variant.counterpart(self.side, component.owner.owner()),
             );
             let types = unit
@@ -226,7 +226,7 @@ impl Environment for OtherVersion<'_> {
     }
 
     fn other_program(&self) -> &Program<'_> {
-        &self.variant.pair.programs[1 - self.side]
+        &self.variant.pair.programs[self.side.other()]
     }
 
     fn dummy_role(&self, position: usize) -> Option<&DummyRole<'_>> {
@@ -242,13 +242,13 @@ impl Environment for OtherVersion<'_> {
     }
 
     fn shared_name(&self, procedure: ProgramUnit<'_>) -> String {
-        let has_moved = self.side == OLD && self.variant.pair.surroundings.moved_procedures.contains(procedure.name());
-        let new = has_moved.then(|| self.variant.counterpart(OLD, procedure)).flatten();
+        let has_moved = self.side == Old && self.variant.pair.surroundings.moved_procedures.contains(procedure.name());
+        let new = has_moved.then(|| self.variant.counterpart(Old, procedure)).flatten();
         new.map_or(procedure.name(), ProgramUnit::name).to_owned()
     }
 
     fn old_site(&self, statement: Site) -> Site {
-        let old = (self.side == NEW).then(|| self.variant.twin(NEW, statement)).flatten();
+        let old = (self.side == New).then(|| self.variant.twin(New, statement)).flatten();
         old.map_or(statement, |(unit, id)| unit.file.site(id))
     }
 

@@ -9,7 +9,7 @@ use super::changes::location;
 use super::goal::{Gap, Goal};
 use super::obstacle::Obstacle;
 use super::runner::Runner;
-use super::versions::{NEW, VERSION_NAMES};
+use crate::side::Side::{self, New};
 
 /// Returns the advice for a gap that other inputs may close. `case` is a clause.
 fn other_inputs(case: &str) -> String {
@@ -20,7 +20,7 @@ fn other_inputs(case: &str) -> String {
 }
 
 /// Returns the obstacle for a gap of a statement of `side`.
-pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap: Gap) -> Obstacle {
+pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap: Gap) -> Obstacle {
     let file = runner.program(side).file(site.file).unwrap_or(runner.variant.units[side].file);
     let goal = runner.coverage[side].goals.get(&site);
     let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
@@ -33,7 +33,7 @@ pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (usize, Site), gap
         Gap::NeverRan => {
             match goal.and_then(|goal| goal.lead.as_ref()).filter(|lead| lead.obstacle != site.statement) {
                 Some(lead)
-                    if side == NEW
+                    if side == New
                         && let Some(name) = optional_argument(lead.obstacle) =>
                 {
                     let reason =
@@ -81,7 +81,7 @@ pub(super) fn newly_optional_argument<'p>([old, new]: [ProgramUnit<'p>; 2], id: 
 }
 
 /// Explains why a slip in a statement, or in a quoted operand of it, would not have shown.
-fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, operand: Option<String>) -> Obstacle {
+fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, operand: Option<String>) -> Obstacle {
     let slip = match &operand {
         Some(operand) => format!("a wrong value in place of {operand}"),
         None => "leaving out a changed statement".to_owned(),
@@ -89,7 +89,7 @@ fn no_influence((file, side, site): (&File, usize, Site), goal: Option<&Goal>, o
     let reason = format!("{slip} changed no output in any run, so a slip there would not have shown");
     if let Some(&reader) = goal.and_then(|goal| goal.untested_readers.iter().find(|&&reader| reader != site.statement))
     {
-        let (text, line, version) = (excerpt(file, reader), location(file, reader).start.line, VERSION_NAMES[side]);
+        let (text, line, version) = (excerpt(file, reader), location(file, reader).start.line, side.name());
         let value =
             operand.map_or("the value of a changed statement".to_owned(), |operand| format!("the value of {operand}"));
         let reason =

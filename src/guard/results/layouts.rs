@@ -7,10 +7,10 @@ use camfort_interpreter::program::{Entity, File};
 use camfort_interpreter::{Axis, Layout};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::versions::{NEW, OLD};
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::without_file;
 use crate::layout::array_report::{ArrayReport, UseClass};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero};
 
 /// An array whose old elements all have known places in its new layout.
@@ -27,12 +27,12 @@ pub(super) struct ChangedLayout {
 
 impl ChangedLayout {
     /// Returns how one version's elements correspond to the other's.
-    pub(super) fn layout(&self, side: usize) -> Layout {
+    pub(super) fn layout(&self, side: Side) -> Layout {
         let axis = |old: usize| {
             let new = self.change.new_dimension(old)?;
             let bounds = &self.change.bounds[new];
-            let margins = bounds.constant_growth().filter(|_| side == NEW).unwrap_or_default().map(|own| own.max(0));
-            Some(Axis { position: if side == OLD { old } else { new }, is_shifted: !is_zero(&bounds.shift), margins })
+            let margins = bounds.constant_growth().filter(|_| side == New).unwrap_or_default().map(|own| own.max(0));
+            Some(Axis { position: if side == Old { old } else { new }, is_shifted: !is_zero(&bounds.shift), margins })
         };
         Layout { axes: (0..self.change.old_rank).filter_map(axis).collect() }
     }
@@ -59,7 +59,7 @@ impl Layouts {
                 continue;
             }
             let keeps_indices = only_grows && !change.shifts_indices() && report.has_one_slice && !report.has_table;
-            for (side, declaration) in [&report.old_declaration, &report.new_declaration].into_iter().enumerate() {
+            for (side, declaration) in [(Old, &report.old_declaration), (New, &report.new_declaration)] {
                 let (name, file) = without_file(declaration.as_ref().map_or(&report.array, |own| &own.array));
                 let layout = ChangedLayout {
                     change: change.clone(),
@@ -76,14 +76,14 @@ impl Layouts {
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.arrays[NEW].is_empty()
+        self.arrays[New].is_empty()
     }
 
     /// Returns the layout of an array of one version, given its qualified name. `file` returns the file that declares
     /// it, if that is known.
     pub(super) fn get<'f>(
         &self,
-        side: usize,
+        side: Side,
         array: &str,
         file: impl Fn() -> Option<&'f File>,
     ) -> Option<&ChangedLayout> {
@@ -92,13 +92,13 @@ impl Layouts {
     }
 
     /// Returns the layout of a variable of one version.
-    pub(super) fn of(&self, side: usize, array: Entity<'_>) -> Option<&ChangedLayout> {
+    pub(super) fn of(&self, side: Side, array: Entity<'_>) -> Option<&ChangedLayout> {
         self.get(side, &array.qualified_name(), || Some(array.file))
     }
 
     /// Returns the qualified names of the arrays in the new version.
     pub(super) fn names(&self) -> impl Iterator<Item = &str> {
-        self.arrays[NEW].keys().map(String::as_str)
+        self.arrays[New].keys().map(String::as_str)
     }
 
     /// Returns whether the use at a location of the new version is up to date.

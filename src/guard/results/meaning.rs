@@ -16,12 +16,13 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet, FxHasher};
 
 use super::canonical::Canonical;
 use super::versions::ProgramPair;
+use crate::side::Side;
 
 /// The meanings of the statements of one version of a unit.
 pub(super) struct Meanings<'m> {
     pub(super) unit: ProgramUnit<'m>,
     pub(super) path: String,
-    pub(super) side: usize,
+    pub(super) side: Side,
     pub(super) pair: &'m ProgramPair<'m>,
     /// The unit's FORMAT statements with their labels.
     formats: Vec<(Option<u32>, &'m str)>,
@@ -38,7 +39,7 @@ pub(super) struct Meanings<'m> {
 }
 
 impl<'m> Meanings<'m> {
-    pub(super) fn new(unit: ProgramUnit<'m>, side: usize, pair: &'m ProgramPair<'m>) -> Self {
+    pub(super) fn new(unit: ProgramUnit<'m>, side: Side, pair: &'m ProgramPair<'m>) -> Self {
         let (file, tree) = (unit.file, &unit.file.tree);
         let formats = Vec::from_iter(unit.statements().iter().filter_map(|&id| match tree.statements[id].kind {
             StatementKind::Format(text) => Some((tree.statements[id].label, file.text(text))),

@@ -62,11 +62,12 @@ use rustc_hash::FxHashSet;
 
 use self::procedures::ChangedProcedure;
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
-use self::versions::{NEW, OLD, ProgramPair, Surroundings};
+use self::versions::{ProgramPair, Surroundings};
 #[cfg(feature = "schema")]
 pub(crate) use self::witness::DifferenceRecord;
 use crate::compare::ProgramComparison;
 use crate::record::words::{WordCache, WordScanner};
+use crate::side::Side::{New, Old};
 
 /// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
 const EDITED_STEPS: u64 = 50_000_000;
@@ -86,7 +87,7 @@ pub enum ResultProgress {
 
 /// Returns the old and the new project. `other_files` are the files of each that only supply modules and callees.
 pub fn index_versions(driver: &Driver, versions: &Versions, other_files: &[Vec<PathBuf>; 2]) -> [Project; 2] {
-    [(&versions.old, OLD), (&versions.new, NEW)].map(|(program, side)| {
+    [(&versions.old, Old), (&versions.new, New)].map(|(program, side)| {
         let (paths, others) = (program.paths(), || other_files[side].clone());
         driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
     })
@@ -118,14 +119,14 @@ impl ResultComparer<'_> {
     /// If no inputs of some procedure satisfy the assumptions.
     pub fn compare(&self, progress: &mut dyn FnMut(ResultProgress)) -> anyhow::Result<Vec<ProcedureResult>> {
         let edited_files = versions::edited_files(self.driver, self.versions, self.word_cache);
-        if edited_files[NEW].is_empty() {
+        if edited_files[New].is_empty() {
             return Ok(Vec::new());
         }
         let projects = (self.projects)();
         let primary = projects.each_ref().map(Program::new);
         let surroundings =
             self.driver.install(|| Surroundings::new(self.versions, &primary, &edited_files, self.comparison));
-        let files = self.affected_files(&edited_files[NEW], &surroundings);
+        let files = self.affected_files(&edited_files[New], &surroundings);
 
         let runs_unchanged = self.runs_unchanged;
         let configurations = self.driver.map(&files, |file| {
@@ -134,8 +135,8 @@ impl ResultComparer<'_> {
         let mut pairs: Vec<ProgramPair<'_>> = Vec::new();
         let mut further_programs = Vec::new();
         for wanted in configurations.iter().flatten() {
-            if !further_programs.iter().any(|known: &[Program<'_>; 2]| known[NEW].configuration() == &wanted[NEW]) {
-                further_programs.push([OLD, NEW].map(|side| primary[side].in_configuration(wanted[side].clone())));
+            if !further_programs.iter().any(|known: &[Program<'_>; 2]| known[New].configuration() == &wanted[New]) {
+                further_programs.push([Old, New].map(|side| primary[side].in_configuration(wanted[side].clone())));
             }
         }
         pairs.extend(
@@ -143,7 +144,7 @@ impl ResultComparer<'_> {
         );
         let work = Vec::from_iter(files.iter().zip(&configurations).map(|(file, wanted)| {
             let is_wanted =
-                |pair: &&ProgramPair<'_>| wanted.iter().any(|own| pair.programs[NEW].configuration() == &own[NEW]);
+                |pair: &&ProgramPair<'_>| wanted.iter().any(|own| pair.programs[New].configuration() == &own[New]);
             (*file, Vec::from_iter(pairs[..1].iter().chain(pairs[1..].iter().filter(is_wanted))))
         }));
         let procedures: Vec<ChangedProcedure<'_>> = self

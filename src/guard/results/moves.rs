@@ -6,8 +6,9 @@ use camfort_interpreter::{Holder, Move, initial_values};
 use rustc_hash::FxHashMap;
 
 use super::signature::Signature;
-use super::versions::{NEW, OLD, units};
+use super::versions::units;
 use crate::align::correspondence::{Correspondence, Place, VariablePair};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Lifetime, Step, text_of};
 
 /// Withdraws the pairs whose initial values differ. `files` are the edited files of each version.
@@ -22,13 +23,13 @@ pub(super) fn check_initial_values(
     if !correspondence.variables.iter().any(is_checked) {
         return;
     }
-    let holders = [OLD, NEW].map(|side| holders(&programs[side], &files[side]));
+    let holders = [Old, New].map(|side| holders(&programs[side], &files[side]));
     for position in 0..correspondence.variables.len() {
         let pair = &correspondence.variables[position];
         if !is_checked(pair) {
             continue;
         }
-        let [old, new] = [OLD, NEW].map(|side| {
+        let [old, new] = [Old, New].map(|side| {
             let place = &pair.places[side];
             let components =
                 Vec::from_iter(place.steps[usize::from(place.lifetime.is_some())..].iter().map(Step::own_name));
@@ -76,7 +77,7 @@ impl Moves {
     pub(super) fn new(
         correspondence: &Correspondence,
         signature: &Signature<'_>,
-        side: usize,
+        side: Side,
         unit: ProgramUnit<'_>,
     ) -> Self {
         let mut moves = Moves::default();
@@ -86,13 +87,13 @@ impl Moves {
                 && pair.scope.is_none()
                 && pair.places.iter().all(|own| own.steps.len() == 1);
             let is_passed =
-                [OLD, NEW].into_iter().any(|own| has(Lifetime::Dummy)[own] && signature.variable(own, pair).is_some());
+                [Old, New].into_iter().any(|own| has(Lifetime::Dummy)[own] && signature.variable(own, pair).is_some());
             // The variables of a main program are not inputs, and so the other version's are not shared.
             if is_paired_argument || is_passed || has(Lifetime::Main).contains(&true) {
                 continue;
             }
             let (own, other, identity) =
-                (&pair.places[side].steps, &pair.places[1 - side].steps, hash_text(&pair.identity));
+                (&pair.places[side].steps, &pair.places[side.other()].steps, hash_text(&pair.identity));
             let found = moves.moves.entry(path.to_owned()).or_default();
             found.identity = Some(identity);
             found.is_input = has(Lifetime::Saved) != [true; 2];

@@ -12,9 +12,9 @@ use super::blame::{Edit, excerpt};
 use super::changes::location;
 use super::credibility::last_name;
 use super::variant::Variant;
-use super::versions::NEW;
 use super::witness::{heading, spelling};
 use crate::rules;
+use crate::side::Side::{self, New};
 
 /// The advice if nothing that the user could supply would let the runs decide.
 const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";
@@ -31,7 +31,7 @@ pub(super) struct Obstacle {
     /// The step that would decide the comparison, in the imperative.
     pub(super) help: Option<String>,
     /// The version and the statement that it concerns.
-    pub(super) place: Option<(usize, Site)>,
+    pub(super) place: Option<(Side, Site)>,
     /// The difference that would be an error, if it were credible.
     pub(super) difference: Option<Box<Finding>>,
     /// The code to mark in the new version, if that is not a statement.
@@ -56,7 +56,7 @@ impl Obstacle {
         }
     }
 
-    pub(super) fn at(self, side: usize, site: Site) -> Self {
+    pub(super) fn at(self, side: Side, site: Site) -> Self {
         Obstacle { place: Some((side, site)), ..self }
     }
 
@@ -95,7 +95,7 @@ impl Obstacle {
     pub(super) fn report(self, variant: &Variant<'_>) -> (String, Finding) {
         let Obstacle { mut reason, mut help, place, difference, location: own_location, name, is_shortage } = self;
         let (unit, file) =
-            (variant.units[NEW], place.and_then(|(side, site)| variant.pair.programs[side].file(site.file)));
+            (variant.units[New], place.and_then(|(side, site)| variant.pair.programs[side].file(site.file)));
         let modules =
             place.zip(file).map(|((_, site), file)| missing_modules(file, site.statement)).unwrap_or_default();
         if !modules.is_empty() && !is_shortage {
@@ -115,7 +115,7 @@ impl Obstacle {
                 edit.mark(&mut finding, UNTESTED);
                 return (reason, finding);
             }
-            Some(((NEW, site), file)) => finding.location = location(file, site.statement),
+            Some(((New, site), file)) => finding.location = location(file, site.statement),
             Some(((side, site), file)) => match variant.twin(side, site) {
                 Some((unit, id)) => finding.location = location(unit.file, id),
                 None => {

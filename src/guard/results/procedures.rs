@@ -15,7 +15,8 @@ use super::liveness::Liveness;
 use super::obstacle::Obstacle;
 use super::signature::Fate;
 use super::variant::Variant;
-use super::versions::{NEW, OLD, ProgramPair, is_procedure, units};
+use super::versions::{ProgramPair, is_procedure, units};
+use crate::side::Side::{self, New, Old};
 
 /// A procedure that both versions have, and that changed itself or calls one in its file that did.
 pub(super) struct ChangedProcedure<'p> {
@@ -43,14 +44,14 @@ impl ChangedProcedure<'_> {
     /// Returns whether one of the procedure's changed statements may call another procedure.
     pub(super) fn has_changed_call(&self, callee: &ChangedProcedure<'_>) -> bool {
         let is_call = |variant: &Variant<'_>| {
-            variant.own_changes(NEW).any(|id| callees_at(variant.units[NEW].file, id).contains(&callee.unit().name()))
+            variant.own_changes(New).any(|id| callees_at(variant.units[New].file, id).contains(&callee.unit().name()))
         };
         self.unit().key() != callee.unit().key() && self.variants.iter().any(is_call)
     }
 
     /// Returns the procedure in the new version.
     pub(super) fn unit(&self) -> ProgramUnit<'_> {
-        self.variants[0].units[NEW]
+        self.variants[0].units[New]
     }
 }
 
@@ -68,11 +69,11 @@ pub(super) fn changed_procedures<'p>(
     let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
     for &pair in pairs {
         let paths = pair.surroundings.paths_of(source);
-        let [old_file, new_file] = [OLD, NEW].map(|side| pair.programs[side].file_at(paths[side]?));
+        let [old_file, new_file] = [Old, New].map(|side| pair.programs[side].file_at(paths[side]?));
         for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit)) {
-            let Some(old) = pair.counterpart(NEW, unit, old_file) else { continue };
+            let Some(old) = pair.counterpart(New, unit, old_file) else { continue };
             let variant = Variant { pair, units: [old, unit] };
-            match all_variants.iter_mut().find(|variants| variants[0].units[NEW].path() == unit.path()) {
+            match all_variants.iter_mut().find(|variants| variants[0].units[New].path() == unit.path()) {
                 Some(variants) => variants.push(variant),
                 None => all_variants.push(vec![variant]),
             }
@@ -89,26 +90,26 @@ pub(super) fn changed_procedures<'p>(
             [old, new] if !is_procedure(new) => {
                 (initial_values(old) != initial_values(new)).then_some("the initial values in COMMON may have changed")
             }
-            _ => (uncompiled_lines(&variants, OLD) != uncompiled_lines(&variants, NEW))
+            _ => (uncompiled_lines(&variants, Old) != uncompiled_lines(&variants, New))
                 .then_some("lines changed that no preprocessor configuration compiles"),
         };
         let (mut untestable_change, mut has_changed_directives) = (untestable_change.map(Obstacle::new), false);
         for variant @ &Variant { pair, units } in &variants {
             untestable_change = untestable_change.or_else(|| unassigned_result(variant));
             let code = units.map(&mut parallel_code);
-            has_changed_directives |= code[OLD].differs_from(&code[NEW]);
-            let whole_change = || [OLD, NEW].map(|side| ParallelCode::in_files(pair.edited_files(side)));
+            has_changed_directives |= code[Old].differs_from(&code[New]);
+            let whole_change = || [Old, New].map(|side| ParallelCode::in_files(pair.edited_files(side)));
             untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
         }
         let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
         let has_moves = |variant: &Variant<'p>| {
-            running_units(variant.units[NEW])
+            running_units(variant.units[New])
                 .into_iter()
-                .any(|unit| variant.changes(NEW, unit).is_some_and(|own| own.has_moves))
+                .any(|unit| variant.changes(New, unit).is_some_and(|own| own.has_moves))
         };
         let has_moves = variants.iter().any(has_moves);
         let is_changed =
-            |variant: &Variant<'p>| variant.own_changes(OLD).chain(variant.own_changes(NEW)).next().is_some();
+            |variant: &Variant<'p>| variant.own_changes(Old).chain(variant.own_changes(New)).next().is_some();
         let has_changed_statements = variants.iter().any(is_changed);
         if has_changed_statements {
             variants.retain(is_changed)
@@ -128,9 +129,9 @@ pub(super) fn changed_procedures<'p>(
     };
     let mut procedures = Vec::from_iter(all_variants.into_iter().map(describe));
     let edited_units =
-        Vec::from_iter(procedures.iter().filter(|own| own.is_edited()).map(|own| own.variants[0].units[NEW]));
+        Vec::from_iter(procedures.iter().filter(|own| own.is_edited()).map(|own| own.variants[0].units[New]));
     for caller in procedures.iter_mut().filter(|own| !own.has_changed_statements) {
-        let unit = caller.variants[0].units[NEW];
+        let unit = caller.variants[0].units[New];
         let names = called_names(unit);
         let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
         let callees = edited_units.iter().filter(|_| unit.file.tree.subprogram(unit.id).is_some()).filter(is_called);
@@ -144,14 +145,14 @@ pub(super) fn changed_procedures<'p>(
 /// Returns the obstacle of a scalar argument that has become INTENT(OUT), although a path does not assign it.
 fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
     let (is_out, signature) = (|dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out), variant.signature());
-    let pairs = signature.dummies[NEW].iter().zip(&signature.fates[NEW]).filter_map(|(&new, fate)| match *fate {
-        Fate::Paired(old) => signature.dummies[OLD][old].zip(new),
+    let pairs = signature.dummies[New].iter().zip(&signature.fates[New]).filter_map(|(&new, fate)| match *fate {
+        Fate::Paired(old) => signature.dummies[Old][old].zip(new),
         _ => None,
     });
-    let unit = variant.units[NEW];
+    let unit = variant.units[New];
     let mut results =
         pairs.filter(|&(old, new)| is_out(new) && !is_out(old)).filter_map(|(_, new)| unit.declared(new.name()));
-    let liveness = LazyCell::new(|| Liveness::new(&variant.pair.programs[NEW], unit));
+    let liveness = LazyCell::new(|| Liveness::new(&variant.pair.programs[New], unit));
     let result = results.find(|own| own.symbol().shape.is_none() && liveness.may_stay_unassigned(own.id))?;
     let obstacle = Obstacle::new(format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()));
     let help = format!("assign '{}' on every path, or declare it INTENT(INOUT)", result.name());
@@ -160,7 +161,7 @@ fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
 
 /// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.
 /// Lines that no build can compile, such as those after `#if 0`, are omitted.
-fn uncompiled_lines(variants: &[Variant<'_>], side: usize) -> Vec<Vec<u8>> {
+fn uncompiled_lines(variants: &[Variant<'_>], side: Side) -> Vec<Vec<u8>> {
     let unit = variants[0].units[side];
     let (tree, text) = (&unit.file.tree, unit.file.tree.source.texts.root());
     let [first, last] = [tree.units[unit.id].first, tree.units[unit.id].last].map(|id| tree.statements[id].span);

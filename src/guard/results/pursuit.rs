@@ -11,6 +11,7 @@ use super::changes::is_jump;
 use super::coverage::{deciding_inputs, decision_in_the_way, obstacle};
 use super::goal::Gap;
 use super::runner::Runner;
+use crate::side::Side;
 
 /// The maximum number of repairs in one pursuit, and of those for one statement.
 const MAX_REPAIRS: usize = 32;
@@ -20,7 +21,7 @@ const MAX_LATER_COMPARISONS: usize = 3;
 
 impl Runner<'_> {
     /// Changes a scenario so that it comes closer to testing a statement of `side`.
-    pub(super) fn pursue(&mut self, side: usize, site: Site, scenario: &mut Scenario) {
+    pub(super) fn pursue(&mut self, side: Side, site: Site, scenario: &mut Scenario) {
         let (Some(file), mut repaired) = (self.program(side).file(site.file), Vec::new()) else { return };
         while repaired.len() < MAX_REPAIRS && !self.is_spent() {
             let Some(run) = self.run_alone(side, scenario) else { return };
@@ -44,7 +45,7 @@ impl Runner<'_> {
     }
 
     /// Returns the test that ended a run, by a STOP, a fault or a jump.
-    pub(super) fn early_exit(&self, side: usize, run: &Execution) -> Option<Site> {
+    pub(super) fn early_exit(&self, side: Side, run: &Execution) -> Option<Site> {
         let (test, outcome) = run.last_decision?;
         let file = self.program(side).file(test.file)?;
         let construct =
@@ -58,7 +59,7 @@ impl Runner<'_> {
     }
 
     /// Reverses one of the tests that may keep a statement which has run from having an effect, or else none.
-    fn vary_outcome(&mut self, side: usize, site: Site, run: &Execution, scenario: &mut Scenario) {
+    fn vary_outcome(&mut self, side: Side, site: Site, run: &Execution, scenario: &mut Scenario) {
         let (Some(file), Some(goal)) = (self.program(side).file(site.file), self.coverage[side].goals.get(&site))
         else {
             return;

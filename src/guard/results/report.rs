@@ -10,9 +10,9 @@ use super::credibility::Critic;
 use super::differences::Difference;
 use super::obstacle::Obstacle;
 use super::runner::Runner;
-use super::versions::NEW;
 use super::witness::Witness;
 use crate::rules;
+use crate::side::Side::New;
 
 /// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -44,7 +44,7 @@ pub(super) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &
     }
     let (critic, is_forced) = (Critic::new(runner, runs), runs.iter().any(|run| run.is_forced));
     let witness = Witness { runner, runs, suspects: Suspects::new(&runner.variant, runs), known: Default::default() };
-    let evidence = match is_forced || !runs[NEW].mirrored.is_empty() {
+    let evidence = match is_forced || !runs[New].mirrored.is_empty() {
         _ if runs.iter().any(|run| run.has_rounded_decision) => Evidence::RoundedDecision,
         true => Evidence::Forced,
         false => Evidence::True,

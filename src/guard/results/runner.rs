@@ -16,7 +16,7 @@ use super::environment::{Inlining, OtherVersion};
 use super::obstacle::Obstacle;
 use super::shortcuts;
 use super::variant::Variant;
-use super::versions::{NEW, OLD, VERSION_NAMES};
+use crate::side::Side::{self, New, Old};
 
 /// The number of times that a scenario is repeated while its sizes are being learnt.
 const MAX_REPAIRS: usize = 24;
@@ -87,7 +87,7 @@ pub(super) struct Runner<'p> {
 
 impl<'p> Runner<'p> {
     pub(super) fn new(variant: Variant<'p>, assumptions: &'p [Assumption], budget: Budget) -> Self {
-        let coverage = [OLD, NEW].map(|side| {
+        let coverage = [Old, New].map(|side| {
             let mut coverage = Coverage::default();
             running_units(variant.units[side]).into_iter().for_each(|unit| coverage.add_unit(&variant, side, unit));
             coverage
@@ -96,7 +96,7 @@ impl<'p> Runner<'p> {
             variant,
             assumptions,
             inputs: Inputs::default(),
-            environments: [OLD, NEW].map(|side| OtherVersion::new(variant, side)),
+            environments: [Old, New].map(|side| OtherVersion::new(variant, side)),
             coverage,
             tested_callees: variant.units.map(|unit| running_units(unit).into_iter().map(ProgramUnit::key).collect()),
             is_called_twice: false,
@@ -120,7 +120,7 @@ impl<'p> Runner<'p> {
         }
     }
 
-    pub(super) fn program(&self, side: usize) -> &'p Program<'p> {
+    pub(super) fn program(&self, side: Side) -> &'p Program<'p> {
         &self.variant.pair.programs[side]
     }
 
@@ -147,7 +147,7 @@ impl<'p> Runner<'p> {
         scenario.pinned.extend(values.get(choice).map(|&value| (input, value)));
     }
 
-    fn execute(&mut self, side: usize, earlier: Option<&Execution>) -> Execution {
+    fn execute(&mut self, side: Side, earlier: Option<&Execution>) -> Execution {
         let program = self.program(side);
         // An iteration need not converge for strange inputs.
         let is_strange = self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive;
@@ -175,7 +175,7 @@ impl<'p> Runner<'p> {
         self.has_opaque_calls |= !run.calls.is_empty();
         tracing::debug!(
             "{} version of {}, {:?} reals: {} steps, {:?}, {:?}",
-            VERSION_NAMES[side],
+            side.name(),
             self.variant.units[side].name(),
             self.inputs.scenario().reals,
             run.steps,
@@ -194,12 +194,12 @@ impl<'p> Runner<'p> {
         run
     }
 
-    fn line(&self, side: usize, site: Site) -> Option<u32> {
+    fn line(&self, side: Side, site: Site) -> Option<u32> {
         Some(location(self.program(side).file(site.file)?, site.statement).start.line)
     }
 
     /// Stops inlining the first unchanged callee among those in which a run failed. Returns whether there was one.
-    fn make_opaque(&mut self, side: usize, callees: &[UnitKey], reason: String) -> bool {
+    fn make_opaque(&mut self, side: Side, callees: &[UnitKey], reason: String) -> bool {
         let is_optional =
             |key: &&UnitKey| self.environments[side].decisions.borrow().get(key) == Some(&Inlining::Optional);
         let Some(&(file, id)) = callees.iter().find(is_optional) else { return false };
@@ -215,7 +215,7 @@ impl<'p> Runner<'p> {
     }
 
     /// Takes the next measure against the halt of a run. Returns false if there is none.
-    fn work_around(&mut self, side: usize, run: &Execution) -> bool {
+    fn work_around(&mut self, side: Side, run: &Execution) -> bool {
         let Some(halt) = run.halt.as_ref().filter(|_| self.shortage.is_none()) else { return false };
         let is_long = matches!(halt.kind, HaltKind::Budget(Resource::Steps | Resource::Memory));
         if is_long && (self.is_optional || self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive) {
@@ -230,11 +230,11 @@ impl<'p> Runner<'p> {
         is_long
             && (shortcuts::shrink_constants(&variant, &mut self.environments)
                 || was_short
-                || side == OLD && shortcuts::shorten_loop(&variant, &mut self.environments, run)
+                || side == Old && shortcuts::shorten_loop(&variant, &mut self.environments, run)
                 || std::mem::replace(&mut self.max_steps, MAX_RUN_STEPS) < MAX_RUN_STEPS)
             || !may_get_memory
                 && (self.make_opaque(side, &halt.callees, halt.kind.to_string())
-                    || is_long && side == OLD && shortcuts::skip(&variant, &mut self.environments, halt.site))
+                    || is_long && side == Old && shortcuts::skip(&variant, &mut self.environments, halt.site))
     }
 
     /// Counts a scenario that a statement of the old version has rejected. Returns whether later runs will skip that
@@ -247,9 +247,9 @@ impl<'p> Runner<'p> {
         };
         *count += 1;
         let (variant, is_due) = (self.variant, *count >= MAX_REJECTIONS && is_needed);
-        let callee = Vec::from_iter(variant.unit_at(OLD, site).map(ProgramUnit::key));
+        let callee = Vec::from_iter(variant.unit_at(Old, site).map(ProgramUnit::key));
         let is_bypassed = is_due
-            && (self.make_opaque(OLD, &callee, reason.to_owned())
+            && (self.make_opaque(Old, &callee, reason.to_owned())
                 || shortcuts::skip(&variant, &mut self.environments, site));
         if is_bypassed {
             self.inputs.forget_constraints();
@@ -258,12 +258,12 @@ impl<'p> Runner<'p> {
     }
 
     /// Runs one version without the other, with sizes that suit the old one.
-    pub(super) fn run_alone(&mut self, side: usize, scenario: &mut Scenario) -> Option<Execution> {
+    pub(super) fn run_alone(&mut self, side: Side, scenario: &mut Scenario) -> Option<Execution> {
         scenario.adjustments.complete(&self.ranges);
         self.inputs.forget_scenario();
         (0..MAX_REPAIRS).find_map(|_| {
             let run = self.inputs.choose(scenario).then(|| self.execute(side, None));
-            run.iter().flat_map(|run| &run.violations).filter(|_| side == OLD).for_each(|own| self.inputs.avoid(own));
+            run.iter().flat_map(|run| &run.violations).filter(|_| side == Old).for_each(|own| self.inputs.avoid(own));
             (run.is_none() || !self.inputs.is_outdated()).then_some(run)
         })?
     }
@@ -286,13 +286,13 @@ impl<'p> Runner<'p> {
         let mut repairs = Vec::new();
         loop {
             if let Some(runs) = self.try_runs(scenario, &mut repairs) {
-                if runs[OLD].violations.iter().any(|own| own.real_test != Trace::NONE) {
+                if runs[Old].violations.iter().any(|own| own.real_test != Trace::NONE) {
                     self.vain_repairs += repairs.len();
                 } else {
                     repairs.into_iter().for_each(|repair| self.ranges.add(repair));
                 }
-                self.rejections.extend(runs[OLD].executed.keys().map(|&site| (site, None)));
-                self.longest_run = self.longest_run.max(runs[OLD].steps);
+                self.rejections.extend(runs[Old].executed.keys().map(|&site| (site, None)));
+                self.longest_run = self.longest_run.max(runs[Old].steps);
                 return Some(runs);
             }
             self.vain_repairs += std::mem::take(&mut repairs).len();
@@ -302,7 +302,7 @@ impl<'p> Runner<'p> {
                 self.inputs.forget_scenario();
                 continue;
             }
-            let Obstacle { place: Some((OLD, site)), reason, .. } = self.rejection.clone()? else { return None };
+            let Obstacle { place: Some((Old, site)), reason, .. } = self.rejection.clone()? else { return None };
             if self.has_given_up() || !self.bypass(site, &reason) {
                 return None;
             }
@@ -314,14 +314,14 @@ impl<'p> Runner<'p> {
         for _ in 0..MAX_REPAIRS {
             scenario.is_called_twice = self.is_called_twice;
             if self.shortage.is_some() || !self.inputs.choose(scenario) {
-                tracing::debug!("no sizes satisfy the constraints of {}", self.variant.units[NEW].name());
+                tracing::debug!("no sizes satisfy the constraints of {}", self.variant.units[New].name());
                 return None;
             }
             let known_callees = self.tested_callees.each_ref().map(FxHashSet::len);
-            let old = self.execute(OLD, None);
+            let old = self.execute(Old, None);
             old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
             if let Some(violation) = old.violations.first() {
-                self.rejection = Some(Obstacle::new(&violation.message).at(OLD, violation.site));
+                self.rejection = Some(Obstacle::new(&violation.message).at(Old, violation.site));
             }
             if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
                 self.failed_assumption = Some(index);
@@ -343,17 +343,17 @@ impl<'p> Runner<'p> {
                 repairs.push(repair);
                 continue;
             }
-            if halt.is_some() && self.work_around(OLD, &old) {
+            if halt.is_some() && self.work_around(Old, &old) {
                 continue;
             }
             // If no sizes avoid a subscript out of bounds, the element is undefined, and the rest can be compared.
             let is_invalid = !old.violations.iter().all(|violation| violation.is_tolerable);
             if halt.is_some() || is_invalid {
-                halt.filter(|_| old.violations.is_empty()).into_iter().for_each(|halt| self.record_halt(OLD, halt));
-                self.follow(OLD, &old, scenario);
+                halt.filter(|_| old.violations.is_empty()).into_iter().for_each(|halt| self.record_halt(Old, halt));
+                self.follow(Old, &old, scenario);
                 return None;
             }
-            let mut new = self.execute(NEW, Some(&old));
+            let mut new = self.execute(New, Some(&old));
             new.violations.retain(|violation| !violation.is_tolerable || old.violations.is_empty());
             let invented =
                 Vec::from_iter(new.violations.iter().filter(|violation| self.inputs.is_invented_bound(violation)));
@@ -364,11 +364,11 @@ impl<'p> Runner<'p> {
             let has_new_goals = known_callees != self.tested_callees.each_ref().map(FxHashSet::len);
             let is_repeated =
                 self.inputs.is_outdated() || self.is_called_twice != scenario.is_called_twice || has_new_goals;
-            if is_repeated || halt.is_some() && self.work_around(NEW, &new) {
+            if is_repeated || halt.is_some() && self.work_around(New, &new) {
                 continue;
             }
             if let Some(halt) = halt.filter(|_| new.violations.is_empty()) {
-                self.record_halt(NEW, halt);
+                self.record_halt(New, halt);
                 return None;
             }
             return Some([old, new]);
@@ -389,7 +389,7 @@ impl<'p> Runner<'p> {
     }
 
     /// Repeats one of the latest valid `runs` with a slip. Returns `None` if the budget for such runs is used up.
-    pub(super) fn run_with_slip(&mut self, side: usize, slip: Slip, runs: [&Execution; 2]) -> Option<Execution> {
+    pub(super) fn run_with_slip(&mut self, side: Side, slip: Slip, runs: [&Execution; 2]) -> Option<Execution> {
         if self.is_spent() {
             return None;
         }
@@ -398,7 +398,7 @@ impl<'p> Runner<'p> {
             // A wrong program must not teach anything about the inputs.
             inputs: &mut self.inputs.clone(),
             assumptions: self.assumptions,
-            earlier_calls: Some(&runs[OLD].calls),
+            earlier_calls: Some(&runs[Old].calls),
             probes: &self.coverage[side].probes,
             slip: Some(slip),
             budget: Budget { steps: step_limit(runs[side].steps), ..self.budget },
@@ -408,13 +408,13 @@ impl<'p> Runner<'p> {
         Some(run)
     }
 
-    fn record_halt(&mut self, side: usize, halt: &Halt) {
+    fn record_halt(&mut self, side: Side, halt: &Halt) {
         let obstacle = Obstacle::new(halt.kind.to_string()).at(side, halt.site);
         if self.shortage.is_some() {
             return;
         }
         // An iteration need not converge for strange inputs, and then the old version has no results to compare with.
-        let diverges = side == OLD
+        let diverges = side == Old
             && matches!(halt.kind, HaltKind::Budget(_))
             && self.run_count > 0
             && self.inputs.scenario().reals != Reals::Positive;
@@ -441,7 +441,7 @@ impl<'p> Runner<'p> {
                 .collect(),
             false => Vec::from_iter(smaller.next().map(|_| "named sizes were reduced".to_owned())),
         };
-        let line = |site: Site| self.line(NEW, site).unwrap_or(0);
+        let line = |site: Site| self.line(New, site).unwrap_or(0);
         clauses.extend(run.shortened_loop.map(|site| {
             format!("the loop in line {} was stopped after {} iterations", line(site), shortcuts::MAX_ITERATIONS)
         }));
@@ -462,7 +462,7 @@ impl<'p> Runner<'p> {
         scenario
     }
 
-    pub(super) fn follow(&mut self, side: usize, run: &Execution, scenario: &Scenario) {
+    pub(super) fn follow(&mut self, side: Side, run: &Execution, scenario: &Scenario) {
         let scenario = self.with_switches_pinned(scenario, &[run]);
         let program = self.program(side);
         self.coverage[side].follow(program, run, &self.inputs, &scenario);

@@ -25,8 +25,8 @@ use super::report::{Evidence, Report, explain, is_alike};
 use super::runner::Runner;
 use super::slips::{Influences, SlipTest};
 use super::variant::Variant;
-use super::versions::{NEW, OLD};
 use crate::rules;
+use crate::side::Side::{self, New, Old};
 
 const RANDOM_RUNS: u64 = MODES.len() as u64;
 const MAX_STEERED_RUNS: usize = 120;
@@ -113,7 +113,7 @@ impl<'p> Search<'p> {
     }
 
     /// Returns the changed statements of one version that do not count.
-    pub(super) fn gaps(&self, side: usize) -> Vec<(Site, Gap)> {
+    pub(super) fn gaps(&self, side: Side) -> Vec<(Site, Gap)> {
         let mut gaps = self.runner.coverage[side].gaps(self.runner.program(side));
         if let Some(site) = self.only_deviation(side) {
             gaps.retain(|&(other, _)| other != site);
@@ -123,12 +123,12 @@ impl<'p> Search<'p> {
     }
 
     /// Returns the statement that has computed other values than before, if all else is the same in both versions.
-    fn only_deviation(&self, side: usize) -> Option<Site> {
+    fn only_deviation(&self, side: Side) -> Option<Site> {
         let coverage = &self.runner.coverage;
         let mut others = coverage[side].goals.iter().filter(|(_, goal)| !goal.is_in_step());
         let (&site, goal) = others.next()?;
         let is_alone =
-            others.next().is_none() && coverage[1 - side].goals.values().all(|own| own.counterpart.is_some());
+            others.next().is_none() && coverage[side.other()].goals.values().all(|own| own.counterpart.is_some());
         (is_alone && goal.has_deviated).then_some(site)
     }
 
@@ -185,7 +185,7 @@ impl<'p> Search<'p> {
                 return;
             }
             let mut scenario = self.in_mode(forced, mode);
-            self.runner.pursue(NEW, *site, &mut scenario);
+            self.runner.pursue(New, *site, &mut scenario);
             self.differing_runs = self.differing_runs.min(MAX_DIFFERING_RUNS - 1);
             self.test(scenario);
         }
@@ -242,7 +242,7 @@ impl<'p> Search<'p> {
     /// Repeats a run in which a changed condition on numbers mattered, with inputs that may make its operands equal.
     fn test_ties(&mut self) {
         let goals =
-            self.runner.coverage[NEW].goals.values().filter(|goal| goal.has_condition && goal.switches.is_empty());
+            self.runner.coverage[New].goals.values().filter(|goal| goal.has_condition && goal.switches.is_empty());
         for success in Vec::from_iter(goals.filter_map(|goal| goal.first_success.clone()).take(REPEATED_RUNS)) {
             for reals in [Reals::Ties, Reals::NearConstants, Reals::NearConstants].repeat(3) {
                 if !self.is_exhausted() {
@@ -258,7 +258,7 @@ impl<'p> Search<'p> {
     fn test_long_axes(&mut self, scenario: &Scenario) {
         let axes = self.runner.inputs.long_axes();
         let mut runs = Vec::from_iter(axes.iter().take(MAX_LONG_RUNS).map(|&axis| vec![axis]));
-        let strides = self.runner.coverage[OLD].strides.union(&self.runner.coverage[NEW].strides);
+        let strides = self.runner.coverage[Old].strides.union(&self.runner.coverage[New].strides);
         for length in BTreeSet::from_iter(strides.copied().flat_map(Inputs::lengths_around)) {
             runs.extend(axes.iter().take(MAX_LONG_RUNS).map(|&(axis, _)| vec![(axis, length)]));
         }
@@ -291,7 +291,7 @@ impl<'p> Search<'p> {
             let mut scenario = Scenario { stress: Some(stress), ..self.in_mode(scenario, 0) };
             let Some(runs) = self.runner.optional_runs(&mut scenario) else { continue };
             let comparison = compare_runs(runs.each_ref());
-            let fails = fault(&runs[NEW]).is_some();
+            let fails = fault(&runs[New]).is_some();
             let (differs, condition) = match stress {
                 // Code that peels off the first level assumes that there is one, as the programs that run it do.
                 Stress::EmptyLoop(_) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
@@ -324,7 +324,7 @@ impl<'p> Search<'p> {
                     && goal.has_run
                     && goal.open_check().is_none()
             })
-            && !self.runner.coverage[NEW].goals.is_empty()
+            && !self.runner.coverage[New].goals.is_empty()
     }
 
     fn is_confirmed(&self) -> bool {
@@ -368,10 +368,10 @@ impl<'p> Search<'p> {
 
     /// Returns the steered scenario with this index, for the open goal that has had the fewest attempts.
     fn steered(&mut self, index: usize) -> Option<Scenario> {
-        let open = [OLD, NEW].into_iter().flat_map(|side| {
+        let open = [Old, New].into_iter().flat_map(|side| {
             self.runner.coverage[side].gaps(self.runner.program(side)).into_iter().map(move |(site, _)| (side, site))
         });
-        let has_attempts = |(side, site): &(usize, Site)| {
+        let has_attempts = |(side, site): &(Side, Site)| {
             let goal = &self.runner.coverage[*side].goals[site];
             goal.attempts
                 < if goal.lead.as_ref().is_some_and(|lead| lead.is_fixed) { MAX_ATTEMPTS / 3 } else { MAX_ATTEMPTS }
@@ -415,21 +415,21 @@ impl<'p> Search<'p> {
         let Some(runs) = self.runner.valid_runs(&mut scenario).filter(|runs| self.is_comparable(runs)) else { return };
         self.runner.run_count += 1;
         let comparison = compare_runs(runs.each_ref());
-        let differences = fault(&runs[NEW]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
-        self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[NEW]).is_some());
+        let differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
+        self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[New]).is_some());
         let reports = explain(&self.runner, &runs, &differences);
         let pinned = self.runner.with_switches_pinned(&scenario, &runs.each_ref());
         let inputs = &self.runner.inputs;
         self.constants.extend(
-            runs[NEW].constants.iter().filter(|own| inputs.is_size(own.1)).map(|(name, id)| (*id, Rc::clone(name))),
+            runs[New].constants.iter().filter(|own| inputs.is_size(own.1)).map(|(name, id)| (*id, Rc::clone(name))),
         );
         if self.shortcuts.is_empty() {
-            self.shortcuts = self.runner.shortcuts_in(&runs[NEW], false);
+            self.shortcuts = self.runner.shortcuts_in(&runs[New], false);
         }
         self.count(&runs, &comparison, &scenario, &pinned);
-        let hazard = runs[NEW].hazard.as_ref().filter(|_| runs[OLD].hazard.is_none());
+        let hazard = runs[New].hazard.as_ref().filter(|_| runs[Old].hazard.is_none());
         let mut obstacles =
-            Vec::from_iter(hazard.map(|Hazard { site, message }| Obstacle::new(message).at(NEW, *site)));
+            Vec::from_iter(hazard.map(|Hazard { site, message }| Obstacle::new(message).at(New, *site)));
         let (doubt, guessed_array) = (comparison.doubt, self.guessed_array(&runs));
         drop(runs);
         let mut size_objection = None;
@@ -483,11 +483,11 @@ impl<'p> Search<'p> {
         let mut tight = Scenario { has_tight_bounds: true, ..scenario.clone() };
         // Tight bounds do not shrink an array to fit an empty loop.
         tight.pinned.retain(|&input, value| *value > 2 || !self.runner.inputs.is_size(input));
-        let words = &self.runner.environments[NEW].one_sided_words;
+        let words = &self.runner.environments[New].one_sided_words;
         let are_named = Vec::from_iter(self.constants.values().map(|name| words.contains(&**name)));
         let mut agrees = |mut scenario: Scenario| {
             let runs = self.runner.optional_runs(&mut scenario)?;
-            Some(fault(&runs[NEW]).is_none() && !compare_runs(runs.each_ref()).has_exact_difference())
+            Some(fault(&runs[New]).is_none() && !compare_runs(runs.each_ref()).has_exact_difference())
         };
         if let Some(array) = guessed_array.filter(|_| agrees(tight) == Some(true)) {
             return Some(guessed_bounds(array));
@@ -506,11 +506,11 @@ impl<'p> Search<'p> {
 
     /// Returns whether a fault of the new version, if it has one, can be blamed on the change.
     fn is_comparable(&mut self, runs: &[Execution; 2]) -> bool {
-        let violations = &runs[NEW].violations;
+        let violations = &runs[New].violations;
         if violations.first().is_some_and(|violation| self.runner.inputs.is_between_sizes(violation)) {
             // The program may always satisfy this relation. The other runs show whether that is all that changed.
-            if self.precondition.is_none() && !runs[NEW].is_forced {
-                self.precondition = explain(&self.runner, runs, fault(&runs[NEW]).as_slice()).pop();
+            if self.precondition.is_none() && !runs[New].is_forced {
+                self.precondition = explain(&self.runner, runs, fault(&runs[New]).as_slice()).pop();
             }
             for violation in violations {
                 if self.runner.inputs.is_between_sizes(violation) {
@@ -521,25 +521,25 @@ impl<'p> Search<'p> {
         }
         // A division by an invented zero spoils a value in both versions, but only a branch on it halts the run.
         let has_zeros = !matches!(self.runner.inputs.scenario().reals, Reals::Positive | Reals::Signed);
-        let has_halted = matches!(runs[NEW].halt, Some(Halt { kind: HaltKind::Fault(_), .. }));
-        !(has_zeros && has_halted && runs[OLD].outputs.iter().any(|output| !output.value.data.is_usable()))
+        let has_halted = matches!(runs[New].halt, Some(Halt { kind: HaltKind::Fault(_), .. }));
+        !(has_zeros && has_halted && runs[Old].outputs.iter().any(|output| !output.value.data.is_usable()))
     }
 
     /// Adds the evidence of a scenario to the goals. `pinned` is the scenario with its switches fixed.
     fn count(&mut self, runs: &[Execution; 2], comparison: &RunComparison<'_>, scenario: &Scenario, pinned: &Scenario) {
-        let agrees = !comparison.has_exact_difference() && fault(&runs[NEW]).is_none();
+        let agrees = !comparison.has_exact_difference() && fault(&runs[New]).is_none();
         let may_repeat = !self.is_settled() && self.runner.run_count > RUNS_WITHOUT_SLIPS;
-        let influences = [OLD, NEW].map(|side| Influences::new(&runs[side], &comparison.roots[side]));
-        let is_own = |side: usize| !runs[side].comparisons.is_subset(&runs[1 - side].comparisons);
+        let influences = [Old, New].map(|side| Influences::new(&runs[side], &comparison.roots[side]));
+        let is_own = |side: Side| !runs[side].comparisons.is_subset(&runs[side.other()].comparisons);
         // Rewritten checks may end both runs before they have made the same comparisons.
-        let ends_at_new_check = |side: usize| {
+        let ends_at_new_check = |side: Side| {
             let goal =
                 self.runner.early_exit(side, &runs[side]).and_then(|test| self.runner.coverage[side].goals.get(&test));
             goal.is_some_and(|goal| goal.counterpart.is_none())
         };
-        let has_other_comparisons = is_own(OLD) && is_own(NEW) && !(ends_at_new_check(OLD) && ends_at_new_check(NEW));
+        let has_other_comparisons = is_own(Old) && is_own(New) && !(ends_at_new_check(Old) && ends_at_new_check(New));
         let mut executed_count = 0;
-        for (side, influences) in influences.iter().enumerate() {
+        for (side, influences) in Side::enumerate(&influences) {
             let runner = &mut self.runner;
             runner.coverage[side].observe(&runs[side], &runner.inputs, pinned, influences);
             let mut goals = std::mem::take(&mut runner.coverage[side].goals);
@@ -547,7 +547,7 @@ impl<'p> Search<'p> {
             for (&site, goal) in &mut goals {
                 goal.has_other_comparisons |= has_other_comparisons;
                 let has_run = runs[side].executed.contains_key(&site);
-                if goal.compare_digests([&runs[side], &runs[1 - side]], site) && agrees && has_run {
+                if goal.compare_digests([&runs[side], &runs[side.other()]], site) && agrees && has_run {
                     test.test(site, goal);
                 }
                 executed_count += usize::from(has_run);
@@ -556,7 +556,7 @@ impl<'p> Search<'p> {
             self.runner.follow(side, &runs[side], scenario);
         }
         // This may change the inputs of the scenario, so it must follow the runs with slips.
-        self.runner.inputs.observe_limits(&runs[OLD], &influences[OLD].sensitive);
+        self.runner.inputs.observe_limits(&runs[Old], &influences[Old].sensitive);
         self.scenarios.push((executed_count, pinned.clone()));
     }
 

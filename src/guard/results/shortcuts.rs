@@ -12,7 +12,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::changes::{is_jump, statement_words};
 use super::environment::OtherVersion;
 use super::variant::Variant;
-use super::versions::{NEW, OLD};
+use crate::side::Side::{self, New, Old};
 
 /// The number of iterations after which a time loop stops.
 pub(super) const MAX_ITERATIONS: u32 = 4;
@@ -49,10 +49,10 @@ impl Shortcuts {
 /// Lets the named constants that are only sizes shrink. Returns false if they already may, or if that could hide
 /// the change.
 pub(super) fn shrink_constants(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2]) -> bool {
-    if versions[OLD].shortcuts.kept_values.is_some() || has_other_integer_kinds(variant) {
+    if versions[Old].shortcuts.kept_values.is_some() || has_other_integer_kinds(variant) {
         return false;
     }
-    let [old, new] = [OLD, NEW].map(|side| large_numbers(variant.units[side].file, variant.own_changes(side)));
+    let [old, new] = [Old, New].map(|side| large_numbers(variant.units[side].file, variant.own_changes(side)));
     let has_limit = || variant.changed_words().iter().flatten().any(|word| LIMITS.contains(&word.as_str()));
     if old != new && has_limit() {
         return false;
@@ -66,7 +66,7 @@ pub(super) fn shrink_constants(variant: &Variant<'_>, versions: &mut [OtherVersi
 
 /// Returns whether an integer in a changed statement has another kind than before. It may overflow only in a full run.
 fn has_other_integer_kinds(variant: &Variant<'_>) -> bool {
-    let kinds = |side: usize| {
+    let kinds = |side: Side| {
         let (file, mut kinds) = (variant.units[side].file, FxHashMap::default());
         for id in variant.own_changes(side) {
             walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
@@ -81,8 +81,8 @@ fn has_other_integer_kinds(variant: &Variant<'_>) -> bool {
         }
         kinds
     };
-    let new_kinds = kinds(NEW);
-    kinds(OLD).iter().any(|(name, bytes)| new_kinds.get(name).is_some_and(|own| own != bytes))
+    let new_kinds = kinds(New);
+    kinds(Old).iter().any(|(name, bytes)| new_kinds.get(name).is_some_and(|own| own != bytes))
 }
 
 /// Returns the large integer literals and named constants in some statements, each with its text.
@@ -111,12 +111,12 @@ pub(super) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'
     let is_long = |&(&header, &count): &(&Site, &u32)| {
         let body = run.executed.get(&Site { statement: header.statement + 1, ..header });
         body.is_some_and(|&own| own > count.saturating_mul(MAX_ITERATIONS))
-            && !versions[OLD].shortcuts.shortened.contains(&header)
+            && !versions[Old].shortcuts.shortened.contains(&header)
     };
     let mut headers = Vec::from_iter(run.executed.iter().filter(is_long).map(|(&header, &count)| (count, header)));
     headers.sort_unstable();
     let is_time_loop = |pair: &[(ProgramUnit<'_>, StatementId); 2]| {
-        [OLD, NEW].into_iter().all(|side| is_time_loop(variant, side, pair[side]))
+        [Old, New].into_iter().all(|side| is_time_loop(variant, side, pair[side]))
     };
     let Some(pair) = headers
         .into_iter()
@@ -134,13 +134,13 @@ pub(super) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'
 
 /// Returns an unchanged statement of the old version and its twin, each with its unit.
 fn twins<'v>(variant: &'v Variant<'_>, site: Site) -> Option<[(ProgramUnit<'v>, StatementId); 2]> {
-    Some([(variant.unit_at(OLD, site)?, site.statement), variant.twin(OLD, site)?])
+    Some([(variant.unit_at(Old, site)?, site.statement), variant.twin(Old, site)?])
 }
 
 /// Returns whether a statement opens a loop whose counter is not a subscript, and whose end no changed statement
 /// decides.
 #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement neither opens a loop nor assigns its bounds")]
-fn is_time_loop(variant: &Variant<'_>, side: usize, (unit, header): (ProgramUnit<'_>, StatementId)) -> bool {
+fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<'_>, StatementId)) -> bool {
     let (file, tree, extent) = (unit.file, &unit.file.tree, unit.file.extent(header));
     let counter = match &tree.statements[header].kind {
         StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => Some(variable.parts[0].name.name),
@@ -175,7 +175,7 @@ fn is_time_loop(variant: &Variant<'_>, side: usize, (unit, header): (ProgramUnit
 /// Skips a statement of the old version and its twin, with the unchanged loops around them. Returns false if that is
 /// not allowed, or has been tried.
 pub(super) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], site: Site) -> bool {
-    let Some(unit) = variant.unit_at(OLD, site) else { return false };
+    let Some(unit) = variant.unit_at(Old, site) else { return false };
     let constructs = || unit.file.tree.constructs_around(site.statement);
     let own = constructs()
         .next()
@@ -183,8 +183,8 @@ pub(super) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], 
         .map_or(site.statement, |own| own.headers[0]);
     let loops = constructs().filter(|own| own.kind == ConstructKind::Do).map(|own| own.headers[0]);
     let outermost =
-        [own].into_iter().chain(loops).take_while(|&id| versions[OLD].may_skip(unit, unit.file.extent(id))).last();
+        [own].into_iter().chain(loops).take_while(|&id| versions[Old].may_skip(unit, unit.file.extent(id))).last();
     outermost.and_then(|id| twins(variant, unit.file.site(id))).is_some_and(|pair| {
-        [OLD, NEW].map(|side| versions[side].shortcuts.skipped.insert(pair[side].0.file.site(pair[side].1)))[OLD]
+        [Old, New].map(|side| versions[side].shortcuts.skipped.insert(pair[side].0.file.site(pair[side].1)))[Old]
     })
 }

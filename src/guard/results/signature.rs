@@ -9,9 +9,10 @@ use camfort_interpreter::{DummyRole, Extent};
 
 use camfort_syntax::DimensionSpec;
 
-use super::versions::{NEW, OLD, ProgramPair, VERSION_NAMES};
+use super::versions::ProgramPair;
 use crate::align::correspondence::VariablePair;
 use crate::align::dimensions;
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, shifted, sum_of};
 use crate::snapshot::outline::Lifetime;
 use crate::snapshot::unqualified_name;
@@ -45,16 +46,16 @@ pub(super) struct Signature<'p> {
 
 impl<'p> Signature<'p> {
     pub(super) fn new(pair: &'p ProgramPair<'p>, units: [ProgramUnit<'p>; 2]) -> Self {
-        let dummies = [OLD, NEW].map(|side| pair.programs[side].signature(units[side]).dummies());
+        let dummies = [Old, New].map(|side| pair.programs[side].signature(units[side]).dummies());
         let fates = dummies.each_ref().map(|dummies| vec![Fate::Unmatched; dummies.len()]);
         let mut signature = Signature { pair, units, dummies, fates };
-        let [old_names, new_names] = [OLD, NEW]
+        let [old_names, new_names] = [Old, New]
             .map(|side| Vec::from_iter(signature.dummies[side].iter().map(|&own| signature.identity(side, own))));
         for (old, name) in old_names.iter().enumerate() {
             let is_renamed = || {
                 old_names.len() == new_names.len() && !new_names.contains(name) && !old_names.contains(&new_names[old])
             };
-            let has_pair = |side: usize| {
+            let has_pair = |side: Side| {
                 signature.dummies[side][old].is_some_and(|own| signature.variable_pair(side, own).is_some())
             };
             let namesake = new_names
@@ -62,12 +63,12 @@ impl<'p> Signature<'p> {
                 .filter(|own| *own == name)
                 .map(|_| old)
                 .or_else(|| new_names.iter().position(|own| own == name));
-            let new = namesake.or_else(|| (is_renamed() && !has_pair(OLD) && !has_pair(NEW)).then_some(old));
+            let new = namesake.or_else(|| (is_renamed() && !has_pair(Old) && !has_pair(New)).then_some(old));
             if let Some(new) = new.filter(|&new| signature.are_alike([old, new])) {
-                (signature.fates[OLD][old], signature.fates[NEW][new]) = (Fate::Paired(new), Fate::Paired(old));
+                (signature.fates[Old][old], signature.fates[New][new]) = (Fate::Paired(new), Fate::Paired(old));
             }
         }
-        for side in [OLD, NEW] {
+        for side in [Old, New] {
             for position in 0..signature.fates[side].len() {
                 if let (Fate::Unmatched, Some(dummy)) =
                     (signature.fates[side][position], signature.dummies[side][position])
@@ -79,61 +80,62 @@ impl<'p> Signature<'p> {
         signature
     }
 
-    fn variable_pair(&self, side: usize, dummy: Entity<'_>) -> Option<&'p VariablePair> {
+    fn variable_pair(&self, side: Side, dummy: Entity<'_>) -> Option<&'p VariablePair> {
         self.pair.surroundings.correspondence.pair(side, &self.units[side].path(), &dummy.qualified_name())
     }
 
     /// Returns the name by which both versions know a dummy argument.
-    pub(super) fn identity(&self, side: usize, dummy: Option<Entity<'p>>) -> &'p str {
+    pub(super) fn identity(&self, side: Side, dummy: Option<Entity<'p>>) -> &'p str {
         dummy.map_or("*", |dummy| self.variable_pair(side, dummy).map_or(dummy.name(), |pair| &pair.identity))
     }
 
     /// Returns whether two dummy arguments have the same type, and the same rank or a known change of it.
     fn are_alike(&self, positions: [usize; 2]) -> bool {
-        let [old, new] = [OLD, NEW].map(|side| self.dummies[side][positions[side]]);
-        let has_layout = new.is_some_and(|own| self.pair.surroundings.layouts.of(NEW, own).is_some());
+        let [old, new] = [Old, New].map(|side| self.dummies[side][positions[side]]);
+        let has_layout = new.is_some_and(|own| self.pair.surroundings.layouts.of(New, own).is_some());
         old.map(type_name) == new.map(type_name) && (old.map(rank) == new.map(rank) || has_layout)
     }
 
     /// Decides on a dummy argument that has no partner.
-    fn fate(&self, side: usize, dummy: Entity<'p>) -> Fate<'p> {
+    fn fate(&self, side: Side, dummy: Entity<'p>) -> Fate<'p> {
         let (correspondence, unit) = (&self.pair.surroundings.correspondence, self.units[side]);
         let prefix = format!("{}%", dummy.qualified_name());
-        let is_other_variable = |pair: &&VariablePair| pair.scope.is_some() || pair.places[1 - side].steps.len() > 1;
+        let is_other_variable =
+            |pair: &&VariablePair| pair.scope.is_some() || pair.places[side.other()].steps.len() > 1;
         let is_size = || {
             let mut extents =
-                (0..self.dummies[1 - side].len()).flat_map(|array| self.symbolic_extents(1 - side, array));
+                (0..self.dummies[side.other()].len()).flat_map(|array| self.symbolic_extents(side.other(), array));
             extents.any(|extent| extent.is_some_and(|own| own.atoms().any(|name| name == dummy.name())))
         };
-        let is_new = || self.dummies[OLD].iter().flatten().all(|old| old.name() != dummy.name());
+        let is_new = || self.dummies[Old].iter().flatten().all(|old| old.name() != dummy.name());
         match self.variable_pair(side, dummy).filter(is_other_variable) {
             Some(pair) => Fate::Replaced(pair),
             None if correspondence.pairs_in(side, &unit.path()).any(|(path, _)| path.starts_with(&prefix)) => {
                 Fate::Dissolved
             }
             None if is_size() => Fate::Size,
-            None if side == NEW && dummy.symbol().is_optional && is_new() => Fate::Absent,
+            None if side == New && dummy.symbol().is_optional && is_new() => Fate::Absent,
             None if !self.pair.programs[side].may_use(unit, dummy) => Fate::Unused,
             None => Fate::Unmatched,
         }
     }
 
     /// Returns the extents of an assumed shape of `side`, in terms of the other version's integer arguments.
-    fn symbolic_extents(&self, side: usize, position: usize) -> Vec<Option<TextualSum>> {
+    fn symbolic_extents(&self, side: Side, position: usize) -> Vec<Option<TextualSum>> {
         let (Some(array), Fate::Paired(other)) = (self.dummies[side][position], self.fates[side][position]) else {
             return Vec::new();
         };
-        let (Some(shape), Some(other)) = (array.declaration().shape, self.dummies[1 - side][other]) else {
+        let (Some(shape), Some(other)) = (array.declaration().shape, self.dummies[side.other()][other]) else {
             return Vec::new();
         };
-        let is_argument = |name: &String| self.position(1 - side, name).is_some();
+        let is_argument = |name: &String| self.position(side.other(), name).is_some();
         let extent = |(dimension, own): (usize, &DimensionSpec)| {
             let declared = other.declaration().shape.and_then(|shape| shape.dimensions.get(dimension));
             let bounds = declared
                 .map(|own| SymbolicSubscript::from_dimension(own, &|bound| sum_of(bound, &other.file.tree.names)));
             let declared = bounds.and_then(|own| Some(shifted(&dimensions::extent(&own)?, 1)));
             let mut sizes = self.pair.surroundings.correspondence.sizes.iter().filter(|own| {
-                (own.side, own.dimension) == (1 - side, dimension) && own.array == array.qualified_name()
+                (own.side, own.dimension) == (side.other(), dimension) && own.array == array.qualified_name()
             });
             let stated = || {
                 Some(TextualSum::atom(unqualified_name(&sizes.next()?.dummy).to_owned()))
@@ -141,7 +143,8 @@ impl<'p> Signature<'p> {
             };
             let extent = declared.or_else(stated).filter(|_| matches!(own, DimensionSpec::Colon(_)))?;
             let is_dropped = |name: &String| {
-                self.position(1 - side, name).is_some_and(|own| !matches!(self.fates[1 - side][own], Fate::Paired(_)))
+                self.position(side.other(), name)
+                    .is_some_and(|own| !matches!(self.fates[side.other()][own], Fate::Paired(_)))
             };
             (extent.atoms().all(is_argument) && extent.atoms().any(is_dropped)).then_some(extent)
         };
@@ -150,7 +153,7 @@ impl<'p> Signature<'p> {
     }
 
     /// Returns the position of an integer scalar among the dummy arguments of one version.
-    fn position(&self, side: usize, name: &str) -> Option<usize> {
+    fn position(&self, side: Side, name: &str) -> Option<usize> {
         let is_it = |own: Entity<'_>| {
             own.name() == name && rank(own).is_none() && own.symbol().type_.is_some_and(|type_| type_.is_integer())
         };
@@ -166,24 +169,24 @@ impl<'p> Signature<'p> {
 
     /// Returns whether the result is an array with a new layout.
     pub(super) fn has_other_result(&self) -> bool {
-        self.units[NEW].result().is_some_and(|result| self.pair.surroundings.layouts.of(NEW, result).is_some())
+        self.units[New].result().is_some_and(|result| self.pair.surroundings.layouts.of(New, result).is_some())
     }
 
     /// Returns a dummy argument that is only assumed to have the value of something with another name or place.
     pub(super) fn assumed_argument(&self) -> Option<Entity<'p>> {
-        let is_assumed = |side: usize, (dummy, fate): &(&Option<Entity<'p>>, &Fate<'p>)| match **fate {
-            Fate::Paired(other) => self.dummies[1 - side][other].map(Entity::name) != dummy.map(Entity::name),
+        let is_assumed = |side: Side, (dummy, fate): &(&Option<Entity<'p>>, &Fate<'p>)| match **fate {
+            Fate::Paired(other) => self.dummies[side.other()][other].map(Entity::name) != dummy.map(Entity::name),
             Fate::Replaced(_) | Fate::Dissolved | Fate::Size => true,
             Fate::Absent | Fate::Unused | Fate::Unmatched => false,
         };
-        [NEW, OLD]
+        [New, Old]
             .into_iter()
             .find_map(|side| *self.dummies[side].iter().zip(&self.fates[side]).find(|own| is_assumed(side, own))?.0)
     }
 
     /// Returns whether a dummy argument now stands before one that it used to follow.
     pub(super) fn is_reordered(&self) -> bool {
-        !self.fates[OLD]
+        !self.fates[Old]
             .iter()
             .filter_map(|fate| if let Fate::Paired(new) = fate { Some(new) } else { None })
             .is_sorted()
@@ -192,48 +195,51 @@ impl<'p> Signature<'p> {
     /// Returns a clause about the first dummy argument or result that keeps the versions from running on the same
     /// inputs, with that entity if the new version has it.
     pub(super) fn mismatch(&self) -> Option<(String, Option<Entity<'p>>)> {
-        let [old, new] = [OLD, NEW].map(|side| self.pair.programs[side].signature(self.units[side]).result());
+        let [old, new] = [Old, New].map(|side| self.pair.programs[side].signature(self.units[side]).result());
         if old.map(|own| (type_name(own), rank(own))) != new.map(|own| (type_name(own), rank(own))) {
             return Some(("its result has another type or rank".to_owned(), new));
         }
-        let unmatched = |side: usize| {
+        let unmatched = |side: Side| {
             let position = self.fates[side].iter().position(|fate| matches!(fate, Fate::Unmatched))?;
             Some((side, self.dummies[side][position]))
         };
-        let (side, dummy) = unmatched(NEW).or_else(|| unmatched(OLD))?;
+        let (side, dummy) = unmatched(New).or_else(|| unmatched(Old))?;
         let name = dummy.map_or("*", Entity::name);
         let clause = match side {
-            _ if self.dummies[1 - side].iter().flatten().any(|own| own.name() == name) => "has another type or rank",
-            NEW => "is new",
-            _ => "was removed",
+            _ if self.dummies[side.other()].iter().flatten().any(|own| own.name() == name) => {
+                "has another type or rank"
+            }
+            New => "is new",
+            Old => "was removed",
         };
-        Some((format!("the argument '{name}' {clause}"), dummy.filter(|_| side == NEW)))
+        Some((format!("the argument '{name}' {clause}"), dummy.filter(|_| side == New)))
     }
 
     /// Returns the module variable that a dummy argument of `side` stands for, if its own version has that too.
-    pub(super) fn variable(&self, side: usize, pair: &VariablePair) -> Option<Entity<'p>> {
-        let place = Some(&pair.places[1 - side]).filter(|own| own.lifetime == Some(Lifetime::Global))?;
+    pub(super) fn variable(&self, side: Side, pair: &VariablePair) -> Option<Entity<'p>> {
+        let place = Some(&pair.places[side.other()]).filter(|own| own.lifetime == Some(Lifetime::Global))?;
         let ([variable], [_]) = (&place.steps[..], &pair.places[side].steps[..]) else { return None };
         self.pair.programs[side].module(self.units[side].file, variable.owner())?.declared(variable.own_name())
     }
 
     /// Returns the roles of one version's dummy arguments in a run.
-    pub(super) fn roles(&self, side: usize) -> Vec<DummyRole<'p>> {
+    pub(super) fn roles(&self, side: Side) -> Vec<DummyRole<'p>> {
         // Paired arguments get the values for their old position.
-        let key = |side: usize, position: usize| match self.fates[side][position] {
-            Fate::Paired(old) if side == NEW => mix(hash_text("argument"), old as u64),
+        let key = |side: Side, position: usize| match self.fates[side][position] {
+            Fate::Paired(old) if side == New => mix(hash_text("argument"), old as u64),
             Fate::Paired(_) => mix(hash_text("argument"), position as u64),
-            _ => mix(hash_text(VERSION_NAMES[side]), position as u64),
+            _ => mix(hash_text(side.name()), position as u64),
         };
         let extent = |sum: TextualSum| {
-            let terms = sum.terms().map(|(name, factor)| Some((key(1 - side, self.position(1 - side, name)?), factor)));
+            let terms =
+                sum.terms().map(|(name, factor)| Some((key(side.other(), self.position(side.other(), name)?), factor)));
             Some(Extent { terms: terms.collect::<Option<_>>()?, constant: sum.constant_term() })
         };
         let role = |(position, &fate): (usize, &Fate<'p>)| DummyRole {
             key: key(side, position),
             is_unshared: !matches!(fate, Fate::Paired(_) | Fate::Size | Fate::Absent),
             is_absent: matches!(fate, Fate::Absent),
-            old: if let (NEW, Fate::Paired(old)) = (side, fate) { self.dummies[OLD][old] } else { None },
+            old: if let (New, Fate::Paired(old)) = (side, fate) { self.dummies[Old][old] } else { None },
             variable: if let Fate::Replaced(pair) = fate { self.variable(side, pair) } else { None },
             extents: self.symbolic_extents(side, position).into_iter().map(|sum| extent(sum?)).collect(),
         };

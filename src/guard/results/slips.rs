@@ -12,7 +12,7 @@ use rustc_hash::FxHashSet;
 use super::differences::{Roots, compare_runs};
 use super::goal::{Goal, Score, Target, Weight};
 use super::runner::Runner;
-use super::versions::OLD;
+use crate::side::Side::{self, Old};
 
 /// The number of slips that may fail to show before a check is given up: in runs in which its statement reached an
 /// output, and in other runs.
@@ -54,7 +54,7 @@ impl Influences {
 pub(super) struct SlipTest<'t, 'p> {
     pub(super) runner: &'t mut Runner<'p>,
     pub(super) runs: [&'t Execution; 2],
-    pub(super) side: usize,
+    pub(super) side: Side,
     pub(super) influences: &'t Influences,
     /// Whether the run may be repeated with slips.
     pub(super) may_repeat: bool,
@@ -130,12 +130,12 @@ impl SlipTest<'_, '_> {
 
     /// `loses_iteration` says that the slip makes a loop shorter.
     fn make_slip(&mut self, site: Site, slip: Slip, weight: Weight, loses_iteration: bool) -> Score {
-        let (own, other) = (self.runs[self.side], self.runs[1 - self.side]);
+        let (own, other) = (self.runs[self.side], self.runs[self.side.other()]);
         let Some(run) = self.runner.run_with_slip(self.side, slip, self.runs) else { return Score::default() };
         let shows_in_outputs = run.violations.len() > own.violations.len()
             || run.halt.is_some() && own.halt.is_none()
             || run.surplus_digest != own.surplus_digest
-            || compare_runs([self.runs[OLD], &run]).has_exact_difference();
+            || compare_runs([self.runs[Old], &run]).has_exact_difference();
         let is_exact = matches!(slip, Slip::Operand { step: 0, .. });
         // Only a slip that keeps the path makes other comparisons for no other reason than its value.
         let has_same_path = is_exact && run.forced_outcomes == own.forced_outcomes;

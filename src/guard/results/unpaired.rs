@@ -6,8 +6,9 @@ use camfort_interpreter::program::ProgramUnit;
 use super::obstacle::{Obstacle, not_compared};
 use super::procedures::ChangedProcedure;
 use super::verdict::{ProcedureResult, Verdict};
-use super::versions::{NEW, OLD, ProgramPair, units};
+use super::versions::{ProgramPair, units};
 use super::witness::listed;
+use crate::side::Side::{New, Old};
 
 /// Withdraws the verdict "same" from each procedure whose arguments were reordered, unless it has callers and all of
 /// them are the same. `results` has an entry for each of the `procedures`.
@@ -52,7 +53,7 @@ pub(super) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
 
 /// Returns a result for each added procedure that no run has reached, if there is such a deleted procedure too.
 pub(super) fn unpaired_results(pair: &ProgramPair<'_>, results: &[ProcedureResult]) -> Vec<ProcedureResult> {
-    let [deleted, added] = [OLD, NEW].map(|side| {
+    let [deleted, added] = [Old, New].map(|side| {
         let unpaired = pair.surroundings.correspondence.unpaired[side].iter();
         let untested = unpaired.filter(|own| !results.iter().any(|result| result.reached[side].contains(&own.path)));
         let find = |path: &str, file: &str| {

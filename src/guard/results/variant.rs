@@ -11,7 +11,8 @@ use super::changes::{ChangedStatement, UnitChanges, callees_at, control_statemen
 use super::meaning::Meanings;
 use super::operands::{OperandCounts, is_constant};
 use super::signature::Signature;
-use super::versions::{NEW, OLD, ProgramPair, with_internal_procedures};
+use super::versions::{ProgramPair, with_internal_procedures};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::plain_name;
 
 /// Both versions of a procedure in one configuration.
@@ -23,7 +24,7 @@ pub(super) struct Variant<'p> {
 
 impl<'p> Variant<'p> {
     /// Returns the statements of a unit of `side` that differ from the other version. All do if that lacks the unit.
-    pub(super) fn changed_statements(&self, side: usize, unit: ProgramUnit<'_>) -> Arc<[ChangedStatement]> {
+    pub(super) fn changed_statements(&self, side: Side, unit: ProgramUnit<'_>) -> Arc<[ChangedStatement]> {
         if let Some(changes) = self.changes(side, unit) {
             return Arc::clone(&changes.statements[side]);
         }
@@ -33,13 +34,13 @@ impl<'p> Variant<'p> {
     }
 
     /// Returns the changes of a unit of `side`, or `None` if the other version lacks the unit.
-    pub(super) fn changes(&self, side: usize, unit: ProgramUnit<'_>) -> Option<Arc<UnitChanges>> {
+    pub(super) fn changes(&self, side: Side, unit: ProgramUnit<'_>) -> Option<Arc<UnitChanges>> {
         let other = self.counterpart(side, unit)?;
-        Some(self.pair.changes(if side == OLD { [unit, other] } else { [other, unit] }))
+        Some(self.pair.changes(if side == Old { [unit, other] } else { [other, unit] }))
     }
 
-    pub(super) fn counterpart(&self, side: usize, unit: ProgramUnit<'_>) -> Option<ProgramUnit<'_>> {
-        let (own, other) = (self.units[side], self.units[1 - side]);
+    pub(super) fn counterpart(&self, side: Side, unit: ProgramUnit<'_>) -> Option<ProgramUnit<'_>> {
+        let (own, other) = (self.units[side], self.units[side.other()]);
         match unit.host_procedure() {
             _ if unit.key() == own.key() => Some(other),
             Some(host) if host.key() == own.key() => with_internal_procedures(other)
@@ -52,7 +53,7 @@ impl<'p> Variant<'p> {
 
     /// Returns whether a statement only allocates or deallocates variables that the other version lacks or does not
     /// allocate. All their uses have changed then, and the runs that test those take the bounds from this statement.
-    pub(super) fn allocates_own_variables(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId) -> bool {
+    pub(super) fn allocates_own_variables(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId) -> bool {
         let (StatementKind::Allocate { objects, .. } | StatementKind::Deallocate { objects, .. }) =
             unit.file.tree.statements[id].kind.executed_statement()
         else {
@@ -63,7 +64,7 @@ impl<'p> Variant<'p> {
 
     /// Returns whether a statement gives such a module variable a constant value, or calls a helper that can change
     /// only such variables, as one that allocates them does.
-    pub(super) fn prepares_own_variables(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId) -> bool {
+    pub(super) fn prepares_own_variables(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId) -> bool {
         let (file, kind) = (unit.file, unit.file.tree.statements[id].kind.executed_statement());
         if let StatementKind::Assignment { target, value } = kind {
             let is_shared = file
@@ -94,7 +95,7 @@ impl<'p> Variant<'p> {
     }
 
     /// Returns whether a variable is allocatable or a pointer only in this version.
-    fn is_own_variable(&self, side: usize, unit: ProgramUnit<'_>, id: StatementId, object: &Reference) -> Option<bool> {
+    fn is_own_variable(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId, object: &Reference) -> Option<bool> {
         let symbol = unit.file.names.symbol_at(id, object.parts[0].name.name)?;
         let variable = self.pair.programs[side].home(Entity { file: unit.file, id: symbol });
         let other = self.counterpart(side, variable.owner()?)?.declared(variable.name());
@@ -103,19 +104,19 @@ impl<'p> Variant<'p> {
     }
 
     /// Returns the changed statements of the procedure and its internal procedures in one version.
-    pub(super) fn own_changes(&self, side: usize) -> impl Iterator<Item = StatementId> {
+    pub(super) fn own_changes(&self, side: Side) -> impl Iterator<Item = StatementId> {
         let units = running_units(self.units[side]).into_iter();
         units.flat_map(move |unit| Vec::from_iter(self.changed_statements(side, unit).iter().map(|own| own.id)))
     }
 
     /// Returns the words in the changed statements of each version.
     pub(super) fn changed_words(&self) -> [FxHashSet<String>; 2] {
-        [OLD, NEW]
+        [Old, New]
             .map(|side| self.with_other_names(side, statement_words(self.units[side].file, self.own_changes(side))))
     }
 
     /// Adds to some words of `side` the names that the other version has for them.
-    pub(super) fn with_other_names(&self, side: usize, mut words: FxHashSet<String>) -> FxHashSet<String> {
+    pub(super) fn with_other_names(&self, side: Side, mut words: FxHashSet<String>) -> FxHashSet<String> {
         let (correspondence, path) = (&self.pair.surroundings.correspondence, self.units[side].path());
         let procedures = correspondence.units.iter().map(|pair| pair.paths.each_ref().map(|own| plain_name(own)));
         let variables = correspondence.variables.iter().filter(|pair| pair.holds_in(side, &path));
@@ -123,7 +124,7 @@ impl<'p> Variant<'p> {
         let others = procedures
             .chain(variables)
             .filter(|names| words.contains(names[side]))
-            .map(|names| names[1 - side].to_owned());
+            .map(|names| names[side.other()].to_owned());
         words.extend(Vec::from_iter(others));
         words
     }
@@ -133,13 +134,13 @@ impl<'p> Variant<'p> {
     }
 
     /// Returns the other version of an unchanged statement of `side`, with its unit.
-    pub(super) fn twin(&self, side: usize, site: Site) -> Option<(ProgramUnit<'_>, StatementId)> {
+    pub(super) fn twin(&self, side: Side, site: Site) -> Option<(ProgramUnit<'_>, StatementId)> {
         let unit = self.unit_at(side, site)?;
         Some((self.counterpart(side, unit)?, self.changes(side, unit)?.twin(side, site.statement)?))
     }
 
     /// Returns the unit that contains a statement of `side`.
-    pub(super) fn unit_at(&self, side: usize, site: Site) -> Option<ProgramUnit<'p>> {
+    pub(super) fn unit_at(&self, side: Side, site: Site) -> Option<ProgramUnit<'p>> {
         let file = self.pair.programs[side].file(site.file)?;
         Some(ProgramUnit { file, id: file.tree.unit_of[site.statement]? })
     }

@@ -24,9 +24,9 @@ use super::report::{Evidence, is_alike};
 use super::runner::Runner;
 use super::search::Search;
 use super::variant::Variant;
-use super::versions::{NEW, OLD};
 use super::witness::{heading, listed, spelling};
 use crate::rules;
+use crate::side::Side::{self, New, Old};
 
 /// The outcomes of comparing a procedure, the best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
@@ -106,7 +106,7 @@ pub struct ResultRecord<'r> {
 impl ProcedureResult {
     fn new(procedure: &ChangedProcedure<'_>, verdict: Verdict, reason: Option<String>) -> Self {
         let Variant { pair, units: units @ [old, new] } = procedure.variants[0];
-        let names = pair.surroundings.correspondence.unit(NEW, &new.path(), &new.file.tree.source.texts.root().path);
+        let names = pair.surroundings.correspondence.unit(New, &new.path(), &new.file.tree.source.texts.root().path);
         let names = names.into_iter().flat_map(|own| own.new_names.clone());
         ProcedureResult {
             has_changed_directives: procedure.has_changed_directives,
@@ -254,7 +254,7 @@ pub(super) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results:
     }
     let mut calls = Vec::new();
     for (caller, procedure) in procedures.iter().enumerate() {
-        let (unit, program) = (procedure.unit(), &procedure.variants[0].pair.programs[NEW]);
+        let (unit, program) = (procedure.unit(), &procedure.variants[0].pair.programs[New]);
         let mut names = Vec::from_iter(called_names(unit).into_iter().filter(|name| by_name.contains_key(name)));
         names.sort_unstable();
         for name in names {
@@ -334,9 +334,9 @@ pub(super) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
 }
 
 /// A version, and the place and text of a statement in it. Configurations that expand it alike agree on this.
-type Position = (usize, PathBuf, LineColumn, Vec<u8>);
+type Position = (Side, PathBuf, LineColumn, Vec<u8>);
 
-fn position(variant: &Variant<'_>, side: usize, site: Site) -> Option<Position> {
+fn position(variant: &Variant<'_>, side: Side, site: Site) -> Option<Position> {
     let file = variant.pair.programs[side].file(site.file)?;
     let Location { path, start, .. } = location(file, site.statement);
     Some((side, path, start, file.source_text(site.statement).to_vec()))
@@ -356,16 +356,16 @@ pub(super) fn judge(
     let (mut findings, mut obstacle) = (Vec::<(Evidence, Finding)>::new(), None);
     let (mut counted_positions, mut gaps) = (FxHashSet::<Position>::default(), Vec::new());
     for variant in &procedure.variants {
-        let is_open = |side: usize| {
+        let is_open = |side: Side| {
             let mut sites = variant.own_changes(side).map(|id| variant.units[side].file.site(id));
             sites.any(|site| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)))
         };
-        if result.runs > 0 && !is_open(OLD) && !is_open(NEW) {
+        if result.runs > 0 && !is_open(Old) && !is_open(New) {
             continue;
         }
         let mut search =
             Search::new(*variant, assumptions, Budget { steps: budget.steps.saturating_sub(result.steps), ..budget });
-        for side in [OLD, NEW] {
+        for side in [Old, New] {
             search.runner.coverage[side]
                 .goals
                 .retain(|&site, _| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)));
@@ -390,12 +390,12 @@ pub(super) fn judge(
         }
         result.runs += search.runner.run_count;
         result.tested_callees.extend(tested_callees(&search.runner));
-        for (side, reached) in result.reached.iter_mut().enumerate() {
+        for (side, reached) in Side::enumerate(&mut result.reached) {
             let path =
                 |&(file, id): &UnitKey| Some(ProgramUnit { file: search.runner.program(side).file(file)?, id }.path());
             reached.extend(search.runner.tested_callees[side].iter().filter_map(path));
         }
-        for side in [NEW, OLD] {
+        for side in [New, Old] {
             let open = search.gaps(side);
             let goals = search.runner.coverage[side].goals.iter();
             // A constant that disables a statement may have another value in the next configuration.
@@ -424,9 +424,9 @@ pub(super) fn judge(
     gaps.retain(|(variant, side, site, _)| {
         position(variant, *side, *site).is_some_and(|own| !counted_positions.contains(&own))
     });
-    let line = |(variant, side, site, _): &(Variant<'_>, usize, Site, Obstacle)| {
+    let line = |(variant, side, site, _): &(Variant<'_>, Side, Site, Obstacle)| {
         let (_, _, start, _) = position(variant, *side, *site)?;
-        Some(if *side == OLD { format!("{} (old)", start.line) } else { start.line.to_string() })
+        Some(if *side == Old { format!("{} (old)", start.line) } else { start.line.to_string() })
     };
     let mut lines = Vec::from_iter(gaps.iter().skip(1).filter_map(line));
     lines.dedup();
@@ -454,11 +454,11 @@ pub(super) fn judge(
 /// Returns the [tested callees](ProcedureResult::tested_callees) of a finished search.
 fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
     let describe = |&(file, id): &UnitKey| {
-        let callee = ProgramUnit { file: runner.program(NEW).file(file)?, id };
-        let old_callee = runner.variant.counterpart(NEW, callee)?;
+        let callee = ProgramUnit { file: runner.program(New).file(file)?, id };
+        let old_callee = runner.variant.counterpart(New, callee)?;
         let tests_new_dummy = |id| newly_optional_argument([old_callee, callee], id).is_some();
         let mut disabled = Vec::new();
-        for (side, unit) in [old_callee, callee].into_iter().enumerate() {
+        for (side, unit) in [(Old, old_callee), (New, callee)] {
             let is_own =
                 |site: Site| site.file == unit.file.id && unit.file.tree.unit_of[site.statement] == Some(unit.id);
             for (&site, goal) in
@@ -467,13 +467,13 @@ fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
                 let condition =
                     goal.lead.as_ref().filter(|_| !goal.has_run).map_or(site.statement, |lead| lead.obstacle);
                 disabled.extend(
-                    position(&runner.variant, side, site).filter(|_| side == OLD || !tests_new_dummy(condition)),
+                    position(&runner.variant, side, site).filter(|_| side == Old || !tests_new_dummy(condition)),
                 );
             }
         }
         Some((callee.path(), disabled))
     };
-    runner.tested_callees[NEW].iter().filter_map(describe).collect()
+    runner.tested_callees[New].iter().filter_map(describe).collect()
 }
 
 fn conclude<'p>(

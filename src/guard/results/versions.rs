@@ -17,15 +17,14 @@ use super::declarations::module_declarations;
 use super::layouts::Layouts;
 use super::moves::check_initial_values;
 use crate::align::correspondence::{Correspondence, VariablePair};
-pub(super) use crate::align::correspondence::{NEW, OLD};
+
 use crate::align::disambiguate::without_file;
 use crate::compare::ProgramComparison;
 use crate::record::words::{FileWords, WordCache, WordScanner};
 use crate::snapshot::outline::Lifetime;
 
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::{plain_name, unqualified_name};
-
-pub(super) const VERSION_NAMES: [&str; 2] = ["old", "new"];
 
 /// Returns the files of each version that differ from the other version, or that include such a file.
 pub(super) fn edited_files<'v>(driver: &Driver, versions: &'v Versions, cache: &WordCache) -> [Vec<&'v SourceFile>; 2] {
@@ -75,20 +74,20 @@ impl Surroundings {
         comparison: &ProgramComparison,
     ) -> Self {
         let edited_paths = edited.each_ref().map(|files| Vec::from_iter(files.iter().map(|file| file.path.clone())));
-        let files = [OLD, NEW]
+        let files = [Old, New]
             .map(|side| Vec::from_iter(edited_paths[side].iter().filter_map(|path| programs[side].file_at(path))));
         let mut correspondence = comparison.correspondence.clone();
         check_initial_values(&mut correspondence, programs, &files);
         let moved =
-            correspondence.units.iter().filter(|own| own.has_other_arguments || own.paths[OLD] != own.paths[NEW]);
+            correspondence.units.iter().filter(|own| own.has_other_arguments || own.paths[Old] != own.paths[New]);
         let layouts = Layouts::new(&comparison.arrays);
-        let has_other_result = |unit: &ProgramUnit<'_>| unit.result().is_some_and(|own| layouts.of(NEW, own).is_some());
+        let has_other_result = |unit: &ProgramUnit<'_>| unit.result().is_some_and(|own| layouts.of(New, own).is_some());
         let functions = FxHashSet::from_iter(
-            files[NEW].iter().flat_map(|file| units(file)).filter(has_other_result).map(|unit| unit.name().to_owned()),
+            files[New].iter().flat_map(|file| units(file)).filter(has_other_result).map(|unit| unit.name().to_owned()),
         );
         let moved_procedures =
             moved.flat_map(|own| &own.paths).map(|path| plain_name(path).to_owned()).chain(functions.clone()).collect();
-        let [old_macros, new_macros] = [(&versions.old, OLD), (&versions.new, NEW)].map(|(program, side)| {
+        let [old_macros, new_macros] = [(&versions.old, Old), (&versions.new, New)].map(|(program, side)| {
             BTreeSet::from_iter(
                 edited[side].iter().filter_map(|file| program.read(file)).flat_map(|text| tested_macros(&text.bytes)),
             )
@@ -107,7 +106,7 @@ impl Surroundings {
             edited_paths,
             layouts,
         };
-        let [old, new] = [OLD, NEW].map(|side| {
+        let [old, new] = [Old, New].map(|side| {
             let pair = ProgramPair::new(programs, &surroundings);
             FxHashMap::from_iter(files[side].iter().flat_map(|file| module_declarations(&pair, side, file)))
         });
@@ -126,7 +125,7 @@ impl Surroundings {
         let is_global = |name: &&str| new.contains_key(*name) || name.contains(['%', '/']);
         let edited =
             new.iter().filter(|&(name, hash)| old.get(name).is_some_and(|old| old != hash)).map(|own| own.0.as_str());
-        let is_unmatched = |name: &&str| self.layouts.get(NEW, &without_file(name).0, || None).is_none();
+        let is_unmatched = |name: &&str| self.layouts.get(New, &without_file(name).0, || None).is_none();
         let moved = comparison.arrays.iter().filter(|own| own.layout.moves_indices()).map(|own| own.array.as_str());
         let names = edited.chain(moved.filter(is_global).filter(is_unmatched));
         self.redeclared_names = names.map(|name| unqualified_name(name).to_owned()).collect();
@@ -134,7 +133,7 @@ impl Surroundings {
         // An unchanged file may get such a variable through a module that exports it again.
         let is_reexported = |pair: &&VariablePair| pair.places.iter().all(|own| own.lifetime == Some(Lifetime::Global));
         let variables =
-            self.correspondence.variables.iter().filter(is_reexported).map(|pair| pair.places[NEW].last().own_name());
+            self.correspondence.variables.iter().filter(is_reexported).map(|pair| pair.places[New].last().own_name());
         let procedures = self.correspondence.callers.keys().chain(&self.redeclared_names).map(String::as_str);
         self.affecting_names.extend(arrays.chain(variables).chain(procedures).map(str::to_owned));
         self.affecting_names.extend(self.correspondence.reordered_types.iter().cloned());
@@ -186,16 +185,16 @@ fn tested_macros(text: &[u8]) -> Vec<String> {
 
 /// Returns the further configurations of a file in either version, each as it applies to both.
 pub(super) fn configurations(projects: &[Project; 2], paths: [Option<&Path>; 2]) -> Vec<[Configuration; 2]> {
-    let views = [OLD, NEW].map(|side| projects[side].read(paths[side]?).ok());
+    let views = [Old, New].map(|side| projects[side].read(paths[side]?).ok());
     let mut pairs: Vec<[Configuration; 2]> = Vec::new();
-    for (side, view) in [NEW, OLD].into_iter().filter_map(|side| Some((side, views[side].as_ref()?))) {
+    for (side, view) in [New, Old].into_iter().filter_map(|side| Some((side, views[side].as_ref()?))) {
         let openmp = view.depends_on_openmp().then(|| view.in_openmp_build());
         for own in view.configurations()[1..].iter().chain(&openmp).map(FileView::configuration) {
             let translate = |other: &Option<FileView<'_>>| {
                 other.as_ref().map_or_else(|| own.clone(), |other| other.branch_model().equivalent_configuration(own))
             };
             let pair =
-                if side == NEW { [translate(&views[OLD]), own.clone()] } else { [own.clone(), translate(&views[NEW])] };
+                if side == New { [translate(&views[Old]), own.clone()] } else { [own.clone(), translate(&views[New])] };
             if !pairs.contains(&pair) {
                 pairs.push(pair);
             }
@@ -217,7 +216,7 @@ impl<'p> ProgramPair<'p> {
         ProgramPair { programs, surroundings, changes: Mutex::default() }
     }
 
-    pub(super) fn edited_files(&self, side: usize) -> impl Iterator<Item = &'p File> + use<'p> {
+    pub(super) fn edited_files(&self, side: Side) -> impl Iterator<Item = &'p File> + use<'p> {
         let program = &self.programs[side];
         self.surroundings.edited_paths[side].iter().filter_map(|path| program.file_at(path))
     }
@@ -226,29 +225,29 @@ impl<'p> ProgramPair<'p> {
     /// namesakes.
     pub(super) fn counterpart(
         &self,
-        side: usize,
+        side: Side,
         unit: ProgramUnit<'_>,
         near: Option<&'p File>,
     ) -> Option<ProgramUnit<'p>> {
-        let (other, own_path) = (&self.programs[1 - side], unit.path());
+        let (other, own_path) = (&self.programs[side.other()], unit.path());
         let pair = self.surroundings.correspondence.unit(side, &own_path, &unit.file.tree.source.texts.root().path);
-        let path = pair.map_or(&own_path, |pair| &pair.paths[1 - side]);
+        let path = pair.map_or(&own_path, |pair| &pair.paths[side.other()]);
         let paired_file = pair.and_then(|pair| {
-            let mut paths = self.surroundings.edited_paths[1 - side].iter();
-            other.file_at(paths.find(|path| path.ends_with(&pair.files[1 - side]))?)
+            let mut paths = self.surroundings.edited_paths[side.other()].iter();
+            other.file_at(paths.find(|path| path.ends_with(&pair.files[side.other()]))?)
         });
         let mut known = near.into_iter().chain(paired_file).flat_map(units);
         known
             .find(|own| own.path() == *path)
-            .or_else(|| other.unit_at(near.or_else(|| self.edited_files(1 - side).next())?, path))
+            .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path))
     }
 
     pub(super) fn changes(&self, units: [ProgramUnit<'_>; 2]) -> Arc<UnitChanges> {
         let table = || self.changes.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = table().get(&units[NEW].key()).cloned();
+        let known = table().get(&units[New].key()).cloned();
         known.unwrap_or_else(|| {
             let changes = Arc::new(UnitChanges::new(self, units));
-            Arc::clone(table().entry(units[NEW].key()).or_insert(changes))
+            Arc::clone(table().entry(units[New].key()).or_insert(changes))
         })
     }
 }

@@ -19,8 +19,8 @@ use super::changes::location;
 use super::credibility::last_name;
 use super::differences::{Difference, changed_argument, subject};
 use super::runner::Runner;
-use super::versions::{NEW, OLD, VERSION_NAMES};
 use crate::rules;
+use crate::side::Side::{self, New, Old};
 
 /// The maximum numbers of inputs that a message lists, and of reals among them.
 const MAX_INPUTS: usize = 6;
@@ -87,13 +87,13 @@ fn distinguished(old: &Data, new: &Data) -> [String; 2] {
 }
 
 impl Witness<'_> {
-    fn file(&self, side: usize, site: Site) -> &File {
+    fn file(&self, side: Side, site: Site) -> &File {
         self.runner.program(side).file(site.file).unwrap_or(self.runner.variant.units[side].file)
     }
 
     /// Returns the finding for a difference, and the statement that it marks with a noun phrase for its edit.
     pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<(Site, String)>) {
-        let (mut origins, unit) = (difference.traces(), self.runner.variant.units[NEW]);
+        let (mut origins, unit) = (difference.traces(), self.runner.variant.units[New]);
         let values = match difference {
             Difference::Value(old, new) | Difference::Rounding(old, new) => Some((old, new)),
             Difference::Call(_, new, Some(old)) => changed_argument(old, new).and_then(|pair| pair.old.zip(pair.new)),
@@ -102,18 +102,18 @@ impl Witness<'_> {
         let (rule, predicate, sentence) = self.symptom(difference, values);
         let mut finding = Finding::new(rule, heading(unit), format!("'{}' {predicate}", spelling(unit)));
         let edit = if let Difference::Rounding(..) = difference {
-            let (first, span) = self.first_rounded_value(origins[NEW]);
-            let edit = self.suspects.culprit_of_rounding([origins[OLD], first]);
+            let (first, span) = self.first_rounded_value(origins[New]);
+            let edit = self.suspects.culprit_of_rounding([origins[Old], first]);
             edit.map(|edit| edit.narrowed(span))
         } else {
-            let first = self.first_new_value(origins[NEW]);
+            let first = self.first_new_value(origins[New]);
             // Unless a value was already wrong, an edited call has chosen the wrong data.
             let call = if let (Difference::Call(side, call, _), None) = (difference, first) {
                 Edit::at(&self.runner.variant, side, call.site)
             } else {
                 None
             };
-            origins[NEW] = first.unwrap_or(origins[NEW]);
+            origins[New] = first.unwrap_or(origins[New]);
             call.or_else(|| self.declaration(difference.traces())).or_else(|| self.suspects.culprit(origins))
         };
         let marked = edit.map(|edit| (edit.site(), edit.mark(&mut finding, "causes the difference")));
@@ -152,37 +152,39 @@ impl Witness<'_> {
                 (
                     effects,
                     "assigns other elements than before",
-                    format!("only the {} version sets {element}{value}", VERSION_NAMES[side]),
+                    format!("only the {} version sets {element}{value}", side.name()),
                 )
             }
             Difference::Fault(site, message, _) => (
                 &rules::RESULTS_DIFFER,
                 "now fails on inputs for which it used to work",
-                format!("{} fails: {message}", self.line(NEW, site)),
+                format!("{} fails: {message}", self.line(New, site)),
             ),
             Difference::Order(call) => (
                 effects,
                 "reads or writes in another order than before",
-                format!("the {} statement in {} now runs later", call.name, self.line(NEW, call.site)),
+                format!("the {} statement in {} now runs later", call.name, self.line(New, call.site)),
             ),
             Difference::Call(side, call, namesake) => {
                 let sentence = match namesake.and_then(|old| changed_argument(old, call)) {
                     Some(OutputPair { old: Some(_), new: Some(_) }) => {
-                        format!("{} in {} gets other data: {change}", subject(call), self.line(NEW, call.site))
+                        format!("{} in {} gets other data: {change}", subject(call), self.line(New, call.site))
                     }
                     Some(OutputPair { old, new }) => {
-                        let (version, element) =
-                            (VERSION_NAMES[usize::from(new.is_some())], new.or(old).map(|own| own.element.to_string()));
+                        let (version, element) = (
+                            if new.is_some() { New.name() } else { Old.name() },
+                            new.or(old).map(|own| own.element.to_string()),
+                        );
                         format!(
                             "{} in {} can read {}, which only the {version} version sets before it",
                             subject(call),
-                            self.line(NEW, call.site),
+                            self.line(New, call.site),
                             element.unwrap_or_default()
                         )
                     }
                     None => format!(
                         "only the {} version executes {} in {}",
-                        VERSION_NAMES[side],
+                        side.name(),
                         subject(call),
                         self.line(side, call.site)
                     ),
@@ -198,7 +200,7 @@ impl Witness<'_> {
     }
 
     /// Names the line of a statement, and its file unless that holds the procedure.
-    fn line(&self, side: usize, site: Site) -> String {
+    fn line(&self, side: Side, site: Site) -> String {
         let own = location(self.file(side, site), site.statement);
         match own.path.file_name().filter(|_| own.path != heading(self.runner.variant.units[side]).path) {
             Some(name) => format!("line {} of {}", own.start.line, name.to_string_lossy()),
@@ -208,7 +210,7 @@ impl Witness<'_> {
 
     /// Returns the edit of a declaration, if the values with these origins come straight from that.
     fn declaration(&self, traces: [Trace; 2]) -> Option<Edit<'_>> {
-        let [old, new] = [OLD, NEW].map(|side| {
+        let [old, new] = [Old, New].map(|side| {
             let site = self.runs[side].traces.step(traces[side]).site()?;
             Some((self.file(side, site), site.statement)).filter(|(file, id)| !file.is_executable(*id))
         });
@@ -217,7 +219,7 @@ impl Witness<'_> {
 
     /// Returns the values that the old version computes, in any statement.
     fn old_values(&self) -> impl Iterator<Item = Fingerprint> {
-        let old = &self.runs[OLD];
+        let old = &self.runs[Old];
         let computed = old.traces.steps().filter_map(|step| match step {
             Step::Operation(_, value, _) | Step::RealStore(_, value, _) => Some(*value),
             _ => None,
@@ -227,9 +229,9 @@ impl Witness<'_> {
 
     /// Returns the first assignment on the way to a value whose result the old version never computes.
     pub(super) fn first_new_value(&self, output: Trace) -> Option<Trace> {
-        let run = &self.runs[NEW];
+        let run = &self.runs[New];
         let (known, innocent) = self.known.get_or_init(|| {
-            let pairs = OutputPair::all(&self.runs[OLD].outputs, &run.outputs).into_iter();
+            let pairs = OutputPair::all(&self.runs[Old].outputs, &run.outputs).into_iter();
             let agreeing = pairs
                 .filter(|pair| pair.agreement() <= Agreement::Rounding)
                 .filter_map(|pair| Some(pair.new?.value.trace));
@@ -246,20 +248,20 @@ impl Witness<'_> {
 
     /// Returns whether a statement runs once, and assigns a new scalar such as a reciprocal that a loop then uses.
     fn is_new_constant(&self, site: Site) -> bool {
-        let file = self.file(NEW, site);
+        let file = self.file(New, site);
         let StatementKind::Assignment { target, .. } = &file.tree.statements[site.statement].kind else { return false };
         let is_new =
-            |name: camfort_syntax::Identifier| self.runner.variant.units[OLD].declared(file.text(name.name)).is_none();
+            |name: camfort_syntax::Identifier| self.runner.variant.units[Old].declared(file.text(name.name)).is_none();
         let is_scalar = |name: &camfort_syntax::Identifier| {
             file.names.symbol_at(site.statement, name.name).is_some_and(|id| file.names.symbol(id).shape.is_none())
         };
-        self.runs[NEW].executed.get(&site) == Some(&1) && target.as_name().filter(is_scalar).is_some_and(is_new)
+        self.runs[New].executed.get(&site) == Some(&1) && target.as_name().filter(is_scalar).is_some_and(is_new)
     }
 
     /// Returns the first assignment on the way to a value that has an exact value of the old version with other bits,
     /// and the expression in which the bits first differ.
     fn first_rounded_value(&self, output: Trace) -> (Trace, Option<Span>) {
-        let (traces, known) = (&self.runs[NEW].traces, FxHashSet::from_iter(self.old_values()));
+        let (traces, known) = (&self.runs[New].traces, FxHashSet::from_iter(self.old_values()));
         let exact_values = FxHashSet::from_iter(known.iter().map(|value| value.exact));
         let is_rounded = |&trace: &Trace| match traces.step(trace) {
             Step::Operation(_, value, _) | Step::RealStore(_, value, _) => {
@@ -276,7 +278,7 @@ impl Witness<'_> {
     }
 
     /// Returns the inputs on which a value of one side depends.
-    fn reads(&self, side: usize, trace: Trace) -> Vec<&Input> {
+    fn reads(&self, side: Side, trace: Trace) -> Vec<&Input> {
         let run = &self.runs[side];
         let input = |trace| {
             if let Step::Input(index) = run.traces.step(trace) { run.inputs.get(*index as usize) } else { None }
@@ -293,14 +295,14 @@ impl Witness<'_> {
         values: Option<(&Output, &Output)>,
         edited_words: &FxHashSet<String>,
     ) {
-        let (reads, mut keys) = ([OLD, NEW].map(|side| self.reads(side, traces[side])), FxHashSet::default());
-        let mut inputs = [&reads[NEW][..], &reads[OLD]].concat();
+        let (reads, mut keys) = ([Old, New].map(|side| self.reads(side, traces[side])), FxHashSet::default());
+        let mut inputs = [&reads[New][..], &reads[Old]].concat();
         inputs.retain(|input| {
             keys.insert((&input.element.variable, &input.element.subscripts)) && !matches!(input.data, Data::Token(_))
         });
         let (mut listed, reals): (Vec<&Input>, Vec<&Input>) = inputs.into_iter().partition(|input| input.id.is_some());
         let is_edited =
-            |input: &Input| self.runner.environments[NEW].one_sided_words.contains(last_name(&input.element.variable));
+            |input: &Input| self.runner.environments[New].one_sided_words.contains(last_name(&input.element.variable));
         let is_switch = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_switch(id));
         listed.sort_by_key(|input| (!input.element.subscripts.is_empty(), !is_edited(input), !is_switch(input)));
         let is_forced = self.runs.iter().any(|run| run.is_forced);
@@ -322,9 +324,9 @@ impl Witness<'_> {
         self.describe_run(finding);
         let obstacles = BTreeMap::from_iter(self.runs.iter().flat_map(|run| &run.obstacles));
         let is_read =
-            |side: usize, name: &str| reads[side].iter().any(|input| last_name(&input.element.variable) == name);
+            |side: Side, name: &str| reads[side].iter().any(|input| last_name(&input.element.variable) == name);
         let may_matter =
-            |name: &str| edited_words.contains(name) || values.is_some() && is_read(OLD, name) != is_read(NEW, name);
+            |name: &str| edited_words.contains(name) || values.is_some() && is_read(Old, name) != is_read(New, name);
         let unused = Vec::from_iter(obstacles.into_iter().filter(|(name, _)| may_matter(name)).take(2));
         for (name, obstacle) in &unused {
             finding.add_remark(format!("The runs did not use the formula that sets up '{name}', because {obstacle}"));
@@ -342,7 +344,7 @@ impl Witness<'_> {
         let shown =
             |output: &Output| (!matches!(output.value.data, Data::Token(_))).then(|| output.value.data.to_string());
         let record = DifferenceRecord {
-            procedure: self.runner.variant.units[NEW].path(),
+            procedure: self.runner.variant.units[New].path(),
             inputs: listed
                 .iter()
                 .take(MAX_RECORDED_INPUTS)
@@ -364,7 +366,7 @@ impl Witness<'_> {
                 "To reach rare branches, this run chose the outcomes of comparisons, whatever the values were",
             ),
             (
-                !self.runs[NEW].mirrored.is_empty(),
+                !self.runs[New].mirrored.is_empty(),
                 "This run changed arguments of functions such as SQRT, for which a compiled program computes NaN",
             ),
             (
@@ -377,11 +379,11 @@ impl Witness<'_> {
             ),
         ];
         remarks.into_iter().filter(|(applies, _)| *applies).for_each(|(_, remark)| finding.add_remark(remark));
-        let shortcuts = self.runner.shortcuts_in(&self.runs[NEW], true);
+        let shortcuts = self.runner.shortcuts_in(&self.runs[New], true);
         if !shortcuts.is_empty() {
             finding.add_remark(format!("In this run, {}", join_with_and(shortcuts)));
         }
-        let configuration = self.runner.program(NEW).configuration();
+        let configuration = self.runner.program(New).configuration();
         if !configuration.is_primary() {
             finding.add_remark(format!("In this run, {}", configuration.description()));
         }
@@ -389,15 +391,15 @@ impl Witness<'_> {
 
     /// Adds a remark on the real inputs that the value depends on in only one version.
     fn compare_reads(&self, finding: &mut Finding, reads: &[Vec<&Input>; 2]) {
-        let only = |side: usize| {
-            let mut seen = FxHashSet::from_iter(reads[1 - side].iter().map(|input| input.element.key));
+        let only = |side: Side| {
+            let mut seen = FxHashSet::from_iter(reads[side.other()].iter().map(|input| input.element.key));
             let own = reads[side].iter().filter(|input| {
                 input.id.is_none() && !matches!(input.data, Data::Token(_)) && seen.insert(input.element.key)
             });
             let names = Vec::from_iter(own.map(|input| input.element.to_string()));
             (!names.is_empty()).then(|| listed(names))
         };
-        match (only(NEW), only(OLD)) {
+        match (only(New), only(Old)) {
             (Some(new), Some(old)) => {
                 finding.add_remark(format!("Only the new value depends on {new}; only the old one on {old}"))
             }

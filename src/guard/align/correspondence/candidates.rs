@@ -10,7 +10,8 @@ use similar::{Algorithm, DiffTag};
 
 use super::common::block_of;
 use super::declarations::Declarations;
-use super::{NEW, OLD, Place, SizeArgument, is_within};
+use super::{Place, SizeArgument, is_within};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Designator, Lifetime, StatementOutline, Step, UnitOutline, text_of};
 
 /// The evidence for one pair. Earlier fields count more than later ones.
@@ -63,7 +64,7 @@ struct UnitVersions<'s> {
 
 impl UnitVersions<'_> {
     /// Returns whether one version mentions a place of the other, or a part of it.
-    fn has_mention(&self, side: usize, place: &Place) -> bool {
+    fn has_mention(&self, side: Side, place: &Place) -> bool {
         let is_same = |(own, other): (&Step, &Step)| own.own_name() == other.own_name();
         self.mentions[side].iter().any(|own| {
             let is_same_variable = own.steps[0].name == place.steps[0].name
@@ -79,21 +80,21 @@ impl<'d, 's> Candidates<'d, 's> {
         let mut candidates = Candidates { declarations, contests, half_moved, sizes, redefined };
         let is_host = |unit: &UnitOutline| !matches!(unit.kind, UnitKind::Module | UnitKind::Submodule);
         for (position, &units) in pairs.iter().enumerate() {
-            if units[OLD].mentions == units[NEW].mentions && units[OLD].variables == units[NEW].variables {
+            if units[Old].mentions == units[New].mentions && units[Old].variables == units[New].variables {
                 continue;
             }
             let is_inside = |inner: &UnitOutline, host: &UnitOutline| {
                 is_host(host) && inner.file == host.file && is_within(&inner.path, &host.path)
             };
             let family =
-                || pairs.iter().filter(|own| is_inside(own[NEW], units[NEW]) || std::ptr::eq(own[NEW], units[NEW]));
+                || pairs.iter().filter(|own| is_inside(own[New], units[New]) || std::ptr::eq(own[New], units[New]));
             let versions = UnitVersions {
                 position,
                 units,
-                mentions: [OLD, NEW].map(|side| family().flat_map(|own| &own[side].mentions).collect()),
+                mentions: [Old, New].map(|side| family().flat_map(|own| &own[side].mentions).collect()),
                 is_internal: pairs
                     .iter()
-                    .any(|own| own[NEW].path != units[NEW].path && is_inside(units[NEW], own[NEW])),
+                    .any(|own| own[New].path != units[New].path && is_inside(units[New], own[New])),
             };
             candidates.add_positions(&versions);
             candidates.add_namesakes(&versions);
@@ -114,10 +115,10 @@ impl<'d, 's> Candidates<'d, 's> {
         for (before, after) in
             runs.filter(|(old, new)| old.len() == new.len()).flat_map(|(old, new)| old.iter().zip(new))
         {
-            let find = |side: usize, name: &str| {
+            let find = |side: Side, name: &str| {
                 versions.units[side].variables.iter().find(|own| own.last().own_name() == name)
             };
-            if let (Some(old_dummy), Some(new_dummy)) = (find(OLD, before), find(NEW, after))
+            if let (Some(old_dummy), Some(new_dummy)) = (find(Old, before), find(New, after))
                 && (before == after || !new.contains(before) && !old.contains(after))
             {
                 self.add(Some(versions), [old_dummy, new_dummy], |evidence| evidence.has_same_position = true);
@@ -142,9 +143,10 @@ impl<'d, 's> Candidates<'d, 's> {
     fn add_votes(&mut self, versions: &UnitVersions<'s>) {
         let name = |designator: &'s Designator| designator.extent.is_none().then(|| designator.last().own_name());
         let names = versions.units.map(|unit| FxHashSet::from_iter(unit.mentions.iter().filter_map(name)));
-        let [old, new] = [OLD, NEW].map(|side| {
+        let [old, new] = [Old, New].map(|side| {
             let unit = versions.units[side];
-            let shared_name = |&own: &usize| name(&unit.mentions[own]).filter(|name| names[1 - side].contains(name));
+            let shared_name =
+                |&own: &usize| name(&unit.mentions[own]).filter(|name| names[side.other()].contains(name));
             let token = |own: &StatementOutline| {
                 FxBuildHasher.hash_one((own.shape, Vec::from_iter(own.operands.iter().map(shared_name))))
             };
@@ -162,7 +164,7 @@ impl<'d, 's> Candidates<'d, 's> {
         }
         for run in runs.iter().filter(|run| run.old_range().len() == run.new_range().len()) {
             for (old, new) in run.old_range().zip(run.new_range()) {
-                let (old, new) = (&versions.units[OLD].statements[old], &versions.units[NEW].statements[new]);
+                let (old, new) = (&versions.units[Old].statements[old], &versions.units[New].statements[new]);
                 let lists =
                     [(&old.operands, &new.operands, run.tag() != DiffTag::Equal), (&old.indices, &new.indices, true)];
                 for (old, new, is_weak) in lists.into_iter().filter(|(old, new, _)| old.len() == new.len()) {
@@ -173,9 +175,9 @@ impl<'d, 's> Candidates<'d, 's> {
             }
         }
         for (positions, [strong, weak]) in votes {
-            let designators = [OLD, NEW].map(|side| &versions.units[side].mentions[positions[side]]);
-            match designators.iter().position(|own| own.extent.is_some()) {
-                Some(side) if strong > 0 => self.add_size(1 - side, designators[1 - side], designators[side]),
+            let designators = [Old, New].map(|side| &versions.units[side].mentions[positions[side]]);
+            match [Old, New].into_iter().find(|&side| designators[side].extent.is_some()) {
+                Some(side) if strong > 0 => self.add_size(side.other(), designators[side.other()], designators[side]),
                 Some(_) => {}
                 None => self.add(Some(versions), designators, |evidence| {
                     evidence.votes += strong;
@@ -188,23 +190,23 @@ impl<'d, 's> Candidates<'d, 's> {
 
     /// Adds the dummy arguments whose namesake in the other version is assigned the size of an array.
     fn add_assigned_sizes(&mut self, versions: &UnitVersions<'s>) {
-        for (side, unit) in versions.units.into_iter().enumerate() {
+        for (side, unit) in Side::enumerate(versions.units) {
             for statement in &unit.statements {
                 if let [target, value] = statement.operands[..]
                     && statement.shape == FxBuildHasher.hash_one("? = ?")
                     && let (target, value) = (&unit.mentions[target], &unit.mentions[value])
-                    && let Some(dummy) = versions.units[1 - side]
+                    && let Some(dummy) = versions.units[side.other()]
                         .variables
                         .iter()
                         .find(|own| text_of(&own.steps) == text_of(&target.steps))
                 {
-                    self.add_size(1 - side, dummy, value);
+                    self.add_size(side.other(), dummy, value);
                 }
             }
         }
     }
 
-    fn add_size(&mut self, side: usize, dummy: &Designator, array: &Designator) {
+    fn add_size(&mut self, side: Side, dummy: &Designator, array: &Designator) {
         if let (Lifetime::Dummy, [step], None, Some(dimension)) =
             (dummy.lifetime, &dummy.steps[..], dummy.extent, array.extent)
         {
@@ -236,12 +238,12 @@ impl<'d, 's> Candidates<'d, 's> {
 
     /// Returns whether the other version lacks a place of `side`. A component is looked for in the namesake of its
     /// variable too, because the procedure or module that declares that may have another name.
-    fn is_one_sided(&self, versions: Option<&UnitVersions<'s>>, side: usize, place: &Place) -> bool {
+    fn is_one_sided(&self, versions: Option<&UnitVersions<'s>>, side: Side, place: &Place) -> bool {
         let own_variables = versions
             .into_iter()
-            .flat_map(|own| own.units[1 - side].variables.iter().chain(own.mentions[1 - side].iter().copied()));
+            .flat_map(|own| own.units[side.other()].variables.iter().chain(own.mentions[side.other()].iter().copied()));
         let variables =
-            own_variables.chain(self.declarations.globals[1 - side].iter().copied()).map(|own| &own.steps[0]);
+            own_variables.chain(self.declarations.globals[side.other()].iter().copied()).map(|own| &own.steps[0]);
         let namesake = variables
             .take_while(|_| place.steps.len() > 1 && place.lifetime.is_some())
             .find(|own| own.own_name() == place.steps[0].own_name());
@@ -258,25 +260,25 @@ impl<'d, 's> Candidates<'d, 's> {
         use Lifetime::{Constant, Dummy, Global, Local};
         let blocks = [old, new].map(|place| Some(block_of(&place.steps[0].name)).filter(|own| own.starts_with('/')));
         // Within one block, the members correspond by their places in storage.
-        if old == new || old.last().type_ != new.last().type_ || blocks[OLD].is_some() && blocks[OLD] == blocks[NEW] {
+        if old == new || old.last().type_ != new.last().type_ || blocks[Old].is_some() && blocks[Old] == blocks[New] {
             return None;
         }
-        let [is_gone, is_added] = [OLD, NEW].map(|side| self.is_one_sided(versions, side, &places[side]));
-        let is_replaced = |side: usize| {
+        let [is_gone, is_added] = [Old, New].map(|side| self.is_one_sided(versions, side, &places[side]));
+        let is_replaced = |side: Side| {
             let is_whole_dummy = places[side].lifetime == Some(Dummy) && places[side].steps.len() == 1;
-            versions.is_some_and(|own| !own.has_mention(1 - side, &places[side]))
+            versions.is_some_and(|own| !own.has_mention(side.other(), &places[side]))
                 && (!is_whole_dummy || [is_gone, is_added][side])
         };
         let scoped = || versions.filter(|own| !own.is_internal).map(|own| Some(own.position));
         match (old.lifetime, new.lifetime) {
             (Some(Dummy), Some(Dummy)) if is_gone && is_added => versions.filter(|own| !own.is_internal).map(|_| None),
-            (Some(Dummy), Some(Dummy | Global)) if is_gone && is_replaced(NEW) => scoped(),
-            (Some(Dummy | Global), Some(Dummy)) if is_added && is_replaced(OLD) => scoped(),
+            (Some(Dummy), Some(Dummy | Global)) if is_gone && is_replaced(New) => scoped(),
+            (Some(Dummy | Global), Some(Dummy)) if is_added && is_replaced(Old) => scoped(),
             (Some(Dummy), _) | (_, Some(Dummy)) => None,
             (old, new) if (old == Some(Constant)) != (new == Some(Constant)) => None,
             (Some(Local), Some(Local)) if old.steps.len() > 1 || new.steps.len() > 1 => None,
             _ if is_gone && is_added => Some(None),
-            (Some(Global), Some(Global)) if is_added && blocks[OLD].is_some() && is_replaced(OLD) => {
+            (Some(Global), Some(Global)) if is_added && blocks[Old].is_some() && is_replaced(Old) => {
                 let has_same_name = old.last().own_name() == new.last().own_name();
                 self.half_moved.extend(has_same_name.then(|| places.clone()));
                 None
@@ -294,7 +296,7 @@ fn namesakes<'s>(designators: [impl Iterator<Item = &'s Designator>; 2]) -> Vec<
     let pairs = old
         .iter()
         .flat_map(|&old| by_name.get(old.last().own_name()).into_iter().flatten().map(move |&new| [old, new]));
-    pairs.filter(|pair| !new.contains(pair[OLD]) || !old.contains(pair[NEW])).collect()
+    pairs.filter(|pair| !new.contains(pair[Old]) || !old.contains(pair[New])).collect()
 }
 
 /// Returns the parts in which two designators differ: the variables, if only their owners differ, and the steps between
@@ -310,7 +312,7 @@ fn differing_places(designators @ [old, new]: [&Designator; 2]) -> Vec<[Place; 2
         rests = rests.map(|steps| &steps[..steps.len() - 1]);
     }
     let variables = designators.map(|own| Place { steps: own.steps[..1].to_vec(), lifetime: Some(own.lifetime) });
-    let rest = [OLD, NEW].map(|side| Place {
+    let rest = [Old, New].map(|side| Place {
         steps: rests[side].to_vec(),
         lifetime: (start == 0).then_some(designators[side].lifetime),
     });

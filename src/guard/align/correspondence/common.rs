@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{CommonMember, UnitOutline};
 use crate::snapshot::{Provenance, unqualified_name};
 
@@ -34,12 +35,12 @@ pub(super) struct CommonBlocks<'s> {
 impl<'s> CommonBlocks<'s> {
     pub(super) fn new(outlines: &[Vec<&'s UnitOutline>; 2]) -> Self {
         let members =
-            |side: usize| outlines[side].iter().flat_map(|&unit| unit.members.iter().map(move |own| (unit, own)));
+            |side: Side| outlines[side].iter().flat_map(|&unit| unit.members.iter().map(move |own| (unit, own)));
         let [(first_names, old_irregular), (_, new_irregular)] =
-            [0, 1].map(|side| name_places(members(side).map(|own| own.1)));
+            [Old, New].map(|side| name_places(members(side).map(|own| own.1)));
         let mut blocks =
             CommonBlocks { first_names, irregular: [old_irregular, new_irregular], users: Default::default() };
-        for side in [0, 1] {
+        for side in [Old, New] {
             for (unit, member) in members(side).filter(|(_, member)| member.is_used) {
                 let name = blocks.first_names.get(member.name.as_str()).copied().unwrap_or(&member.name);
                 blocks.users[side].entry(name).or_default().push((unit, member));
@@ -59,17 +60,17 @@ impl<'s> CommonBlocks<'s> {
     }
 
     /// Returns whether all units of one version divide a member's block alike.
-    pub(super) fn is_regular(&self, side: usize, member: &str) -> bool {
+    pub(super) fn is_regular(&self, side: Side, member: &str) -> bool {
         !self.irregular[side].contains(block_of(member))
     }
 
     /// Returns the units of one version that use a member, each with its declaration.
-    pub(super) fn users(&self, side: usize, member: &str) -> &[(&'s UnitOutline, &'s CommonMember)] {
+    pub(super) fn users(&self, side: Side, member: &str) -> &[(&'s UnitOutline, &'s CommonMember)] {
         self.users[side].get(self.first_name(member)).map_or(&[], Vec::as_slice)
     }
 
     /// Returns the first names of the members that one version uses.
-    pub(super) fn used_members(&self, side: usize) -> impl Iterator<Item = &'s str> {
+    pub(super) fn used_members(&self, side: Side) -> impl Iterator<Item = &'s str> {
         self.users[side].keys().copied()
     }
 }

@@ -2,8 +2,9 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::Place;
 use super::common::CommonBlocks;
-use super::{NEW, OLD, Place};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline};
 
 /// The declarations in the changed files of both versions. Whatever neither has is the same in both.
@@ -18,29 +19,29 @@ pub(super) struct Declarations<'s> {
 
 impl<'s> Declarations<'s> {
     pub(super) fn new(outlines: &[Vec<&'s UnitOutline>; 2]) -> Self {
-        let variables = |side: usize| outlines[side].iter().flat_map(|unit| &unit.variables);
-        let components = |side: usize| outlines[side].iter().flat_map(|unit| &unit.components);
-        let steps = |side: usize| variables(side).map(Designator::last).chain(components(side));
+        let variables = |side: Side| outlines[side].iter().flat_map(|unit| &unit.variables);
+        let components = |side: Side| outlines[side].iter().flat_map(|unit| &unit.components);
+        let steps = |side: Side| variables(side).map(Designator::last).chain(components(side));
         Declarations {
-            steps: [OLD, NEW].map(|side| steps(side).map(|step| (step.name.as_str(), step)).collect()),
-            types: [OLD, NEW].map(|side| components(side).map(Step::owner).collect()),
-            globals: [OLD, NEW].map(|side| variables(side).filter(|own| own.lifetime == Lifetime::Global).collect()),
+            steps: [Old, New].map(|side| steps(side).map(|step| (step.name.as_str(), step)).collect()),
+            types: [Old, New].map(|side| components(side).map(Step::owner).collect()),
+            globals: [Old, New].map(|side| variables(side).filter(|own| own.lifetime == Lifetime::Global).collect()),
             blocks: CommonBlocks::new(outlines),
         }
     }
 
     /// Returns whether the other version lacks a place of `side`, or has arrays at other steps of it.
-    pub(super) fn is_one_sided(&self, side: usize, place: &Place) -> bool {
+    pub(super) fn is_one_sided(&self, side: Side, place: &Place) -> bool {
         if place.steps[0].name.starts_with('/') {
-            return self.blocks.users(1 - side, &place.steps[0].name).is_empty();
+            return self.blocks.users(side.other(), &place.steps[0].name).is_empty();
         }
-        let (others, mut other_type) = (&self.steps[1 - side], None);
+        let (others, mut other_type) = (&self.steps[side.other()], None);
         for (position, step) in place.steps.iter().enumerate() {
             let name = other_type.map_or_else(|| step.name.clone(), |type_| format!("{type_}%{}", step.own_name()));
             let Some(other) = others.get(name.as_str()) else {
                 // The definition of another type may be in an unchanged file, or may inherit the component.
                 let is_declared = self.steps[side].contains_key(step.name.as_str());
-                return other_type.map_or(is_declared, |type_| is_declared || self.types[1 - side].contains(type_));
+                return other_type.map_or(is_declared, |type_| is_declared || self.types[side.other()].contains(type_));
             };
             if other.is_derived != step.is_derived || other.rank != step.rank && position + 1 < place.steps.len() {
                 return true;

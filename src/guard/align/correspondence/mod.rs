@@ -25,12 +25,9 @@ pub(crate) use self::common::StaleMember;
 use self::declarations::Declarations;
 pub use self::report::PairRecord;
 pub(crate) use self::units::{UnitPair, Unpaired};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of, text_of};
 use crate::snapshot::{MentionKind, Snapshot, plain_name};
-
-/// The indices of the two versions in the arrays that hold something for each.
-pub(crate) const OLD: usize = 0;
-pub(crate) const NEW: usize = 1;
 
 /// A variable with some of its components, or some components of every object of a type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -70,7 +67,7 @@ pub(crate) struct VariablePair {
 
 impl VariablePair {
     /// Returns whether the pair holds in a unit of one version.
-    pub(crate) fn holds_in(&self, side: usize, unit: &str) -> bool {
+    pub(crate) fn holds_in(&self, side: Side, unit: &str) -> bool {
         self.is_equivalent && self.scope.as_ref().is_none_or(|scope| is_within(unit, &scope[side]))
     }
 }
@@ -90,7 +87,7 @@ pub(crate) struct SharedName {
 /// A dummy argument that is the size of an array argument in the other version.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) struct SizeArgument {
-    pub side: usize,
+    pub side: Side,
     /// The qualified names of the dummy argument, and of the array in the other version.
     pub dummy: String,
     pub array: String,
@@ -134,17 +131,17 @@ impl Correspondence {
         correspondence.pair_variables(&pairs, &Declarations::new(&outlines));
         for units in &pairs {
             correspondence.reordered_types.extend(correspondence.find_reordered_types(*units));
-            let pair = UnitPair::new(*units, correspondence.new_names(units[OLD]));
+            let pair = UnitPair::new(*units, correspondence.new_names(units[Old]));
             if pair.has_other_arguments {
-                let name = plain_name(&units[NEW].path);
-                let callers = outlines[NEW].iter().filter(|unit| unit.callees.contains(name));
+                let name = plain_name(&units[New].path);
+                let callers = outlines[New].iter().filter(|unit| unit.callees.contains(name));
                 let callers = callers.map(|unit| (unit.path.clone(), unit.file.clone())).collect();
                 correspondence.callers.insert(name.to_owned(), callers);
                 correspondence.wanted_words.extend(pair.has_reordered_arguments.then(|| name.to_owned()));
             }
             correspondence.units.push(pair);
         }
-        let mentions = snapshots[NEW]
+        let mentions = snapshots[New]
             .units
             .iter()
             .flat_map(|unit| &unit.mentions)
@@ -155,7 +152,7 @@ impl Correspondence {
     }
 
     fn add(&mut self, pair: VariablePair, further_paths: [Vec<String>; 2]) {
-        for (side, paths) in further_paths.into_iter().enumerate() {
+        for (side, paths) in Side::enumerate(further_paths) {
             for path in paths.into_iter().chain([pair.places[side].path()]) {
                 self.by_path[side].entry(path).or_default().push(self.variables.len());
             }
@@ -164,18 +161,18 @@ impl Correspondence {
     }
 
     /// Returns the pair of a [path](Place::path) in a unit of one version. One that holds only there comes first.
-    pub(crate) fn pair(&self, side: usize, unit: &str, path: &str) -> Option<&VariablePair> {
+    pub(crate) fn pair(&self, side: Side, unit: &str, path: &str) -> Option<&VariablePair> {
         let pairs = self.by_path[side].get(path)?.iter().map(|&position| &self.variables[position]);
         pairs.filter(|pair| pair.holds_in(side, unit)).max_by_key(|pair| pair.scope.is_some())
     }
 
     /// Returns each path of one version that has a pair in a unit, with that pair.
-    pub(crate) fn pairs_in(&self, side: usize, unit: &str) -> impl Iterator<Item = (&str, &VariablePair)> {
+    pub(crate) fn pairs_in(&self, side: Side, unit: &str) -> impl Iterator<Item = (&str, &VariablePair)> {
         self.by_path[side].keys().filter_map(move |path| Some((path.as_str(), self.pair(side, unit, path)?)))
     }
 
     /// Returns the name by which both versions know a designator in a unit, unless none of its steps has a pair.
-    pub(crate) fn identify(&self, side: usize, unit: &str, designator: &Designator) -> Option<SharedName> {
+    pub(crate) fn identify(&self, side: Side, unit: &str, designator: &Designator) -> Option<SharedName> {
         let (steps, mut names, mut start, mut paired) = (&designator.steps, Vec::new(), 0, None::<Range<usize>>);
         while start < steps.len() {
             let pair = |end: usize| Some((self.pair(side, unit, &path_of(&steps[start..end]))?, end));
@@ -194,7 +191,7 @@ impl Correspondence {
     }
 
     /// Returns the paths that the pair at a position has in one version. A member of a COMMON block may have several.
-    pub(crate) fn paths_of(&self, side: usize, position: usize) -> impl Iterator<Item = &str> {
+    pub(crate) fn paths_of(&self, side: Side, position: usize) -> impl Iterator<Item = &str> {
         self.by_path[side].iter().filter(move |(_, pairs)| pairs.contains(&position)).map(|(path, _)| path.as_str())
     }
 
@@ -207,7 +204,7 @@ impl Correspondence {
 
     fn find_reordered_types(&self, [old, new]: [&UnitOutline; 2]) -> Vec<String> {
         let new_position = |component: &Step| {
-            let renamed = self.pair(OLD, "", &component.name).map(|pair| &pair.places[NEW].steps[0]);
+            let renamed = self.pair(Old, "", &component.name).map(|pair| &pair.places[New].steps[0]);
             new.components.iter().position(|own| own.name == renamed.unwrap_or(component).name)
         };
         let types = old.components.chunk_by(|one, next| one.owner() == next.owner());
@@ -221,14 +218,14 @@ impl Correspondence {
     fn new_names(&self, unit: &UnitOutline) -> BTreeMap<String, String> {
         let rename = |designator: &Designator| {
             let [variable] = &designator.steps[..] else { return None };
-            let new = text_of(&self.pair(OLD, &unit.path, &variable.name)?.places[NEW].steps);
+            let new = text_of(&self.pair(Old, &unit.path, &variable.name)?.places[New].steps);
             (new != variable.own_name()).then(|| (variable.own_name().to_owned(), new))
         };
         unit.mentions.iter().chain(&unit.variables).filter_map(rename).collect()
     }
 
     /// Returns the pair of a unit of one version. `file` decides between copies.
-    pub(crate) fn unit(&self, side: usize, path: &str, file: &Path) -> Option<&UnitPair> {
+    pub(crate) fn unit(&self, side: Side, path: &str, file: &Path) -> Option<&UnitPair> {
         let pairs = self.units.iter().filter(|pair| pair.paths[side] == path);
         pairs.min_by_key(|pair| !file.ends_with(&pair.files[side]))
     }
@@ -248,22 +245,22 @@ fn take_best_pairs<T: Ord + Clone, S: Ord + Copy>(scores: &mut BTreeMap<[T; 2], 
     let mut pairs = Vec::new();
     loop {
         // The highest score of each member, and the number of pairs that have it.
-        let mut best: BTreeMap<(usize, &T), (S, usize)> = BTreeMap::new();
+        let mut best: BTreeMap<(Side, &T), (S, usize)> = BTreeMap::new();
         for (members, &score) in scores.iter() {
-            for member in members.iter().enumerate() {
+            for member in Side::enumerate(members) {
                 let (highest, count) = best.entry(member).or_insert((score, 0));
                 (*highest, *count) =
                     if score > *highest { (score, 1) } else { (*highest, *count + usize::from(score == *highest)) };
             }
         }
         let is_best =
-            |(members, score): &(&[T; 2], &S)| members.iter().enumerate().all(|own| best[&own] == (**score, 1));
+            |(members, score): &(&[T; 2], &S)| Side::enumerate(*members).all(|own| best[&own] == (**score, 1));
         let winners = Vec::from_iter(scores.iter().filter(is_best).map(|(members, _)| members.clone()));
         if winners.is_empty() {
             return pairs;
         }
-        let taken = BTreeSet::from_iter(winners.iter().flat_map(|members| members.iter().enumerate()));
-        scores.retain(|members, _| !members.iter().enumerate().any(|member| taken.contains(&member)));
+        let taken = BTreeSet::from_iter(winners.iter().flat_map(Side::enumerate));
+        scores.retain(|members, _| !Side::enumerate(members).any(|member| taken.contains(&member)));
         pairs.extend(winners);
     }
 }

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use camfort_diagnostics::counts::counted;
 use serde::Serialize;
 
-use super::{Correspondence, NEW, OLD, Place, VariablePair};
+use super::{Correspondence, Place, VariablePair};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Lifetime, text_of};
 use crate::snapshot::plain_name;
 
@@ -41,9 +42,9 @@ impl Correspondence {
     fn moved_variables(&self) -> impl Iterator<Item = &VariablePair> {
         self.variables.iter().filter(|pair| {
             let [old, new] = pair.places.each_ref().map(Place::path);
-            let ranks = |side: usize| pair.places[side].steps.iter().map(|step| step.rank);
+            let ranks = |side: Side| pair.places[side].steps.iter().map(|step| step.rank);
             let is_same_name = old == new || self.has_moved_with_owner([&old, &new]);
-            pair.is_equivalent && !(is_same_name && (ranks(OLD).eq(ranks(NEW)) || ranks(OLD).len() == 1))
+            pair.is_equivalent && !(is_same_name && (ranks(Old).eq(ranks(New)) || ranks(Old).len() == 1))
         })
     }
 
@@ -72,15 +73,15 @@ impl Correspondence {
             let (owners, [old, new]) =
                 (places.each_ref().map(|own| own.steps[0].owner()), places.each_ref().map(written));
             let clause = match (old == new, places.each_ref().map(|own| own.lifetime == Some(Lifetime::Dummy))) {
-                (true, [false, true]) => format!("'{}' is now the argument '{new}'", places[OLD].path()),
-                (true, [true, false]) => format!("the argument '{old}' is now '{}'", places[NEW].path()),
+                (true, [false, true]) => format!("'{}' is now the argument '{new}'", places[Old].path()),
+                (true, [true, false]) => format!("the argument '{old}' is now '{}'", places[New].path()),
                 (true, _) => {
-                    moves.entry(owners).or_default().push(places[NEW].last().own_name());
+                    moves.entry(owners).or_default().push(places[New].last().own_name());
                     continue;
                 }
                 (false, _) => format!("'{old}' is now '{new}'"),
             };
-            groups.entry(scope.as_ref().map_or(owners[NEW], |scope| &scope[NEW])).or_default().insert(clause);
+            groups.entry(scope.as_ref().map_or(owners[New], |scope| &scope[New])).or_default().insert(clause);
         }
         for ([old, new], names) in moves {
             let subject = if let [name] = names[..] {

@@ -7,7 +7,8 @@ use std::path::Path;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
-use super::{NEW, OLD, take_best_pairs};
+use super::take_best_pairs;
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::plain_name;
 
@@ -71,11 +72,11 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
     let procedures = changed.each_ref().map(|units| {
         FxHashSet::from_iter(units.iter().filter(|unit| is_procedure(unit)).map(|unit| unit.path.as_str()))
     });
-    let host = |side: usize, unit: &'s UnitOutline| {
+    let host = |side: Side, unit: &'s UnitOutline| {
         Some(unit.path.rsplit_once("::")?.0).filter(|host| procedures[side].contains(host))
     };
     let part = |is_internal: bool| {
-        [OLD, NEW].map(|side| {
+        [Old, New].map(|side| {
             Vec::from_iter(changed[side].iter().copied().filter(|unit| host(side, unit).is_some() == is_internal))
         })
     };
@@ -85,17 +86,18 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
     outer.pair_by_key(|unit| (plain_name(&unit.path), ""));
     outer.left.iter_mut().for_each(|units| units.retain(|unit| is_procedure(unit)));
     let ties = outer.pair_by_similarity();
-    let describe = |side: usize, unit: &UnitOutline| {
-        let candidates = ties.iter().filter(|tie| std::ptr::eq(tie[side], unit)).map(|tie| tie[1 - side].path.clone());
+    let describe = |side: Side, unit: &UnitOutline| {
+        let candidates =
+            ties.iter().filter(|tie| std::ptr::eq(tie[side], unit)).map(|tie| tie[side.other()].path.clone());
         Unpaired { path: unit.path.clone(), file: unit.file.clone(), candidates: candidates.collect() }
     };
-    let unpaired = [OLD, NEW].map(|side| outer.left[side].iter().map(|unit| describe(side, unit)).collect());
+    let unpaired = [Old, New].map(|side| outer.left[side].iter().map(|unit| describe(side, unit)).collect());
     let (mut pairs, internal) = (outer.pairs.clone(), part(true));
     for hosts in outer.pairs {
-        let is_inside = |side: usize, unit: &'s UnitOutline| {
+        let is_inside = |side: Side, unit: &'s UnitOutline| {
             host(side, unit) == Some(&hosts[side].path) && unit.file == hosts[side].file
         };
-        let left = [OLD, NEW].map(|side| internal[side].iter().copied().filter(|unit| is_inside(side, unit)).collect());
+        let left = [Old, New].map(|side| internal[side].iter().copied().filter(|unit| is_inside(side, unit)).collect());
         let mut inner = Pairing { left, pairs: Vec::new() };
         inner.pair_by_key(|unit| (plain_name(&unit.path), ""));
         inner.pair_by_similarity();
@@ -114,7 +116,7 @@ impl<'s> Pairing<'s> {
     /// Pairs the units of the same kind whose key no other unit has.
     fn pair_by_key(&mut self, key: impl Fn(&'s UnitOutline) -> (&'s str, &'s str)) {
         let mut groups: BTreeMap<_, [Vec<usize>; 2]> = BTreeMap::new();
-        for (side, units) in self.left.iter().enumerate() {
+        for (side, units) in Side::enumerate(&self.left) {
             for (position, &unit) in units.iter().enumerate() {
                 groups.entry((key(unit), unit.kind)).or_default()[side].push(position);
             }
@@ -127,9 +129,9 @@ impl<'s> Pairing<'s> {
     fn pair_by_similarity(&mut self) -> Vec<[&'s UnitOutline; 2]> {
         let features = self.left.each_ref().map(|units| Vec::from_iter(units.iter().map(|unit| features(unit))));
         let mut scores = BTreeMap::new();
-        for (old, new) in (0..features[OLD].len()).flat_map(|old| (0..features[NEW].len()).map(move |new| (old, new))) {
-            let similarity = similarity([&features[OLD][old], &features[NEW][new]]);
-            if self.left[OLD][old].kind == self.left[NEW][new].kind && similarity >= MIN_SIMILARITY {
+        for (old, new) in (0..features[Old].len()).flat_map(|old| (0..features[New].len()).map(move |new| (old, new))) {
+            let similarity = similarity([&features[Old][old], &features[New][new]]);
+            if self.left[Old][old].kind == self.left[New][new].kind && similarity >= MIN_SIMILARITY {
                 scores.insert([old, new], similarity);
             }
         }
@@ -140,13 +142,13 @@ impl<'s> Pairing<'s> {
     }
 
     fn units_at(&self, positions: [usize; 2]) -> [&'s UnitOutline; 2] {
-        [OLD, NEW].map(|side| self.left[side][positions[side]])
+        [Old, New].map(|side| self.left[side][positions[side]])
     }
 
     fn take(&mut self, pairs: Vec<[usize; 2]>) {
         let units = Vec::from_iter(pairs.iter().map(|&positions| self.units_at(positions)));
         self.pairs.extend(units);
-        for (side, left) in self.left.iter_mut().enumerate() {
+        for (side, left) in Side::enumerate(&mut self.left) {
             let taken = BTreeSet::from_iter(pairs.iter().map(|positions| positions[side]));
             *left = (0..).zip(left.iter().copied()).filter(|own| !taken.contains(&own.0)).map(|own| own.1).collect();
         }

@@ -7,7 +7,8 @@ use camfort_source::join_with_and;
 use super::candidates::{Candidates, Evidence};
 use super::common::{CommonBlocks, StaleMember, block_of};
 use super::declarations::Declarations;
-use super::{Correspondence, NEW, OLD, Place, VariablePair, take_best_pairs};
+use super::{Correspondence, Place, VariablePair, take_best_pairs};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Lifetime, UnitOutline, text_of};
 
 impl Correspondence {
@@ -17,16 +18,16 @@ impl Correspondence {
         self.sizes = sizes.into_iter().collect();
         // The contest for the whole program comes first, and so gives its names to the others.
         for (contest, mut scores) in contests {
-            let is_taken = |(side, place): (usize, &Place)| {
+            let is_taken = |(side, place): (Side, &Place)| {
                 place.lifetime == Some(Lifetime::Dummy) && self.pair(side, "", &place.path()).is_some()
             };
             // A variable that gets other values, such as a reciprocal, may still stand at the same places.
-            let has_other_values = |(side, place): (usize, &Place)| {
+            let has_other_values = |(side, place): (Side, &Place)| {
                 place.lifetime != Some(Lifetime::Local) && redefined[side].contains(place.last().name.as_str())
             };
             scores.retain(|places, evidence| match contest {
-                None => evidence.is_strong() || !places.iter().enumerate().any(has_other_values),
-                Some(_) => evidence.is_strong() && !places.iter().enumerate().any(is_taken),
+                None => evidence.is_strong() || !Side::enumerate(places).any(has_other_values),
+                Some(_) => evidence.is_strong() && !Side::enumerate(places).any(is_taken),
             });
             self.want_blocks(scores.keys());
             for places in self.choose(scores) {
@@ -36,13 +37,13 @@ impl Correspondence {
         }
         self.want_blocks(half_moved.iter());
         for [member, variable] in half_moved {
-            let (names, users) = ([member.path(), variable.path()], blocks.users(NEW, &member.steps[0].name));
+            let (names, users) = ([member.path(), variable.path()], blocks.users(New, &member.steps[0].name));
             // A unit that has both may copy one to the other.
             if users.iter().all(|(unit, _)| unit.mentions.iter().all(|own| own.steps != variable.steps)) {
                 let users_text =
                     join_with_and(users.iter().take(3).map(|(unit, _)| format!("'{}'", unit.path)).collect());
                 let doubt =
-                    format!("'{}' has moved to '{}', but COMMON still has it in {users_text}", names[OLD], names[NEW]);
+                    format!("'{}' has moved to '{}', but COMMON still has it in {users_text}", names[Old], names[New]);
                 self.doubts.insert(member.last().own_name().to_owned(), doubt);
                 self.stale_members.extend(users.iter().map(|(unit, own)| StaleMember {
                     names: names.clone(),
@@ -65,11 +66,11 @@ impl Correspondence {
     /// Returns the pairs that the evidence singles out, and records a doubt for each other place.
     fn choose(&mut self, scores: BTreeMap<[Place; 2], Evidence>) -> Vec<[Place; 2]> {
         let mut pairs = take_best_pairs(&mut scores.clone());
-        let paired = BTreeSet::from_iter(pairs.iter().flat_map(|places| places.iter().cloned().enumerate()));
-        let is_paired = |side: usize, places: &[Place; 2]| paired.contains(&(side, places[side].clone()));
+        let paired = BTreeSet::from_iter(pairs.iter().flat_map(|places| Side::enumerate(places.clone())));
+        let is_paired = |side: Side, places: &[Place; 2]| paired.contains(&(side, places[side].clone()));
         let is_local = |place: &Place| matches!(place.lifetime, Some(Lifetime::Local | Lifetime::Constant));
         // A variable that was split, or merged with another, has a rival without a partner.
-        let open = scores.iter().filter(|(places, evidence)| match (is_paired(OLD, places), is_paired(NEW, places)) {
+        let open = scores.iter().filter(|(places, evidence)| match (is_paired(Old, places), is_paired(New, places)) {
             (true, true) => false,
             (false, false) => true,
             _ => {
@@ -77,11 +78,11 @@ impl Correspondence {
                     && !places.iter().any(|place| is_local(place) || place.lifetime == Some(Lifetime::Dummy))
             }
         });
-        let doubtful = BTreeSet::from_iter(open.flat_map(|(places, _)| places.iter().enumerate()));
-        pairs.retain(|places| !places.iter().enumerate().any(|place| doubtful.contains(&place)));
+        let doubtful = BTreeSet::from_iter(open.flat_map(|(places, _)| Side::enumerate(places)));
+        pairs.retain(|places| !Side::enumerate(places).any(|place| doubtful.contains(&place)));
         for (side, place) in doubtful {
             let rivals = scores.keys().filter(|places| places[side] == *place);
-            let rivals = Vec::from_iter(rivals.map(|places| format!("'{}'", text_of(&places[1 - side].steps))));
+            let rivals = Vec::from_iter(rivals.map(|places| format!("'{}'", text_of(&places[side.other()].steps))));
             let (name, verb) = (text_of(&place.steps), ["become", "replaced"][side]);
             let doubt =
                 format!("'{name}' may have {verb} {}, and the statements do not agree on which", rivals.join(" or "));
@@ -93,16 +94,16 @@ impl Correspondence {
     fn add_places(&mut self, places: [Place; 2], scope: Option<[String; 2]>, blocks: &CommonBlocks<'_>) {
         // An argument takes the name of the variable that it stands for.
         let is_argument = |place: &Place| place.lifetime == Some(Lifetime::Dummy);
-        let side = if is_argument(&places[OLD]) && !is_argument(&places[NEW]) { NEW } else { OLD };
+        let side = if is_argument(&places[Old]) && !is_argument(&places[New]) { New } else { Old };
         let path = places[side].path();
         let identity = self.pair(side, "", &path).map_or(path, |pair| pair.identity.clone());
         let is_local = |place: &Place| place.lifetime == Some(Lifetime::Local);
-        let is_equivalent = is_local(&places[OLD]) == is_local(&places[NEW]);
+        let is_equivalent = is_local(&places[Old]) == is_local(&places[New]);
         let other_paths = places.each_ref().map(|place| {
             let components = &place.path()[place.steps[0].name.len()..];
             blocks.other_names(&place.steps[0].name).map(|name| format!("{name}{components}")).collect()
         });
-        let irregular = [OLD, NEW].into_iter().find(|&side| !blocks.is_regular(side, &places[side].steps[0].name));
+        let irregular = [Old, New].into_iter().find(|&side| !blocks.is_regular(side, &places[side].steps[0].name));
         let doubt = irregular.map(|side| {
             format!(
                 "the procedures do not agree on the members of the COMMON block {}",
@@ -122,19 +123,19 @@ impl Correspondence {
         let places = self.variables.iter().filter(|pair| pair.scope.is_none()).flat_map(|pair| &pair.places);
         let names = places.map(|place| &place.steps[0].name).filter(|name| name.starts_with('/'));
         let changed = BTreeSet::from_iter(names.map(|name| block_of(name).to_owned()));
-        for side in [OLD, NEW] {
+        for side in [Old, New] {
             let members = blocks.used_members(side).filter(|member| {
                 self.wanted_words.contains(block_of(member).trim_matches('/')) || changed.contains(block_of(member))
             });
-            let unshared = members.filter(|member| blocks.users(1 - side, member).is_empty());
+            let unshared = members.filter(|member| blocks.users(side.other(), member).is_empty());
             self.unshared_members[side] =
                 unshared.flat_map(|own| blocks.other_names(own).chain([own])).map(str::to_owned).collect();
         }
-        let remaining = declarations.globals[NEW].iter().filter(|own| {
+        let remaining = declarations.globals[New].iter().filter(|own| {
             let name = &own.last().name;
-            changed.contains(block_of(name)) && blocks.first_name(name) == name && !blocks.users(OLD, name).is_empty()
+            changed.contains(block_of(name)) && blocks.first_name(name) == name && !blocks.users(Old, name).is_empty()
         });
-        for own in BTreeSet::from_iter(remaining.filter(|own| !blocks.users(NEW, &own.last().name).is_empty())) {
+        for own in BTreeSet::from_iter(remaining.filter(|own| !blocks.users(New, &own.last().name).is_empty())) {
             let place = Place { steps: own.steps.clone(), lifetime: Some(own.lifetime) };
             self.add_places([place.clone(), place], None, blocks);
         }
