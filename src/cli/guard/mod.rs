@@ -312,7 +312,10 @@ impl GuardRun<'_> {
             if let Some(Finding { rule, location, .. }) =
                 faults.iter().find(|fault| directives::concerns(fault, result))
             {
-                result.withdraw_clearance(format!("{} is reported at line {}", rule.code, location.start.line));
+                result.withdraw_clearance(
+                    results::Cause::OtherFinding,
+                    format!("{} is reported at line {}", rule.code, location.start.line),
+                );
             }
         }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use camfort_diagnostics::{Finding, Location};
+use camfort_diagnostics::{Finding, Location, Note};
 use camfort_interpreter::Execution;
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
@@ -38,6 +38,31 @@ pub(super) struct Edit<'v> {
     is_move: bool,
     /// The old and the new program.
     programs: &'v [Program<'v>; 2],
+}
+
+/// An edit as a finding shows it.
+pub(super) struct MarkedEdit {
+    /// The statement of the new version that the finding marks.
+    pub(super) site: Site,
+    /// A noun phrase for the edit, with which the label starts.
+    pub(super) subject: String,
+    /// The note of the finding that quotes the old statement, if it has one.
+    pub(super) quotation: Option<Note>,
+}
+
+/// A sentence about the old version of an edited statement.
+enum Remark {
+    /// The sentence gives the statement's text.
+    Quotation(String),
+    /// The sentence describes a change around the statement.
+    Context(String),
+}
+
+impl Remark {
+    fn note(&self) -> Note {
+        let (Remark::Quotation(text) | Remark::Context(text)) = self;
+        Note::Remark(text.clone())
+    }
 }
 
 impl<'v> Edit<'v> {
@@ -98,19 +123,16 @@ impl<'v> Edit<'v> {
         Edit { operand: expression.filter(|&own| statement.encloses(own)).or(self.operand), ..self }
     }
 
-    /// Returns the statement of the new version that a finding marks.
-    pub(super) fn site(&self) -> Site {
-        self.new.0.site(self.new.1)
-    }
-
-    /// Moves a finding to the edit, and shows the old statement. `predicate` continues the label. Returns the subject
-    /// of the label, which is a noun phrase for the edit.
-    pub(super) fn mark(&self, finding: &mut Finding, predicate: &str) -> String {
+    /// Moves a finding to the edit, and shows the old statement. `predicate` continues the label.
+    pub(super) fn mark(&self, finding: &mut Finding, predicate: &str) -> MarkedEdit {
         let (place, subject, remark) = self.description();
         finding.location = place.clone();
         finding.blame(place, format!("{subject} {predicate}"));
-        remark.into_iter().for_each(|remark| finding.add_remark(remark));
-        subject
+        finding.notes.extend(remark.as_ref().map(Remark::note));
+
+        let (file, id) = self.new;
+        let quotation = remark.filter(|remark| matches!(remark, Remark::Quotation(_)));
+        MarkedEdit { site: file.site(id), subject, quotation: quotation.as_ref().map(Remark::note) }
     }
 
     /// Returns the words of the old and the new statement.
@@ -123,46 +145,49 @@ impl<'v> Edit<'v> {
     pub(super) fn cite(&self, finding: &mut Finding, predicate: &str) {
         let (place, subject, remark) = self.description();
         finding.cite(place, format!("{subject} {predicate}"));
-        remark.into_iter().for_each(|remark| finding.add_remark(remark));
+        finding.notes.extend(remark.as_ref().map(Remark::note));
     }
 
     /// Returns the code to mark, the subject of its label, and a remark on the old statement.
-    fn description(&self) -> (Location, String, Option<String>) {
-        let ((file, id), texts) = (self.new, &self.new.0.tree.source.texts);
+    fn description(&self) -> (Location, String, Option<Remark>) {
+        let (file, id) = self.new;
         let has_same_text = self.old.is_some_and(|(old_file, old)| old_file.source_text(old) == file.source_text(id));
-        let (subject, remark) = match self.old {
-            None => {
-                let remark = self.similar.map(|(old_file, old)| {
-                    let (line, text) = (location(old_file, old).start.line, excerpt(old_file, old));
-                    format!("Line {line} of the old version is the most similar: `{text}`")
-                });
-                ("this new statement".to_owned(), remark)
+        let place = match self.operand {
+            Some(span) if !has_same_text && file.tree.statements[id].span.encloses(span) => {
+                Location::from_span(&file.tree.source.texts, span)
             }
-            Some((old_file, old)) => {
-                let (line, text) = (location(old_file, old).start.line, one_line(old_file, old));
-                match self.is_removal {
-                    true => (
-                        "the removal of a statement before this one".to_owned(),
-                        Some(format!("Line {line} of the old version was removed: `{}`", shortened(&text, 0))),
-                    ),
-                    false if has_same_text => self.describe_surroundings((old_file, old), line),
-                    false => {
-                        let text = shortened(&text, first_difference(&text, &one_line(file, id)));
-                        ("this edit".to_owned(), Some(format!("Line {line} of the old version: `{text}`")))
-                    }
-                }
-            }
+            _ => location(file, id),
         };
-        let operand = self.operand.filter(|&span| !has_same_text && file.tree.statements[id].span.encloses(span));
-        (operand.map_or_else(|| location(file, id), |span| Location::from_span(texts, span)), subject, remark)
+
+        let Some((old_file, old)) = self.old else {
+            let remark = self.similar.map(|(old_file, old)| {
+                let line = location(old_file, old).start.line;
+                let text = excerpt(old_file, old);
+                Remark::Quotation(format!("Line {line} of the old version is the most similar: `{text}`"))
+            });
+            return (place, "this new statement".to_owned(), remark);
+        };
+
+        let line = location(old_file, old).start.line;
+        let text = one_line(old_file, old);
+        let (subject, remark) = if self.is_removal {
+            let remark = format!("Line {line} of the old version was removed: `{}`", shortened(&text, 0));
+            ("the removal of a statement before this one".to_owned(), Remark::Quotation(remark))
+        } else if has_same_text {
+            self.describe_surroundings((old_file, old), line)
+        } else {
+            let text = shortened(&text, first_difference(&text, &one_line(file, id)));
+            ("this edit".to_owned(), Remark::Quotation(format!("Line {line} of the old version: `{text}`")))
+        };
+        (place, subject, Some(remark))
     }
 
     /// Returns the subject of the label and a remark for a statement whose text has not changed. `line` is its old one.
-    fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, Option<String>) {
+    fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, Remark) {
         let statements = [old, self.new];
         if let Some((name, [before, after])) = self.changed_declaration(statements).filter(|_| !self.is_move) {
             let remark = format!("'{name}' was {before}, and is now {after}");
-            return (format!("the new meaning of '{name}'"), Some(remark));
+            return (format!("the new meaning of '{name}'"), Remark::Context(remark));
         }
         let [old_headers, new_headers] = statements.map(|(file, id)| {
             let headers =
@@ -191,24 +216,24 @@ impl<'v> Edit<'v> {
             _ if self.is_move => {
                 return (
                     "the new order of this statement".to_owned(),
-                    Some(format!("It was in line {line} of the old version")),
+                    Remark::Context(format!("It was in line {line} of the old version")),
                 );
             }
             _ if self.new.0.extent(self.new.1).end() > &self.new.1 => {
                 return (
                     "the change of what this statement controls".to_owned(),
-                    Some(format!("Compare its body with that of line {line} of the old version")),
+                    Remark::Context(format!("Compare its body with that of line {line} of the old version")),
                 );
             }
             _ => {
                 return (
                     "the change of a name that this statement uses".to_owned(),
-                    Some(format!("Line {line} of the old version has the same text")),
+                    Remark::Quotation(format!("Line {line} of the old version has the same text")),
                 );
             }
         };
         let subject = if is_loop { "the new nesting or order of this loop" } else { "the move of this statement" };
-        (subject.to_owned(), Some(format!("In line {line} of the old version, it was {place}")))
+        (subject.to_owned(), Remark::Context(format!("In line {line} of the old version, it was {place}")))
     }
 
     /// Returns the first name in two equal statements that is declared differently, with a phrase for each declaration.

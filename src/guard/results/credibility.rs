@@ -15,6 +15,7 @@ use camfort_source::join_with_and;
 use camfort_syntax::{ConstructKind, intrinsics};
 use rustc_hash::FxHashSet;
 
+use super::cause::Cause;
 use super::changes::{control_statements, location, running_units, statement_words};
 use super::differences::{Difference, changed_argument, subject};
 use super::obstacle::Obstacle;
@@ -52,7 +53,7 @@ pub(super) fn last_name(variable: &str) -> &str {
 
 /// Returns the objection to a difference that depends on the bounds of an array.
 pub(super) fn guessed_bounds(array: &str) -> Obstacle {
-    Obstacle::new(format!("the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"))
+    Obstacle::new(Cause::GuessedBounds, format!("the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"))
         .with_help(format!("state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \"ubound({array}, 1) == nx\""))
 }
 
@@ -183,19 +184,23 @@ impl<'c> Critic<'c> {
             if side == New { call.counterpart.is_none() } else { call.kind == CallKind::Skipped && is_one_sided() };
         let obstacle = match call.kind {
             CallKind::Skipped if is_unpaired && !gets_other_scalar => {
-                Obstacle::new(format!("{} gets other values", subject(call)))
+                Obstacle::new(Cause::SkippedCode, format!("{} gets other values", subject(call)))
             }
             CallKind::Operation if is_unpaired || is_one_sided() => {
-                Obstacle::new("an operation on values whose declarations are missing has changed")
+                Obstacle::new(Cause::MissingSource, "an operation on values whose declarations are missing has changed")
             }
-            CallKind::Missing if is_one_sided() => {
-                Obstacle::new(format!("only the {version} version calls '{name}', whose source is missing"))
-                    .with_help(format!("add the source of '{name}' to the paths"))
-            }
+            CallKind::Missing if is_one_sided() => Obstacle::new(
+                Cause::MissingSource,
+                format!("only the {version} version calls '{name}', whose source is missing"),
+            )
+            .with_help(format!("add the source of '{name}' to the paths")),
             CallKind::Known((file, id)) if is_one_sided() => {
                 let path = ProgramUnit { file: self.runner.program(side).file(file)?, id }.path();
                 let cause = self.runner.environments[side].opaque.get(&path)?;
-                Obstacle::new(format!("only the {version} version calls '{name}', in which {cause}"))
+                Obstacle::new(
+                    Cause::SkippedCode,
+                    format!("only the {version} version calls '{name}', in which {cause}"),
+                )
             }
             _ => return None,
         };
@@ -230,45 +235,54 @@ impl<'c> Critic<'c> {
                 _ => false,
             };
             let obstacle = match element.origin {
-                _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => Obstacle::new(format!(
-                    "the {version} version reads '{name}', whose value had to be invented, because the other \
+                _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => Obstacle::new(
+                    Cause::UnpairedVariable,
+                    format!(
+                        "the {version} version reads '{name}', whose value had to be invented, because the other \
                          version lacks that variable or declares it in another place or way"
-                ))
+                    ),
+                )
                 .with_help(format!(
                     "check by reading that the new declaration or use of '{name}' and the marked edit keep the \
                          results; then accept the change with `! camfort: allow(G015)`"
                 )),
-                Origin::Undeclared if is_own(name) => {
-                    Obstacle::new(format!("only the {version} version uses '{name}', whose declaration is missing"))
-                        .with_help(format!(
-                            "add the file that declares '{name}' to the paths, or define the macro with -D"
-                        ))
-                }
+                Origin::Undeclared if is_own(name) => Obstacle::new(
+                    Cause::MissingSource,
+                    format!("only the {version} version uses '{name}', whose declaration is missing"),
+                )
+                .with_help(format!("add the file that declares '{name}' to the paths, or define the macro with -D")),
                 Origin::Undeclared
                     if element.subscripts.is_empty()
                         && is_unlikely()
                         && self.words()[1][side].contains(last_name(name)) =>
                 {
-                    Obstacle::new(format!(
-                        "the difference needs a particular value of '{name}', whose declaration is missing"
-                    ))
+                    Obstacle::new(
+                        Cause::MissingSource,
+                        format!("the difference needs a particular value of '{name}', whose declaration is missing"),
+                    )
                 }
                 Origin::Result
                     if let Some(name) =
                         name.strip_suffix("(…)").filter(|&name| is_fault && is_size(input) && is_missing(name)) =>
                 {
-                    Obstacle::new(format!("the fault depends on a size from '{name}', whose source is missing"))
-                        .with_help(format!(
-                            "add the source of '{name}' to the paths, or the directory of its header with -I"
-                        ))
+                    Obstacle::new(
+                        Cause::MissingSource,
+                        format!("the fault depends on a size from '{name}', whose source is missing"),
+                    )
+                    .with_help(format!(
+                        "add the source of '{name}' to the paths, or the directory of its header with -I"
+                    ))
                 }
                 Origin::Shared
                     if matches!(input.data, Data::Integer(..)) && !element.subscripts.is_empty() && is_own(name) =>
                 {
                     return Some(
-                        Obstacle::new(format!(
-                            "only the {version} version reads the table '{name}', whose values the program computes"
-                        ))
+                        Obstacle::new(
+                            Cause::InventedValue,
+                            format!(
+                                "only the {version} version reads the table '{name}', whose values the program computes"
+                            ),
+                        )
                         .with_help(format!("state the values of '{name}' under `[guard] assume` in camfort.toml")),
                     );
                 }
@@ -303,7 +317,7 @@ impl<'c> Critic<'c> {
             "the difference may need particular values from line {line} of the {} version, which cannot be run",
             side.name()
         );
-        (!is_general).then(|| Obstacle::new(reason).at(side, call.site))
+        (!is_general).then(|| Obstacle::new(Cause::SkippedCode, reason).at(side, call.site))
     }
 
     /// Objects to a configuration that sets a macro which may have been renamed.
@@ -315,7 +329,7 @@ impl<'c> Critic<'c> {
         overrides.iter().find(|own| macros.iter().any(|names| names.contains(&own.name)))?;
         let [old, new] = macros.each_ref().map(|names| join_with_and(names.iter().take(3).cloned().collect()));
         Some(
-            Obstacle::new(format!("only the old version tests {old}, and only the new one {new}"))
+            Obstacle::new(Cause::RenamedMacro, format!("only the old version tests {old}, and only the new one {new}"))
                 .with_help("if a macro was renamed, define both names with -D, or undefine both with -U"),
         )
     }
@@ -325,8 +339,11 @@ impl<'c> Critic<'c> {
         let kind = self.runs[Old].missing_kinds.symmetric_difference(&self.runs[New].missing_kinds).next()?;
         let is_single = self.runner.inputs.scenario().reals == Reals::Signed;
         is_single.then(|| {
-            Obstacle::new(format!("only one version uses the kind '{kind}', whose declaration is missing"))
-                .with_help(format!("add the module that declares '{kind}' to the paths"))
+            Obstacle::new(
+                Cause::MissingSource,
+                format!("only one version uses the kind '{kind}', whose declaration is missing"),
+            )
+            .with_help(format!("add the module that declares '{kind}' to the paths"))
         })
     }
 
@@ -341,8 +358,10 @@ impl<'c> Critic<'c> {
             .sources(difference.traces(), false)
             .map(|own| BTreeSet::from_iter(own.inputs.iter().map(|input| input.element.key)));
         let is_computed = old_inputs == new_inputs && old_inputs.len() > 1 && new.element.origin != Origin::Result;
-        (matches!(new.value.data, Data::Token(_)) && is_computed)
-            .then(|| Obstacle::new("an operation on values whose declarations are missing has changed").at(New, site))
+        (matches!(new.value.data, Data::Token(_)) && is_computed).then(|| {
+            Obstacle::new(Cause::MissingSource, "an operation on values whose declarations are missing has changed")
+                .at(New, site)
+        })
     }
 
     /// Objects to a call that gets an array with guessed bounds in place of one whose bounds are known, or the reverse.
@@ -389,9 +408,10 @@ impl<'c> Critic<'c> {
         }
         let name = &changed.find(|(old, new)| old.extents != new.extents)?.1.name;
         Some(
-            Obstacle::new(format!(
-                "only one version takes the shape of '{name}' from its caller, and that had to be guessed"
-            ))
+            Obstacle::new(
+                Cause::GuessedBounds,
+                format!("only one version takes the shape of '{name}' from its caller, and that had to be guessed"),
+            )
             .with_help(format!("check that every caller passes '{name}' in the shape that the other version declares")),
         )
     }
@@ -410,7 +430,7 @@ impl<'c> Critic<'c> {
         let reason = format!("'{array}' has a new layout and is passed to '{}', {cause}", call.name);
         let help =
             format!("check that '{}' expects the new layout, and accept this with `! camfort: allow(G015)`", call.name);
-        Some(Obstacle::new(reason).with_help(help))
+        Some(Obstacle::new(Cause::ChangedLayout, reason).with_help(help))
     }
 
     /// Returns whether a dummy array of a callee has a new layout, through which its elements were compared.
@@ -430,7 +450,8 @@ impl<'c> Critic<'c> {
         let mut elements = run.inputs.iter().map(|own| &own.element).chain(run.outputs.iter().map(|own| &own.element));
         let reason =
             format!("'{array}' has gained a dimension, and its old elements are not those with the first index");
-        (!elements.any(|own| own.variable == *array && !own.is_property)).then(|| Obstacle::new(reason))
+        (!elements.any(|own| own.variable == *array && !own.is_property))
+            .then(|| Obstacle::new(Cause::ChangedLayout, reason))
     }
 
     /// Objects if a statement has moved across a call that may, or may not, change its operands.
@@ -451,7 +472,7 @@ impl<'c> Critic<'c> {
             .find(|(_, call)| call.kind == CallKind::Missing && call.side_effects != SideEffects::None)?;
         let reason = format!("a statement has moved across a call of '{}', whose source is missing", call.name);
         Some(
-            Obstacle::new(reason)
+            Obstacle::new(Cause::MissingSource, reason)
                 .with_help(format!("add the source of '{}' to the paths", call.name))
                 .at(side, call.site),
         )
@@ -481,10 +502,10 @@ impl<'c> Critic<'c> {
         };
         let (_, call) = self.runs[side].calls.iter().enumerate().find(is_fatal).filter(|_| !self.is_general())?;
         Some(
-            Obstacle::new(format!(
-                "the versions differ only after a call of '{}', which may end the program",
-                call.name
-            ))
+            Obstacle::new(
+                Cause::UnusualInputs,
+                format!("the versions differ only after a call of '{}', which may end the program", call.name),
+            )
             .at(side, call.site),
         )
     }
@@ -506,14 +527,16 @@ impl<'c> Critic<'c> {
         let reason = format!(
             "a long loop was stopped after {MAX_ITERATIONS} iterations, and a statement outside it may rely on its full length"
         );
-        (places.contains(&false) && (places.contains(&true) || !self.is_general())).then(|| Obstacle::new(reason))
+        (places.contains(&false) && (places.contains(&true) || !self.is_general()))
+            .then(|| Obstacle::new(Cause::Shortcut, reason))
     }
 
     /// Objects to inputs for which only the old version would compute NaN.
     fn invalid_argument(&self) -> Option<Obstacle> {
         let reason = "the versions differ only if the old one calls a function such as SQRT outside its domain";
         (!self.runs[Old].mirrored.is_subset(&self.runs[New].mirrored) && !self.is_general()).then(|| {
-            Obstacle::new(reason).with_help("state the ranges of the inputs under `[guard] assume` in camfort.toml")
+            Obstacle::new(Cause::UnusualInputs, reason)
+                .with_help("state the ranges of the inputs under `[guard] assume` in camfort.toml")
         })
     }
 }

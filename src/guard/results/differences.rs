@@ -9,6 +9,7 @@ use camfort_interpreter::value::Data;
 use camfort_interpreter::{Execution, Halt, HaltKind};
 use rustc_hash::FxHashSet;
 
+use super::cause::Cause;
 use super::obstacle::Obstacle;
 use crate::side::Side::{self, New, Old};
 
@@ -121,13 +122,15 @@ pub(super) fn compare_runs(runs: [&Execution; 2]) -> RunComparison<'_> {
     comparison.compare_calls(runs);
     for (name, length, hash) in &runs[New].tables {
         if runs[Old].tables.iter().any(|old| (&old.0, &old.1) == (name, length) && old.2 != *hash) {
-            comparison.doubt = Some(Obstacle::new(format!(
-                "the array '{name}' has other initial values, but no run showed their effect"
-            )));
+            comparison.doubt = Some(Obstacle::new(
+                Cause::HiddenDifference,
+                format!("the array '{name}' has other initial values, but no run showed their effect"),
+            ));
         }
     }
     if runs[Old].full_lengths != runs[New].full_lengths {
-        comparison.doubt = Some(Obstacle::new("a loop that is too long to run has another number of iterations"));
+        comparison.doubt =
+            Some(Obstacle::new(Cause::Shortcut, "a loop that is too long to run has another number of iterations"));
     }
     // The variables do not matter once the program has stopped.
     if !runs.iter().any(|run| run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_)))) {
@@ -162,10 +165,10 @@ impl<'e> RunComparison<'e> {
             let difference = match (pair.agreement(), pair.old, pair.new) {
                 (Agreement::Same, ..) => continue,
                 (Agreement::Hidden, ..) => {
-                    self.doubt = Some(Obstacle::new(format!(
-                        "'{}' has another formula, but no run made its bits differ",
-                        output.element.variable
-                    )));
+                    self.doubt = Some(Obstacle::new(
+                        Cause::HiddenDifference,
+                        format!("'{}' has another formula, but no run made its bits differ", output.element.variable),
+                    ));
                     continue;
                 }
                 (Agreement::Rounding, Some(old), Some(new)) => Difference::Rounding(old, new),
@@ -182,10 +185,13 @@ impl<'e> RunComparison<'e> {
             }
         }
         if let [Some(old), Some(new)] = foreign {
-            self.doubt = Some(Obstacle::new(format!(
-                "the old version assigns '{}' and the new one '{}', which are not declared alike",
-                old.element.variable, new.element.variable
-            )));
+            self.doubt = Some(Obstacle::new(
+                Cause::UnpairedVariable,
+                format!(
+                    "the old version assigns '{}' and the new one '{}', which are not declared alike",
+                    old.element.variable, new.element.variable
+                ),
+            ));
         }
     }
 
@@ -237,7 +243,9 @@ impl<'e> RunComparison<'e> {
                 let reason = format!("{later} now runs after {earlier}, and both may have side effects");
                 let help = "restore the order; or check that neither call depends on the other, and then accept this \
                             with `! camfort: allow(G015)`";
-                self.doubt = Some(Obstacle::new(reason).with_help(help).about(&call.name).at(New, call.site));
+                self.doubt = Some(
+                    Obstacle::new(Cause::SideEffects, reason).with_help(help).about(&call.name).at(New, call.site),
+                );
             }
             let differs = |(key, (_, hash)): &(&u64, &(Rc<str>, u64))| {
                 [old, call].iter().any(|own| own.context.get(key).is_none_or(|own| own.1 != *hash))
@@ -247,7 +255,8 @@ impl<'e> RunComparison<'e> {
                 let help = format!(
                     "check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`"
                 );
-                self.doubt = Some(Obstacle::new(reason).with_help(help).about(name).at(New, call.site));
+                self.doubt =
+                    Some(Obstacle::new(Cause::SideEffects, reason).with_help(help).about(name).at(New, call.site));
             }
         }
         differences.extend(unpaired.into_iter().map(|call| Difference::Call(Old, call, None)));

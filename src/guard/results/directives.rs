@@ -12,6 +12,7 @@ use camfort_source::{Span, contains_word};
 use camfort_syntax::StatementId;
 use camfort_syntax::directives::{Clause, DirectiveId, DirectiveLeaf, Directives, ParsedDirective};
 
+use super::cause::Cause;
 use super::obstacle::Obstacle;
 use crate::side::Side::{New, Old};
 
@@ -185,7 +186,10 @@ pub(super) fn removed_safeguard(
     let location = procedure[side].locations.get(safeguard);
     let old_line =
         location.filter(|_| side == Old).map(|own| format!(" (see line {} of the old version)", own.start.line));
-    let obstacle = Obstacle::new(format!("{change}{}, which a serial run cannot test", old_line.unwrap_or_default()));
+    let obstacle = Obstacle::new(
+        Cause::RemovedSafeguard,
+        format!("{change}{}, which a serial run cannot test", old_line.unwrap_or_default()),
+    );
     let help = "compare the results of a parallel build, and then accept this with `! camfort: allow(G015)`";
     Some(obstacle.marking(location.filter(|_| side == New).cloned()).with_help(help))
 }

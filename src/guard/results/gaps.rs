@@ -5,6 +5,7 @@ use camfort_source::{Span, contains_word};
 use camfort_syntax::{StatementId, StatementKind};
 
 use super::blame::excerpt;
+use super::cause::Cause;
 use super::changes::location;
 use super::goal::{Gap, Goal};
 use super::obstacle::Obstacle;
@@ -24,7 +25,8 @@ pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap:
     let file = runner.program(side).file(site.file).unwrap_or(runner.variant.units[side].file);
     let goal = runner.coverage[side].goals.get(&site);
     let quote = |span: Span| format!("`{}`", file.tree.excerpt(site.statement, span));
-    let unreached = |reason: String, case: &str| Obstacle::new(reason).with_help(other_inputs(case));
+    let unreached =
+        |cause: Cause, reason: String, case: &str| Obstacle::new(cause, reason).with_help(other_inputs(case));
     let optional_argument = |id| {
         let unit = runner.variant.unit_at(side, site)?;
         newly_optional_argument([runner.variant.counterpart(side, unit)?, unit], id)
@@ -40,32 +42,44 @@ pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap:
                         format!("the edit runs only in new kinds of call, which the optional argument '{name}' allows");
                     let help = "the old version has no such calls to compare with: check the edit by reading, and then \
                             accept it with `! camfort: allow(G015)`";
-                    Obstacle::new(reason).with_help(help)
+                    Obstacle::new(Cause::NewKindOfCall, reason).with_help(help)
                 }
                 Some(lead) => {
                     let test = excerpt(file, lead.obstacle);
                     let reason = format!("no run got past `{test}` to a changed statement");
-                    unreached(reason, &format!("`{test}` goes the other way, to the marked statement"))
+                    unreached(
+                        Cause::UnreachedStatement,
+                        reason,
+                        &format!("`{test}` goes the other way, to the marked statement"),
+                    )
                 }
-                None => unreached("no run reached a changed statement".to_owned(), "the marked statement runs"),
+                None => unreached(
+                    Cause::UnreachedStatement,
+                    "no run reached a changed statement".to_owned(),
+                    "the marked statement runs",
+                ),
             }
         }
         Gap::NeverWas(None, outcome) => {
             let reason = format!("the condition of a changed statement was never {outcome}");
-            unreached(reason, &format!("the condition is {outcome}"))
+            unreached(Cause::UntestedCondition, reason, &format!("the condition is {outcome}"))
         }
         Gap::NeverWas(Some(clause), outcome) => {
             let reason = format!("the changed condition {} was never {outcome}", quote(clause));
-            unreached(reason, &format!("{} is {outcome}", quote(clause)))
+            unreached(Cause::UntestedCondition, reason, &format!("{} is {outcome}", quote(clause)))
         }
         Gap::NoInfluence(operand) => no_influence((file, side, site), goal, operand.map(quote)),
-        Gap::Tie(test) => {
-            Obstacle::new(format!("{} has changed for equal operands, and no run showed the effect", quote(test)))
+        Gap::Tie(test) => Obstacle::new(
+            Cause::UntestedCondition,
+            format!("{} has changed for equal operands, and no run showed the effect", quote(test)),
+        ),
+        Gap::DynamicType => {
+            Obstacle::new(Cause::NotModelled, "a changed type guard needs objects of extended types, which no run has")
         }
-        Gap::DynamicType => Obstacle::new("a changed type guard needs objects of extended types, which no run has"),
-        Gap::OtherValues => {
-            Obstacle::new("a statement computes other values than before, and no run showed their effect")
-        }
+        Gap::OtherValues => Obstacle::new(
+            Cause::HiddenDifference,
+            "a statement computes other values than before, and no run showed their effect",
+        ),
     };
     obstacle.at(side, site)
 }
@@ -94,7 +108,7 @@ fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, op
             operand.map_or("the value of a changed statement".to_owned(), |operand| format!("the value of {operand}"));
         let reason =
             format!("no run used {value}: `{text}`, in line {line} of the {version} version, never ran with it");
-        return Obstacle::new(reason)
+        return Obstacle::new(Cause::NoEffect, reason)
             .with_help(other_inputs(&format!("both the marked statement and line {line} run")));
     }
     let kind = &file.tree.statements[site.statement].kind;
@@ -108,5 +122,5 @@ fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, op
     };
     let help = "check by reading that the marked edit, and any listed lines, keep the results; then accept the change \
                 with `! camfort: allow(G015)`";
-    Obstacle::new(format!("{reason}: perhaps {cause}")).with_help(help)
+    Obstacle::new(Cause::NoEffect, format!("{reason}: perhaps {cause}")).with_help(help)
 }

@@ -20,6 +20,7 @@
 
 mod blame;
 mod canonical;
+mod cause;
 mod changes;
 mod coverage;
 mod credibility;
@@ -60,6 +61,7 @@ use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::{Driver, OtherFiles, Project};
 use rustc_hash::FxHashSet;
 
+pub use self::cause::Cause;
 use self::procedures::ChangedProcedure;
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 use self::versions::{ProgramPair, Surroundings};

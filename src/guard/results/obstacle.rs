@@ -8,7 +8,8 @@ use camfort_source::join_with_and;
 use camfort_syntax::StatementId;
 use camfort_syntax::visit::walk_references;
 
-use super::blame::{Edit, excerpt};
+use super::blame::{Edit, MarkedEdit, excerpt};
+use super::cause::Cause;
 use super::changes::location;
 use super::credibility::last_name;
 use super::variant::Variant;
@@ -26,6 +27,7 @@ const MAX_MODULES: usize = 3;
 /// A reason why a procedure is not compared.
 #[derive(Clone, Debug)]
 pub(super) struct Obstacle {
+    pub(super) cause: Cause,
     /// A clause.
     pub(super) reason: String,
     /// The step that would decide the comparison, in the imperative.
@@ -44,8 +46,9 @@ pub(super) struct Obstacle {
 
 impl Obstacle {
     /// Creates an obstacle that concerns no single statement.
-    pub(super) fn new(reason: impl Into<String>) -> Self {
+    pub(super) fn new(cause: Cause, reason: impl Into<String>) -> Self {
         Obstacle {
+            cause,
             reason: reason.into(),
             help: None,
             place: None,
@@ -61,8 +64,10 @@ impl Obstacle {
     }
 
     /// Adds the finding for the difference that this obstacle casts doubt on, given the edit that it marks.
-    pub(super) fn against(self, mut difference: Finding, edit: Option<(Site, String)>) -> Self {
-        if let Some((mark, (_, subject))) = difference.marks.iter_mut().find(|mark| mark.is_primary).zip(edit) {
+    pub(super) fn against(self, mut difference: Finding, edit: Option<MarkedEdit>) -> Self {
+        if let Some((mark, MarkedEdit { subject, .. })) =
+            difference.marks.iter_mut().find(|mark| mark.is_primary).zip(edit)
+        {
             mark.label = format!("{subject} gave a difference, perhaps only because of invented values");
         }
         Obstacle { difference: Some(Box::new(difference)), ..self }
@@ -88,12 +93,12 @@ impl Obstacle {
         };
         let help = "complete the renaming or the move in all statements; or test it in another way, and then \
                     accept it with `! camfort: allow(G015)`";
-        Obstacle { reason: doubt.clone(), ..self }.with_help(help)
+        Obstacle { cause: Cause::UnpairedVariable, reason: doubt.clone(), ..self }.with_help(help)
     }
 
     /// Returns the full reason, and the finding.
     pub(super) fn report(self, variant: &Variant<'_>) -> (String, Finding) {
-        let Obstacle { mut reason, mut help, place, difference, location: own_location, name, is_shortage } = self;
+        let Obstacle { mut reason, mut help, place, difference, location: own_location, name, is_shortage, .. } = self;
         let (unit, file) =
             (variant.units[New], place.and_then(|(side, site)| variant.pair.programs[side].file(site.file)));
         let modules =

@@ -9,6 +9,7 @@ use camfort_syntax::directives::Directives;
 use camfort_syntax::{Intent, UnitKind};
 use rustc_hash::FxHashMap;
 
+use super::cause::Cause;
 use super::changes::{called_names, callees_at, location, running_units};
 use super::directives::{ParallelCode, removed_safeguard};
 use super::liveness::Liveness;
@@ -84,16 +85,8 @@ pub(super) fn changed_procedures<'p>(
         ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
     };
     let describe = |mut variants: Vec<Variant<'p>>| {
-        let initial_values =
-            |unit: ProgramUnit<'p>| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id)));
-        let untestable_change = match variants[0].units {
-            [old, new] if !is_procedure(new) => {
-                (initial_values(old) != initial_values(new)).then_some("the initial values in COMMON may have changed")
-            }
-            _ => (uncompiled_lines(&variants, Old) != uncompiled_lines(&variants, New))
-                .then_some("lines changed that no preprocessor configuration compiles"),
-        };
-        let (mut untestable_change, mut has_changed_directives) = (untestable_change.map(Obstacle::new), false);
+        let mut untestable_change = change_outside_runs(&variants);
+        let mut has_changed_directives = false;
         for variant @ &Variant { pair, units } in &variants {
             untestable_change = untestable_change.or_else(|| unassigned_result(variant));
             let code = units.map(&mut parallel_code);
@@ -142,6 +135,20 @@ pub(super) fn changed_procedures<'p>(
     procedures
 }
 
+/// Returns the obstacle for an edit of text that no run executes: BLOCK DATA, or lines that the preprocessor removes.
+fn change_outside_runs(variants: &[Variant<'_>]) -> Option<Obstacle> {
+    let units = variants[0].units;
+    if !is_procedure(units[New]) {
+        let [old, new] =
+            units.map(|unit| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id))));
+        return (old != new).then(|| Obstacle::new(Cause::BlockData, "the initial values in COMMON may have changed"));
+    }
+    if uncompiled_lines(variants, Old) == uncompiled_lines(variants, New) {
+        return None;
+    }
+    Some(Obstacle::new(Cause::UncompiledLines, "lines changed that no preprocessor configuration compiles"))
+}
+
 /// Returns the obstacle of a scalar argument that has become INTENT(OUT), although a path does not assign it.
 fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
     let (is_out, signature) = (|dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out), variant.signature());
@@ -154,7 +161,10 @@ fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
         pairs.filter(|&(old, new)| is_out(new) && !is_out(old)).filter_map(|(_, new)| unit.declared(new.name()));
     let liveness = LazyCell::new(|| Liveness::new(&variant.pair.programs[New], unit));
     let result = results.find(|own| own.symbol().shape.is_none() && liveness.may_stay_unassigned(own.id))?;
-    let obstacle = Obstacle::new(format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()));
+    let obstacle = Obstacle::new(
+        Cause::UnassignedArgument,
+        format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()),
+    );
     let help = format!("assign '{}' on every path, or declare it INTENT(INOUT)", result.name());
     Some(obstacle.marking(result.declaration().statement.map(|id| location(result.file, id))).with_help(help))
 }

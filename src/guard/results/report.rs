@@ -2,10 +2,9 @@
 
 use camfort_diagnostics::Finding;
 use camfort_interpreter::Execution;
-use camfort_interpreter::program::Site;
 use rustc_hash::FxHashSet;
 
-use super::blame::Suspects;
+use super::blame::{MarkedEdit, Suspects};
 use super::credibility::Critic;
 use super::differences::Difference;
 use super::obstacle::Obstacle;
@@ -31,8 +30,7 @@ pub(super) struct Report {
     pub(super) evidence: Evidence,
     pub(super) finding: Finding,
     pub(super) objection: Option<Obstacle>,
-    /// The statement of the new version that the finding marks, and a noun phrase for its edit.
-    pub(super) edit: Option<(Site, String)>,
+    pub(super) edit: Option<MarkedEdit>,
     /// Whether ordinary inputs must still confirm the difference.
     pub(super) is_forced: bool,
 }

@@ -10,6 +10,7 @@ use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::cause::Cause;
 use super::changes::{location, running_units};
 use super::coverage::{Coverage, deciding_inputs};
 use super::environment::{Inlining, OtherVersion};
@@ -321,7 +322,7 @@ impl<'p> Runner<'p> {
             let old = self.execute(Old, None);
             old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
             if let Some(violation) = old.violations.first() {
-                self.rejection = Some(Obstacle::new(&violation.message).at(Old, violation.site));
+                self.rejection = Some(Obstacle::new(Cause::NoValidInputs, &violation.message).at(Old, violation.site));
             }
             if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
                 self.failed_assumption = Some(index);
@@ -409,7 +410,12 @@ impl<'p> Runner<'p> {
     }
 
     fn record_halt(&mut self, side: Side, halt: &Halt) {
-        let obstacle = Obstacle::new(halt.kind.to_string()).at(side, halt.site);
+        let cause = match halt.kind {
+            HaltKind::NotModelled(_) => Cause::NotModelled,
+            HaltKind::Budget(_) => Cause::Budget,
+            HaltKind::Fault(_) | HaltKind::Stop(_) | HaltKind::Excluded(..) => Cause::NoValidInputs,
+        };
+        let obstacle = Obstacle::new(cause, halt.kind.to_string()).at(side, halt.site);
         if self.shortage.is_some() {
             return;
         }

@@ -8,8 +8,8 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use camfort_diagnostics::Finding;
 use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Note};
 use camfort_interpreter::execution::{Budget, Hazard};
 use camfort_interpreter::inputs::{Assumption, Comparisons, InputId, Inputs, Reals, Scenario, Stress};
 use camfort_interpreter::program::Site;
@@ -17,6 +17,7 @@ use camfort_interpreter::{Execution, Halt, HaltKind};
 use camfort_source::limits;
 use rustc_hash::FxHashSet;
 
+use super::cause::Cause;
 use super::credibility::{guessed_bounds, last_name};
 use super::differences::{RunComparison, compare_runs, fault, have_other_scalars};
 use super::goal::{Gap, Goal};
@@ -92,6 +93,8 @@ pub(super) struct Search<'p> {
     /// The clauses that describe the shortcuts of the first run that took any.
     pub(super) shortcuts: Vec<String>,
     pub(super) findings: Vec<(Evidence, Finding)>,
+    /// The notes of the findings that quote the old version of a marked statement.
+    pub(super) quotations: Vec<Note>,
     /// The first fault of the new version that a relation between two sizes avoids.
     precondition: Option<Report>,
 }
@@ -108,6 +111,7 @@ impl<'p> Search<'p> {
             constants: BTreeMap::new(),
             shortcuts: Vec::new(),
             findings: Vec::new(),
+            quotations: Vec::new(),
             precondition: None,
         }
     }
@@ -305,7 +309,8 @@ impl<'p> Search<'p> {
                 Stress::Unallocated => (fails, "an assignment must allocate its target"),
             };
             if differs {
-                self.runner.obstacle = Some(Obstacle::new(format!("the versions differ if {condition}")));
+                self.runner.obstacle =
+                    Some(Obstacle::new(Cause::UnusualInputs, format!("the versions differ if {condition}")));
             }
         }
     }
@@ -429,7 +434,7 @@ impl<'p> Search<'p> {
         self.count(&runs, &comparison, &scenario, &pinned);
         let hazard = runs[New].hazard.as_ref().filter(|_| runs[Old].hazard.is_none());
         let mut obstacles =
-            Vec::from_iter(hazard.map(|Hazard { site, message }| Obstacle::new(message).at(New, *site)));
+            Vec::from_iter(hazard.map(|Hazard { site, message }| Obstacle::new(Cause::Hazard, message).at(New, *site)));
         let (doubt, guessed_array) = (comparison.doubt, self.guessed_array(&runs));
         drop(runs);
         let mut size_objection = None;
@@ -440,8 +445,9 @@ impl<'p> Search<'p> {
                     let is_new =
                         |edit: &Site| self.unconfirmed.iter().all(|own| own.0 != *edit) || self.unconfirmed.len() < 4;
                     self.unconfirmed
-                        .extend(edit.as_ref().map(|own| own.0).filter(is_new).map(|edit| (edit, pinned.clone())));
+                        .extend(edit.as_ref().map(|edit| edit.site).filter(is_new).map(|edit| (edit, pinned.clone())));
                     Some(Obstacle::new(
+                        Cause::ForcedComparison,
                         "the versions differ only when comparisons of reals are forced, which no inputs confirmed",
                     ))
                 }
@@ -459,6 +465,7 @@ impl<'p> Search<'p> {
             if !is_known {
                 self.findings.retain(|(_, other)| !is_alike(&finding, other));
                 self.findings.push((evidence, finding));
+                self.quotations.extend(edit.and_then(|edit| edit.quotation));
             }
         }
         self.runner.obstacle = self.runner.obstacle.take().or(obstacles.into_iter().chain(doubt).next());
@@ -500,7 +507,10 @@ impl<'p> Search<'p> {
             .zip(are_named)
             .any(|(own, is_named)| agrees(own).unwrap_or(is_named))
             .then(|| {
-                Obstacle::new("the versions differ with reduced sizes, which no run with the true sizes confirmed")
+                Obstacle::new(
+                    Cause::Shortcut,
+                    "the versions differ with reduced sizes, which no run with the true sizes confirmed",
+                )
             })
     }
 
@@ -575,5 +585,6 @@ impl<'p> Search<'p> {
             );
         }
         self.findings.insert(0, (Evidence::True, finding));
+        self.quotations.extend(edit.and_then(|edit| edit.quotation));
     }
 }

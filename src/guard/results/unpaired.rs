@@ -3,6 +3,7 @@
 
 use camfort_interpreter::program::ProgramUnit;
 
+use super::cause::Cause;
 use super::obstacle::{Obstacle, not_compared};
 use super::procedures::ChangedProcedure;
 use super::verdict::{ProcedureResult, Verdict};
@@ -39,14 +40,17 @@ pub(super) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
             }
             Some((caller, _)) => {
                 // The finding of that caller says what to do.
-                results[index]
-                    .withdraw_clearance(format!("its arguments were reordered, and '{caller}' is not the same"));
+                results[index].withdraw_clearance(
+                    Cause::ChangedArguments,
+                    format!("its arguments were reordered, and '{caller}' is not the same"),
+                );
                 continue;
             }
             None => continue,
         };
         let help = "add all its callers to the paths; or check them, and accept this with `! camfort: allow(G015)`";
-        let obstacle = Obstacle::new(format!("its arguments were reordered, and {cause}")).with_help(help);
+        let obstacle = Obstacle::new(Cause::ChangedArguments, format!("its arguments were reordered, and {cause}"))
+            .with_help(help);
         results[index] = ProcedureResult::untested(procedure, obstacle);
     }
 }
@@ -75,6 +79,7 @@ pub(super) fn unpaired_results(pair: &ProgramPair<'_>, results: &[ProcedureResul
         };
         let help = "if it replaces a deleted procedure, rename that in a commit of its own; if not, accept this with `! camfort: allow(G015)`";
         let mut result = ProcedureResult::for_units([unit; 2], Verdict::NotCompared, Some(reason.clone()));
+        result.cause = Some(Cause::UnpairedProcedure);
         result.findings.push(not_compared(unit, &reason, Some(help)));
         result
     };

@@ -16,6 +16,7 @@ use serde::Serialize;
 
 use crate::snapshot::affine::renamed_text;
 
+use super::cause::Cause;
 use super::changes::{called_names, location};
 use super::gaps::{gap_obstacle, newly_optional_argument};
 use super::obstacle::Obstacle;
@@ -55,6 +56,8 @@ pub struct ProcedureResult {
     /// The file of the new version, which differs from that of `location` if it includes the procedure.
     pub path: PathBuf,
     pub verdict: Verdict,
+    /// The kind of the reason, if the verdict is "not compared".
+    pub(super) cause: Option<Cause>,
     /// Why the procedure was not compared or was not run itself, or else which shortcuts its runs took.
     pub reason: Option<String>,
     /// The number of valid runs of both versions.
@@ -67,6 +70,8 @@ pub struct ProcedureResult {
     pub(super) steps: u64,
     pub(super) shortage: Option<Resource>,
     pub findings: Vec<Finding>,
+    /// The notes of the findings that quote the old version of a marked statement.
+    quotations: Vec<Note>,
     /// Whether its OpenMP or OpenACC directives changed.
     pub has_changed_directives: bool,
     /// The dummy arguments in lower case.
@@ -94,6 +99,8 @@ pub struct ResultRecord<'r> {
     /// The procedure with its hosts, in lower case: `module::procedure`.
     procedure: &'r str,
     verdict: Verdict,
+    /// The kind of the reason, if the verdict is `not-compared`.
+    cause: Option<Cause>,
     /// Why the procedure was not compared or was not run itself, or else which shortcuts its runs took.
     reason: Option<&'r str>,
     /// The number of valid runs of both versions.
@@ -126,6 +133,7 @@ impl ProcedureResult {
             path,
             location: Location { end: last.end.max(first.end), ..first },
             verdict,
+            cause: None,
             reason,
             runs: 0,
             differing_runs: 0,
@@ -133,6 +141,7 @@ impl ProcedureResult {
             steps: 0,
             shortage: None,
             findings: Vec::new(),
+            quotations: Vec::new(),
             has_changed_directives: false,
             dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
             name: spelling(unit),
@@ -160,8 +169,10 @@ impl ProcedureResult {
     }
 
     pub(super) fn untested(procedure: &ChangedProcedure<'_>, obstacle: Obstacle) -> Self {
+        let cause = Some(obstacle.cause);
         let (reason, finding) = obstacle.report(&procedure.variants[0]);
         ProcedureResult {
+            cause,
             findings: vec![finding],
             ..ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason))
         }
@@ -193,18 +204,16 @@ impl ProcedureResult {
             (Some(obstacle), _) => ProcedureResult::untested(procedure, obstacle.clone()),
             (None, Some((caller, _))) => {
                 let reason = format!("{change}, so it was run through '{}'", caller.procedure);
-                ProcedureResult {
-                    verdict: blaming.map_or(caller.verdict, |test| test.0.verdict),
-                    reason: Some(reason),
-                    ..own
-                }
+                let verdict = blaming.map_or(caller.verdict, |test| test.0.verdict);
+                let cause = (verdict == Verdict::NotCompared).then_some(Cause::ChangedArguments);
+                ProcedureResult { verdict, cause, reason: Some(reason), ..own }
             }
             (None, None) => {
                 let callers = Vec::from_iter(tests.iter().map(|(caller, _)| format!("'{}'", caller.name)));
                 let obstacle = match callers.first() {
-                    Some(caller) => Obstacle::new(format!("{change}, so only a caller can test it, and its caller {caller} is not known to give the same results"))
+                    Some(caller) => Obstacle::new(Cause::ChangedArguments, format!("{change}, so only a caller can test it, and its caller {caller} is not known to give the same results"))
                         .with_help(format!("first resolve the findings for {caller} and for its other callees; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
-                    None => Obstacle::new(format!("{change}, so only a caller can test it, and no run of a caller reached it"))
+                    None => Obstacle::new(Cause::ChangedArguments, format!("{change}, so only a caller can test it, and no run of a caller reached it"))
                         .with_help("add its callers to the paths; or test the change in another way, and then accept it with `! camfort: allow(G015)`"),
                 };
                 let declaration = dummy.and_then(|own| {
@@ -224,20 +233,24 @@ impl ProcedureResult {
     }
 
     /// Withdraws the verdict "same", because of a finding of another analysis. `reason` is a clause.
-    pub fn withdraw_clearance(&mut self, reason: String) {
+    pub fn withdraw_clearance(&mut self, cause: Cause, reason: String) {
         if self.verdict < Verdict::NotCompared {
-            (self.verdict, self.reason) = (Verdict::NotCompared, Some(reason));
+            self.verdict = Verdict::NotCompared;
+            self.cause = Some(cause);
+            self.reason = Some(reason);
         }
     }
 
     /// Returns the entry for the `results` of the JSON document.
     pub fn record(&self) -> ResultRecord<'_> {
         let ProcedureResult { procedure, location, verdict, reason, runs, .. } = self;
+        debug_assert_eq!(self.cause.is_some(), *verdict == Verdict::NotCompared);
         ResultRecord {
             path: paths::text(&location.path),
             line: location.start.line,
             procedure,
             verdict: *verdict,
+            cause: self.cause,
             reason: reason.as_deref(),
             runs: *runs,
             differing_runs: self.differing_runs,
@@ -274,6 +287,9 @@ pub(super) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results:
         };
         results[caller].reason = Some(format!("its callee '{}' {state}", results[callee].procedure));
         results[caller].verdict = inherited(results, callee);
+        if results[caller].verdict == Verdict::NotCompared {
+            results[caller].cause = Some(Cause::Callee);
+        }
     }
 }
 
@@ -327,7 +343,7 @@ pub(super) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
         for finding in result.findings.iter_mut().filter(is_acquitted) {
             finding.location = result.heading.clone();
             finding.marks.clear();
-            finding.notes.retain(|note| !matches!(note, Note::Remark(text) if text.starts_with("Line ")));
+            finding.notes.retain(|note| !result.quotations.contains(note));
             finding.blame(result.heading.clone(), "a callee that is the same as before gets other inputs");
         }
     }
@@ -411,15 +427,18 @@ pub(super) fn judge(
             }
         }
         let rejection = (search.runner.run_count == 0).then(|| match search.runner.rejection.take() {
-            Some(obstacle) => {
-                Obstacle { reason: format!("no valid inputs were found, because {}", obstacle.reason), ..obstacle }
-                    .with_help("state the relations between the inputs under `[guard] assume` in camfort.toml")
+            Some(obstacle) => Obstacle {
+                cause: Cause::NoValidInputs,
+                reason: format!("no valid inputs were found, because {}", obstacle.reason),
+                ..obstacle
             }
-            None => Obstacle::new("no valid inputs were found".to_owned()),
+            .with_help("state the relations between the inputs under `[guard] assume` in camfort.toml"),
+            None => Obstacle::new(Cause::NoValidInputs, "no valid inputs were found".to_owned()),
         });
         obstacle = obstacle.or(search.runner.obstacle.or(rejection).map(|obstacle| (*variant, obstacle)));
         search.findings.retain(|(_, finding)| !findings.iter().any(|(_, known)| is_alike(finding, known)));
         findings.append(&mut search.findings);
+        result.quotations.append(&mut search.quotations);
     }
     gaps.retain(|(variant, side, site, _)| {
         position(variant, *side, *site).is_some_and(|own| !counted_positions.contains(&own))
@@ -441,10 +460,11 @@ pub(super) fn judge(
     if let Some(resource) =
         result.shortage.filter(|_| obstacle.as_ref().is_none_or(|(_, own)| own.difference.is_none()))
     {
-        let (variant, known) = obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new("")));
+        let (variant, known) = obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
         let reason = format!("the runs were cut short, because the budget for {resource} ran out");
         let help = "the budget is fixed, and all changed procedures share it: run the command again with only this file as its path";
-        obstacle = Some((variant, Obstacle { reason, is_shortage: true, ..known }.with_help(help)));
+        obstacle =
+            Some((variant, Obstacle { cause: Cause::Budget, reason, is_shortage: true, ..known }.with_help(help)));
     }
     let obstacle = obstacle.map(|(variant, obstacle)| (variant, obstacle.with_doubt(&variant)));
     let obstacle = obstacle.or(procedure.untestable_change.clone().map(|obstacle| (procedure.variants[0], obstacle)));
@@ -487,7 +507,10 @@ fn conclude<'p>(
         let count = findings.len();
         findings.retain(|(evidence, finding)| *evidence > Evidence::RoundedDecision || is_rounding(finding));
         let reason = "the exact values differ in a run in which rounding decided a comparison";
-        obstacle = obstacle.or((findings.len() < count).then(|| (variant, Obstacle::new(reason.to_owned()))));
+        obstacle =
+            obstacle
+                .or((findings.len() < count)
+                    .then(|| (variant, Obstacle::new(Cause::RoundedComparison, reason.to_owned()))));
     }
     // A slip shows in many runs, and those with weaker evidence say nothing new about it.
     let strongest = findings
@@ -503,6 +526,7 @@ fn conclude<'p>(
     if !result.findings.iter().all(is_rounding) {
         (result.verdict, result.shortage) = (Verdict::Differs, None);
     } else if let Some((variant, obstacle)) = obstacle {
+        result.cause = Some(obstacle.cause);
         let (reason, finding) = obstacle.report(&variant);
         result.findings.push(finding);
         (result.verdict, result.reason) = (Verdict::NotCompared, Some(reason));

@@ -14,7 +14,7 @@ use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
 use serde::Serialize;
 
-use super::blame::{Edit, Suspects};
+use super::blame::{Edit, MarkedEdit, Suspects};
 use super::changes::location;
 use super::credibility::last_name;
 use super::differences::{Difference, changed_argument, subject};
@@ -91,8 +91,8 @@ impl Witness<'_> {
         self.runner.program(side).file(site.file).unwrap_or(self.runner.variant.units[side].file)
     }
 
-    /// Returns the finding for a difference, and the statement that it marks with a noun phrase for its edit.
-    pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<(Site, String)>) {
+    /// Returns the finding for a difference, and the edit that it marks.
+    pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<MarkedEdit>) {
         let (mut origins, unit) = (difference.traces(), self.runner.variant.units[New]);
         let values = match difference {
             Difference::Value(old, new) | Difference::Rounding(old, new) => Some((old, new)),
@@ -116,7 +116,7 @@ impl Witness<'_> {
             origins[New] = first.unwrap_or(origins[New]);
             call.or_else(|| self.declaration(difference.traces())).or_else(|| self.suspects.culprit(origins))
         };
-        let marked = edit.map(|edit| (edit.site(), edit.mark(&mut finding, "causes the difference")));
+        let marked = edit.map(|edit| edit.mark(&mut finding, "causes the difference"));
         let edited_words = edit.map(|edit| edit.words()).unwrap_or_default();
         self.describe(&mut finding, difference.traces(), sentence, values, &edited_words);
         (finding, marked)
