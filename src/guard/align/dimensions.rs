@@ -34,6 +34,8 @@ impl BoundsChange {
         if gained_above.as_ref() == Some(&shift) || lacks_upper_bounds && shift.as_constant().is_some() {
             return BoundsChange { shift, ..BoundsChange::default() };
         }
+
+        // From `1:n` to `0:n` or `0:n+1`, the old elements keep their indices.
         let sign = |sum: &TextualSum| sum.as_constant().map(i64::signum);
         let is_halo = gained_above.as_ref().is_some_and(|above| {
             is_zero(above) || *above == gained_below || sign(above).is_some() && sign(above) == sign(&gained_below)
@@ -199,10 +201,13 @@ pub(crate) fn deduce_layout(
     let is_unlike = |&position: &usize| {
         extent(&old[position]).zip(extent(&new[position])).is_some_and(|(old, new)| !old.has_same_terms(&new))
     };
-    let replaced_positions = (0..old.len()).filter(|_| old.len() == new.len()).filter(is_unlike);
-    mappings.extend(
-        replaced_positions.map(|replaced| (0..new.len()).map(|own| (own != replaced).then_some(own)).collect()),
-    );
+    if old.len() == new.len() {
+        for replaced in (0..old.len()).filter(is_unlike) {
+            let mut mapping = Vec::from_iter((0..new.len()).map(Some));
+            mapping[replaced] = None;
+            mappings.push(mapping);
+        }
+    }
     let candidates = mappings.into_iter().map(|mapping| {
         let change = |(old_dimension, new): (&Option<usize>, _)| {
             old_dimension.map(|dimension| BoundsChange::new(&old[dimension], new)).unwrap_or_default()
@@ -210,6 +215,7 @@ pub(crate) fn deduce_layout(
         let bounds = mapping.iter().zip(new).map(change).collect();
         LayoutChange { bounds, old_dimensions: mapping, old_rank: old.len(), is_known: true }
     });
+
     // With a new halo, an extent differs only by a constant.
     let similar_extents = |layout: &LayoutChange| {
         let is_similar = |&(old_dimension, new_dimension): &(usize, usize)| {
@@ -225,21 +231,13 @@ pub(crate) fn deduce_layout(
             .filter(|&&(old_dimension, new_dimension)| has_same_extent(&old[old_dimension], &new[new_dimension]))
             .count()
     };
-    let disorder = |layout: &LayoutChange| {
-        let order: Vec<usize> = layout.old_dimensions.iter().flatten().copied().collect();
-        let inversions_at =
-            |position: usize| order[position..].iter().filter(|&&successor| successor < order[position]).count();
-        let inversions: usize = (0..order.len()).map(inversions_at).sum();
-        // In a tie, prefer the layout whose new dimension is the last.
-        let distance_from_end: usize = layout.added_dimensions().iter().map(|&new| layout.rank() - new).sum();
-        let dropped_from_end: usize = layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum();
-        (inversions, distance_from_end, dropped_from_end)
-    };
+    // `a(n,n)` looks the same after a swap, so the uses decide where the extents do not.
     let best_layout = candidates.max_by_key(|layout| {
         (similar_extents(layout), extents(layout), count_votes(layout), std::cmp::Reverse(disorder(layout)))
     });
     // The mapping by extents is always a candidate.
     let mut best_layout = best_layout.unwrap_or_else(|| LayoutChange::identity(new.len()));
+
     // Where the bounds are not written, they contradict nothing.
     let is_likely = best_layout.common_dimensions().into_iter().all(|(old_dimension, new_dimension)| {
         old[old_dimension].upper().is_none()
@@ -248,6 +246,18 @@ pub(crate) fn deduce_layout(
     });
     best_layout.is_known &= old.len() == new.len() || is_likely || count_votes(&best_layout) > 0;
     best_layout
+}
+
+/// Measures how far a mapping is from keeping the order of the dimensions and changing only the last ones.
+fn disorder(layout: &LayoutChange) -> (usize, usize, usize) {
+    let order: Vec<usize> = layout.old_dimensions.iter().flatten().copied().collect();
+    let inversions_at =
+        |position: usize| order[position..].iter().filter(|&&successor| successor < order[position]).count();
+    let inversions: usize = (0..order.len()).map(inversions_at).sum();
+    // In a tie, prefer the layout whose new dimension is the last.
+    let distance_from_end: usize = layout.added_dimensions().iter().map(|&new| layout.rank() - new).sum();
+    let dropped_from_end: usize = layout.dropped_dimensions().iter().map(|&old| layout.old_rank - old).sum();
+    (inversions, distance_from_end, dropped_from_end)
 }
 
 /// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with

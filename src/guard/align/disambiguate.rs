@@ -18,7 +18,8 @@ use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name}
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
 pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, target: &str) -> Option<&'f F> {
     let shared_depth = |file: &str| {
-        let (file_components, target_components) = (Path::new(file).components(), Path::new(target).components());
+        let file_components = Path::new(file).components();
+        let target_components = Path::new(target).components();
         file_components.zip(target_components).take_while(|(left, right)| left == right).count()
     };
     files.into_iter().min_by_key(|&file| std::cmp::Reverse(shared_depth(file.as_ref())))
@@ -26,12 +27,14 @@ pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'
 
 /// Splits a name that was made unique into the original name and the file, if it has one.
 pub(crate) fn without_file(name: &str) -> (String, Option<&str>) {
-    let split = || {
-        let (head, rest) = name.split_once(" (").filter(|_| !name.starts_with('/'))?;
-        let (file, tail) = rest.rsplit_once(')')?;
-        Some((format!("{head}{tail}"), Some(file)))
-    };
-    split().unwrap_or_else(|| (name.to_owned(), None))
+    // The parentheses in `/data (4,n)/x` hold bounds, and not a file.
+    if !name.starts_with('/')
+        && let Some((head, rest)) = name.split_once(" (")
+        && let Some((file, tail)) = rest.rsplit_once(')')
+    {
+        return (format!("{head}{tail}"), Some(file));
+    }
+    (name.to_owned(), None)
 }
 
 /// Disambiguates the names of units that occur in several files, consistently in both programs.
@@ -44,16 +47,22 @@ pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
     if in_several.is_empty() {
         return;
     }
+
     // The components of a type in such a module are ambiguous too.
     for (snapshot, owners) in [&*old, &*new].into_iter().zip(&mut owners) {
         for unit in snapshot.units.iter().filter(|unit| unit.kind == UnitKind::Module) {
-            let types = unit.arrays.iter().filter_map(|own| Some(format!("{}%", own.array.split_once('%')?.0)));
-            for type_ in Vec::from_iter(types.filter(|_| in_several.contains(&unit.name))) {
+            if !in_several.contains(&unit.name) {
+                continue;
+            }
+            let types =
+                unit.arrays.iter().filter_map(|declaration| Some(format!("{}%", declaration.array.split_once('%')?.0)));
+            for type_ in types {
                 owners.entry(type_.clone()).or_default().insert(unit.file.clone());
                 in_several.insert(type_);
             }
         }
     }
+
     let new_name = |version: Side, unit: &UnitSnapshot, name: &str| -> Option<String> {
         let outermost_unit = name.find('%').map_or(outermost_name(name), |end| &name[..=end]);
         if !in_several.contains(outermost_unit) {
@@ -105,6 +114,7 @@ fn rename_arrays(old: &mut Snapshot, new: &mut Snapshot, new_name: ArrayRenamer<
             shared_units.push((old_index, new_index));
         }
     }
+
     for (version, snapshot, names) in [(Old, &mut *old, old_names), (New, &mut *new, new_names)] {
         for (unit, names) in snapshot.units.iter_mut().zip(&names) {
             for index in 0..unit.arrays.len() {
@@ -128,9 +138,8 @@ fn array_renamings(unit: &UnitSnapshot, version: Side, new_name: ArrayRenamer<'_
     let mut seen_arrays: FxHashSet<&str> = FxHashSet::default();
     let mut names = ArrayRenamings::default();
     for array_use in unit.uses() {
-        if seen_arrays.insert(&array_use.array)
-            && let Some(name) = new_name(version, unit, &array_use.array)
-        {
+        let is_first_use = seen_arrays.insert(&array_use.array);
+        if is_first_use && let Some(name) = new_name(version, unit, &array_use.array) {
             names.insert(Arc::clone(&array_use.array), name.into());
         }
     }
@@ -170,6 +179,8 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
             old_group_by_member.entry((unit.name.clone(), declaration.array.clone())).or_insert(old_bounds);
         }
     }
+
+    // Matched units come first, so that a new unit joins the group of those that now declare the same bounds.
     for is_matched in [true, false] {
         for (new_index, unit) in new.units.iter().enumerate() {
             for declaration in unit.arrays.iter().filter(|declaration| declaration.array.starts_with('/')) {
@@ -187,10 +198,12 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
             }
         }
     }
+
     groups.retain(|_, array_groups| array_groups.len() > 1);
     if groups.is_empty() {
         return;
     }
+
     let new_name = |version: Side, unit: &UnitSnapshot, array: &str| -> Option<String> {
         groups.get(array)?;
         let group_of = [&old_group_by_member, &new_group_by_member][version];

@@ -124,7 +124,9 @@ pub(super) fn match_statements(
     renamings: &FxHashMap<String, String>,
 ) -> Vec<(usize, usize)> {
     let tokens = (old_tokens, new_tokens);
-    let (pairs, old_unmatched, new_unmatched) = (Vec::new(), Vec::new(), Vec::new());
+    let pairs = Vec::new();
+    let old_unmatched = Vec::new();
+    let new_unmatched = Vec::new();
     let mut matching = StatementMatching { old, new, tokens, renamings, pairs, old_unmatched, new_unmatched };
     matching.align(AlignmentLevel::Token, 0..old.len(), 0..new.len());
     matching.pair_unmatched(|statement, _| statement.hash);
@@ -193,7 +195,8 @@ impl<'s> StatementMatching<'s> {
         for &old_index in &self.old_unmatched {
             by_key.entry(key(&self.old[old_index], self.renamings)).or_default().push_back(old_index);
         }
-        let (no_names, previous_count) = (FxHashMap::default(), self.pairs.len());
+        let no_names = FxHashMap::default();
+        let previous_count = self.pairs.len();
         for new in std::mem::take(&mut self.new_unmatched) {
             match by_key.get_mut(&key(&self.new[new], &no_names)).and_then(VecDeque::pop_front) {
                 Some(old) => self.pairs.push((old, new)),

@@ -16,6 +16,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::correspondence::Correspondence;
 use self::dimensions::LayoutChange;
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::plus_scaled;
 use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text, unqualified_name};
 
@@ -114,44 +115,25 @@ impl<'s> AlignedVersions<'s> {
                 self.statements[new_index] = Some((old_unit, StatementPairs::InOrder));
                 continue;
             }
+
             let names = old_unit.uses().filter_map(|array_use| {
                 let new_name = self.renamings.arrays.get(&*array_use.array)?;
                 Some((array_use.name.to_string(), unqualified_name(new_name).to_owned()))
             });
             let names: FxHashMap<String, String> = names.collect();
-            let layout_of = |array: &str| layouts.and_then(|layouts| layouts.get(array));
+
             // If only unlike statements came or went, the order still determines the pairs of the others.
             let is_in_order =
                 shared_statement_hashes(old_unit, new_unit) == shared_statement_hashes(new_unit, old_unit);
-            // Transform old subscripts to the new layout, and omit the new dimensions on both sides.
-            let token_of = |statement: &StatementSnapshot, is_old: bool| {
-                if layouts.is_none() || is_in_order && !statement.uses.is_empty() {
-                    return statement.hash;
+            let token_of = |side: Side, statement: &StatementSnapshot| match layouts {
+                Some(layouts) if !is_in_order || statement.uses.is_empty() => {
+                    statement_token(statement, &|array_use| self.use_key(side, array_use, layouts))
                 }
-                statement_token(statement, &|array_use| {
-                    let array = if is_old {
-                        self.renamings.current_name(&array_use.array)
-                    } else {
-                        array_use.array.to_string()
-                    };
-                    let subscripts = array_use.subscripts.as_ref().map(|subscripts| match layout_of(&array) {
-                        Some(layout) if subscripts.len() == if is_old { layout.old_rank } else { layout.rank() } => {
-                            let dimension_text = |(new, old_dimension): (usize, &Option<usize>)| match old_dimension {
-                                Some(old_dimension) if is_old => subscripts[*old_dimension]
-                                    .map(&|sum| plus_scaled(sum, 1, &layout.bounds[new].shift))
-                                    .to_string(),
-                                Some(_) => subscripts[new].to_string(),
-                                None => String::new(),
-                            };
-                            layout.old_dimensions.iter().enumerate().map(dimension_text).collect::<Vec<_>>().join(",")
-                        }
-                        _ => subscripts_text(Some(subscripts)),
-                    });
-                    (array, subscripts)
-                })
+                _ => statement.hash,
             };
-            let old_tokens: Vec<u64> = old_unit.statements.iter().map(|statement| token_of(statement, true)).collect();
-            let new_tokens: Vec<u64> = new_unit.statements.iter().map(|statement| token_of(statement, false)).collect();
+            let old_tokens: Vec<u64> = old_unit.statements.iter().map(|statement| token_of(Old, statement)).collect();
+            let new_tokens: Vec<u64> = new_unit.statements.iter().map(|statement| token_of(New, statement)).collect();
+
             let pairs = matching::match_statements(
                 (&old_unit.statements, &old_tokens),
                 (&new_unit.statements, &new_tokens),
@@ -160,6 +142,32 @@ impl<'s> AlignedVersions<'s> {
             let by_new = pairs.into_iter().map(|(old, new)| (new, old)).collect();
             self.statements[new_index] = Some((old_unit, StatementPairs::ByNew(by_new)));
         }
+    }
+
+    /// Returns the current name of a use's array, and its subscripts in the new layout without the new dimensions.
+    /// After a swap, the old `a(i,j)` and the new `a(j,i)` have the same key.
+    fn use_key(
+        &self,
+        side: Side,
+        array_use: &ArrayUse,
+        layouts: &FxHashMap<String, LayoutChange>,
+    ) -> (String, Option<String>) {
+        let array = match side {
+            Old => self.renamings.current_name(&array_use.array),
+            New => array_use.array.to_string(),
+        };
+        let Some(subscripts) = &array_use.subscripts else { return (array, None) };
+        let has_rank = |layout: &&LayoutChange| subscripts.len() == [layout.old_rank, layout.rank()][side];
+        let Some(layout) = layouts.get(&array).filter(has_rank) else {
+            return (array, Some(subscripts_text(Some(subscripts))));
+        };
+
+        let texts = layout.old_dimensions.iter().enumerate().map(|(new, &old)| match (side, old) {
+            (Old, Some(old)) => subscripts[old].map(&|sum| plus_scaled(sum, 1, &layout.bounds[new].shift)).to_string(),
+            (New, Some(_)) => subscripts[new].to_string(),
+            (_, None) => String::new(),
+        });
+        (array, Some(Vec::from_iter(texts).join(",")))
     }
 
     /// Returns the current names of the arrays for which the subscripts of at least one use changed.
@@ -211,8 +219,10 @@ impl<'s> AlignedVersions<'s> {
         visit: &mut dyn FnMut(&'s ArrayUse, &'s ArrayUse),
     ) {
         for (new_index, new) in unit.statements.iter().enumerate() {
-            let uses_wanted_array = || new.uses.iter().any(|array_use| is_wanted(&array_use.array));
-            let Some(old_index) = pairs.old_index(new_index).filter(|_| uses_wanted_array()) else { continue };
+            let Some(old_index) = pairs.old_index(new_index) else { continue };
+            if !new.uses.iter().any(|array_use| is_wanted(&array_use.array)) {
+                continue;
+            }
             let old = &old_unit.statements[old_index];
             for (old_use, new_use) in matching::match_uses(old, new, &|array| self.renamings.current_name(array)) {
                 visit(&old.uses[old_use], &new.uses[new_use]);

@@ -69,35 +69,35 @@ impl<'v> Edit<'v> {
     /// Returns the edit of a statement of `side`, if it has changed.
     pub(super) fn at(variant: &'v Variant<'_>, side: Side, site: Site) -> Option<Self> {
         let unit = variant.unit_at(side, site)?;
-        let (statements, programs) = (variant.changed_statements(side, unit), variant.pair.programs);
-        let changed = statements.iter().find(|own| own.id == site.statement)?;
+        let statements = variant.changed_statements(side, unit);
+        let programs = variant.pair.programs;
+        let changed = statements.iter().find(|changed| changed.id == site.statement)?;
         let is_move = changed.has_copy;
         let other = |id: Option<StatementId>| Some((variant.counterpart(side, unit)?.file, id?));
         if side == New {
             let operand = if let [only] = changed.operands[..] { Some(only.span) } else { None };
-            let similar = || {
-                let old_unit = variant.counterpart(New, unit)?;
-                let others = variant.changed_statements(Old, old_unit);
-                other(most_similar((unit.file, changed.id), old_unit.file, others.iter().map(|own| own.id)))
-            };
+            let similar =
+                if changed.partner.is_none() { most_similar_old_statement(variant, unit, changed.id) } else { None };
             return Some(Edit {
                 new: (unit.file, changed.id),
                 old: other(changed.partner),
-                similar: changed.partner.is_none().then(similar).flatten(),
+                similar,
                 is_removal: false,
                 operand,
                 is_move,
                 programs,
             });
         }
-        let (new, old) = (other(changed.partner.or(changed.place))?, Some((unit.file, changed.id)));
+
+        let new = other(changed.partner.or(changed.place))?;
+        let old = Some((unit.file, changed.id));
         let operand = changed.partner.and_then(|_| Edit::at(variant, New, new.0.site(new.1))?.operand);
         Some(Edit { new, old, similar: None, is_removal: changed.partner.is_none(), operand, is_move, programs })
     }
 
     /// Returns the first edit in a procedure. If there is a `name`, the edit must contain it.
     pub(super) fn first(variant: &'v Variant<'_>, name: Option<&str>) -> Option<Self> {
-        let mut changes = [New, Old].into_iter().flat_map(|side| variant.own_changes(side).map(move |id| (side, id)));
+        let mut changes = [New, Old].into_iter().flat_map(|side| variant.changed_ids(side).map(move |id| (side, id)));
         let (side, id) = changes.find(|&(side, id)| {
             name.is_none_or(|name| statement_words(variant.units[side].file, [id]).contains(name))
         })?;
@@ -120,7 +120,7 @@ impl<'v> Edit<'v> {
     /// Returns the edit with an expression in its new statement as the part to mark.
     pub(super) fn narrowed(self, expression: Option<Span>) -> Self {
         let statement = self.new.0.tree.statements[self.new.1].span;
-        Edit { operand: expression.filter(|&own| statement.encloses(own)).or(self.operand), ..self }
+        Edit { operand: expression.filter(|&span| statement.encloses(span)).or(self.operand), ..self }
     }
 
     /// Moves a finding to the edit, and shows the old statement. `predicate` continues the label.
@@ -185,33 +185,27 @@ impl<'v> Edit<'v> {
     /// Returns the subject of the label and a remark for a statement whose text has not changed. `line` is its old one.
     fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, Remark) {
         let statements = [old, self.new];
-        if let Some((name, [before, after])) = self.changed_declaration(statements).filter(|_| !self.is_move) {
+        if let Some((name, [before, after])) = self.changed_declaration(statements)
+            && !self.is_move
+        {
             let remark = format!("'{name}' was {before}, and is now {after}");
             return (format!("the new meaning of '{name}'"), Remark::Context(remark));
         }
-        let [old_headers, new_headers] = statements.map(|(file, id)| {
-            let headers =
-                file.tree.constructs_around(id).filter(|own| own.kind != ConstructKind::Block && own.headers[0] != id);
-            Vec::from_iter(headers.filter_map(|own| Some(excerpt(file, own.branch_header(id)?))))
-        });
-        let [old_previous, new_previous] = statements.map(|(file, id)| {
-            let earlier = (0..id.index())
-                .rev()
-                .map(StatementId::new)
-                .take_while(|&own| file.tree.unit_of[own] == file.tree.unit_of[id]);
-            earlier.filter(|&own| file.is_executable(own)).map(|own| format!("after `{}`", excerpt(file, own))).next()
-        });
-        let only = |own: &[String], other: &[String]| own.iter().find(|header| !other.contains(header)).cloned();
-        let is_loop = self.new.0.tree.construct_of[self.new.1].is_some_and(|own| {
-            let construct = &self.new.0.tree.constructs[own];
+
+        let [old_headers, new_headers] = statements.map(enclosing_headers);
+        let [old_previous, new_previous] = statements.map(place_in_unit);
+        let only =
+            |headers: &[String], other: &[String]| headers.iter().find(|header| !other.contains(header)).cloned();
+        let is_loop = self.new.0.tree.construct_of[self.new.1].is_some_and(|index| {
+            let construct = &self.new.0.tree.constructs[index];
             construct.kind == ConstructKind::Do && construct.headers[0] == self.new.1
         });
-        let first = || "at the start".to_owned();
+
         let place = match (only(&old_headers, &new_headers), only(&new_headers, &old_headers)) {
             (Some(left), None) => format!("inside `{left}`, and is now outside it"),
             (None, Some(entered)) => format!("outside `{entered}`, and is now inside it"),
             _ if self.is_move && old_previous != new_previous => {
-                format!("{}, and is now {}", old_previous.unwrap_or_else(first), new_previous.unwrap_or_else(first))
+                format!("{old_previous}, and is now {new_previous}")
             }
             _ if self.is_move => {
                 return (
@@ -239,17 +233,51 @@ impl<'v> Edit<'v> {
     /// Returns the first name in two equal statements that is declared differently, with a phrase for each declaration.
     fn changed_declaration(&self, statements: [Statement<'v>; 2]) -> Option<(String, [String; 2])> {
         let [old, new] = [Old, New].map(|side| {
-            let ((file, id), mut names) = (statements[side], Vec::new());
+            let (file, id) = statements[side];
+            let mut names = Vec::new();
             walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
                 let entity = file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id });
-                names.extend(entity.map(|own| (own.name(), describe(&self.programs[side], own, id))));
+                names.extend(entity.map(|entity| (entity.name(), describe(&self.programs[side], entity, id))));
             });
             names
         });
+
+        // Another declaration is reported in preference to the same declaration in another place.
         let pairs = Vec::from_iter(old.into_iter().zip(new).filter(|(old, new)| old.1 != new.1));
         let ((name, old), (_, new)) = pairs.into_iter().min_by_key(|(old, new)| old.1[0] == new.1[0])?;
         let part = usize::from(old[0] == new[0]);
         Some((name.to_owned(), [old[part].clone(), new[part].clone()]))
+    }
+}
+
+/// Returns the changed statement of the old version that most resembles a statement of a new unit.
+fn most_similar_old_statement<'v>(
+    variant: &'v Variant<'_>,
+    unit: ProgramUnit<'_>,
+    id: StatementId,
+) -> Option<Statement<'v>> {
+    let old_unit = variant.counterpart(New, unit)?;
+    let candidates = variant.changed_statements(Old, old_unit);
+    let similar = most_similar((unit.file, id), old_unit.file, candidates.iter().map(|changed| changed.id))?;
+    Some((old_unit.file, similar))
+}
+
+/// Quotes the headers of the loops and branches around a statement, the innermost first.
+fn enclosing_headers((file, id): Statement<'_>) -> Vec<String> {
+    let constructs = file
+        .tree
+        .constructs_around(id)
+        .filter(|construct| construct.kind != ConstructKind::Block && construct.headers[0] != id);
+    constructs.filter_map(|construct| Some(excerpt(file, construct.branch_header(id)?))).collect()
+}
+
+/// Returns a phrase that places a statement after the previous executable one.
+fn place_in_unit((file, id): Statement<'_>) -> String {
+    let earlier = (0..id.index()).rev().map(StatementId::new);
+    let mut in_unit = earlier.take_while(|&other| file.tree.unit_of[other] == file.tree.unit_of[id]);
+    match in_unit.find(|&other| file.is_executable(other)) {
+        Some(previous) => format!("after `{}`", excerpt(file, previous)),
+        None => "at the start".to_owned(),
     }
 }
 
@@ -261,11 +289,12 @@ fn describe<'p>(program: &'p Program<'p>, entity: Entity<'p>, user: StatementId)
             format!("'{}'", callee.path()),
         ];
     }
-    let (home, symbol) = (program.home(entity), entity.symbol());
+    let home = program.home(entity);
+    let symbol = entity.symbol();
     let text = |&id: &StatementId| match &home.file.tree.statements[id].kind {
         StatementKind::TypeDeclaration(declaration) => {
-            let own = declaration.entities.iter().find(|own| own.name.name == home.symbol().name)?;
-            let alone = StatementKind::TypeDeclaration(Box::new(declaration_of(declaration, own)));
+            let declared = declaration.entities.iter().find(|declared| declared.name.name == home.symbol().name)?;
+            let alone = StatementKind::TypeDeclaration(Box::new(declaration_of(declaration, declared)));
             Some(format!("`{}`", shortened(&statement_text(&alone, &home.file.tree.names, Style::Fortran), 0)))
         }
         _ => Some(format!("`{}`", excerpt(home.file, id))),
@@ -286,7 +315,8 @@ pub(super) fn excerpt(file: &File, id: StatementId) -> String {
 }
 
 fn one_line(file: &File, id: StatementId) -> String {
-    let (tree, statement) = (&file.tree, &file.tree.statements[id]);
+    let tree = &file.tree;
+    let statement = &file.tree.statements[id];
     let written = String::from_utf8_lossy(tree.source.texts.bytes(statement.span));
     let is_plain = tree.source.form == SourceForm::Free && !written.contains(['!', '#']) || !written.contains('\n');
     match is_plain {
@@ -297,8 +327,8 @@ fn one_line(file: &File, id: StatementId) -> String {
 
 /// Returns the index of the first character in which `text` differs from `other`, apart from blanks.
 fn first_difference(text: &str, other: &str) -> usize {
-    let mut others = other.chars().filter(|&own| own != ' ');
-    text.chars().position(|own| own != ' ' && others.next() != Some(own)).unwrap_or(0)
+    let mut others = other.chars().filter(|&character| character != ' ');
+    text.chars().position(|character| character != ' ' && others.next() != Some(character)).unwrap_or(0)
 }
 
 /// Returns at most [`MAX_EXCERPT`] characters of a text, which include the one with the index `focus`.
@@ -333,15 +363,18 @@ pub(super) struct Suspects<'s> {
 impl<'s> Suspects<'s> {
     pub(super) fn new(variant: &'s Variant<'s>, runs: &'s [Execution; 2]) -> Self {
         let statements = [Old, New].map(|side| {
-            let (mut units, mut seen) = (running_units(variant.units[side]), FxHashSet::default());
+            let mut units = running_units(variant.units[side]);
+            let mut seen = FxHashSet::default();
             units.extend(runs[side].executed.keys().filter_map(|&site| variant.unit_at(side, site)));
             units.retain(|unit| seen.insert(unit.key()));
-            let judge = |unit: ProgramUnit<'s>| {
-                let judge =
-                    |own: &ChangedStatement| (unit.file.site(own.id), suspicion(variant, runs, side, unit, own));
-                Vec::from_iter(variant.changed_statements(side, unit).iter().map(judge))
-            };
-            units.into_iter().flat_map(judge).collect()
+
+            let mut suspicions = BTreeMap::new();
+            for unit in units {
+                for changed in variant.changed_statements(side, unit).iter() {
+                    suspicions.insert(unit.file.site(changed.id), suspicion(variant, runs, side, unit, changed));
+                }
+            }
+            suspicions
         });
         Suspects { variant, runs, statements }
     }
@@ -362,29 +395,36 @@ impl<'s> Suspects<'s> {
             let sites = traces.slice([origins[side]]).into_iter().rev().filter_map(|trace| traces.step(trace).site());
             Vec::from_iter(sites.filter_map(|site| Some((site, *self.statements[side].get(&site)?))))
         });
-        let on_the_way = |least: Suspicion| {
-            let nearest_first = &nearest_first;
-            [New, Old]
-                .into_iter()
-                .flat_map(move |side| nearest_first[side].iter().map(move |own| (side, own)))
-                .filter(move |(_, own)| own.1 >= least)
-                .map(|(side, own)| (side, own.0))
-        };
-        // A branch that was not taken, or a statement that was overwritten, leaves no trace in the value.
-        let anywhere = |least: Suspicion| {
-            [New, Old].into_iter().flat_map(move |side| {
-                self.statements[side].iter().filter(move |own| *own.1 >= least).map(move |own| (side, *own.0))
-            })
-        };
-        let candidates = on_the_way(least)
-            .chain(anywhere(Suspicion::Deviating))
-            .chain([Suspicion::Reordered, Suspicion::Moved].into_iter().flat_map(on_the_way))
-            .chain([Suspicion::Edited, Suspicion::Moved, Suspicion::Idle].into_iter().flat_map(anywhere));
+        let in_source_order = self.statements.each_ref().map(|statements| Vec::from_iter(statements.clone()));
+
+        // A branch that was not taken, or a statement that was overwritten, leaves no trace in the value. So the
+        // statements on the way to the value alternate with all changed statements.
+        let searches = [
+            (&nearest_first, least),
+            (&in_source_order, Suspicion::Deviating),
+            (&nearest_first, Suspicion::Reordered),
+            (&nearest_first, Suspicion::Moved),
+            (&in_source_order, Suspicion::Edited),
+            (&in_source_order, Suspicion::Moved),
+            (&in_source_order, Suspicion::Idle),
+        ];
         let mut seen = FxHashSet::default();
-        candidates.filter(|&own| seen.insert(own)).find_map(|(side, site)| {
-            let call = || nearest_first[New].iter().map(|own| own.0).find(|&call| self.passes_operands(call, site));
-            Edit::at(self.variant, side, (side == New).then(call).flatten().unwrap_or(site))
-        })
+        for (suspects, threshold) in searches {
+            for side in [New, Old] {
+                for &(site, _) in suspects[side].iter().filter(|&&(_, suspicion)| suspicion >= threshold) {
+                    let is_new = seen.insert((side, site));
+                    if !is_new {
+                        continue;
+                    }
+                    let mut calls = nearest_first[New].iter().map(|&(call, _)| call);
+                    let call = if side == New { calls.find(|&call| self.passes_operands(call, site)) } else { None };
+                    if let Some(edit) = Edit::at(self.variant, side, call.unwrap_or(site)) {
+                        return Some(edit);
+                    }
+                }
+            }
+        }
+        None
     }
 
     /// Returns whether a CALL supplies all that distinguishes a statement of a new callee from an old statement. The
@@ -399,6 +439,7 @@ impl<'s> Suspects<'s> {
         else {
             return false;
         };
+
         let is_dummy = |word: &[u8]| callee.dummies().iter().flatten().any(|dummy| dummy.name().as_bytes() == word);
         let is_renamed = |old: Vec<Vec<u8>>, new: &[Vec<u8>]| {
             old.len() == new.len() && old.iter().zip(new).all(|(old, new)| old == new || is_dummy(new))
@@ -418,6 +459,7 @@ fn tokens(file: &File, id: StatementId) -> Vec<Vec<u8>> {
     text.as_bytes().chunk_by(|one, next| is_in_word(one) && is_in_word(next)).map(<[u8]>::to_vec).collect()
 }
 
+/// Weighs a changed statement by its text and by its digest, which sums up its values and branches in a run.
 fn suspicion(
     variant: &Variant<'_>,
     runs: &[Execution; 2],
@@ -425,7 +467,8 @@ fn suspicion(
     unit: ProgramUnit<'_>,
     changed: &ChangedStatement,
 ) -> Suspicion {
-    let (site, other_file) = (unit.file.site(changed.id), variant.counterpart(side, unit).map(|other| other.file));
+    let site = unit.file.site(changed.id);
+    let other_file = variant.counterpart(side, unit).map(|other| other.file);
     let digests = other_file
         .zip(changed.counterpart)
         .map(|(file, id)| [runs[side].digests.get(&site), runs[side.other()].digests.get(&file.site(id))]);
@@ -440,11 +483,12 @@ fn suspicion(
     let is_reordered = || {
         other_file.zip(changed.counterpart).is_some_and(|(file, id)| sorted(file, id) == sorted(unit.file, changed.id))
     };
+
     match digests {
         _ if !runs[side].executed.contains_key(&site) => Suspicion::Idle,
-        Some([Some(own), Some(other)]) if own == other => Suspicion::Idle,
+        Some([Some(digest), Some(other)]) if digest == other => Suspicion::Idle,
         Some(_) if is_reordered() => Suspicion::Reordered,
-        Some([own, other]) if own != other => Suspicion::Deviating,
+        Some([digest, other]) if digest != other => Suspicion::Deviating,
         None if is_copy || changed.has_copy => Suspicion::Moved,
         _ => Suspicion::Edited,
     }

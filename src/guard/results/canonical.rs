@@ -119,7 +119,7 @@ impl<'m> Canonical<'_, 'm> {
 
     fn lists<'l>(&self, lists: impl Iterator<Item = &'l ArgumentList>) -> String {
         let list = |list: &ArgumentList| {
-            format!("({})", Vec::from_iter(list.items.iter().map(|own| self.argument(own))).join(","))
+            format!("({})", Vec::from_iter(list.items.iter().map(|item| self.argument(item))).join(","))
         };
         lists.map(list).collect()
     }
@@ -171,7 +171,7 @@ impl<'m> Canonical<'_, 'm> {
         let (dummies, fates) = (&signature.dummies[side], &signature.fates[side]);
         let Some(list) = call.lists.first() else { return self.mark(signature.is_changed()).to_owned() };
         let mut is_missing =
-            Vec::from_iter(dummies.iter().map(|dummy| !dummy.is_some_and(|own| own.symbol().is_optional)));
+            Vec::from_iter(dummies.iter().map(|dummy| !dummy.is_some_and(|dummy| dummy.symbol().is_optional)));
         for (index, argument) in list.items.iter().enumerate() {
             let names = dummies.iter().map(|dummy| dummy.map_or("*", |dummy| dummy.name()));
             let position = argument.dummy_index(index, names, &self.file.tree.names);
@@ -184,7 +184,9 @@ impl<'m> Canonical<'_, 'm> {
                 |expression: &Expression| self.context().type_of(expression).is_some() && !self.may_call(expression);
             let name = match fates[position] {
                 Fate::Unused
-                    if argument.expression().is_some_and(|own| is_plain(own) || forms::as_name(own).is_some()) =>
+                    if argument
+                        .expression()
+                        .is_some_and(|actual| is_plain(actual) || forms::as_name(actual).is_some()) =>
                 {
                     continue;
                 }
@@ -210,8 +212,9 @@ impl<'m> Canonical<'_, 'm> {
     fn may_call(&self, expression: &Expression) -> bool {
         let mut may_call = false;
         visit::walk_subexpressions(expression, &mut |operand| {
-            may_call |= forms::as_reference(operand)
-                .is_some_and(|own| self.designator(own).is_none_or(|found| found.steps.len() < own.parts.len()));
+            may_call |= forms::as_reference(operand).is_some_and(|reference| {
+                self.designator(reference).is_none_or(|found| found.steps.len() < reference.parts.len())
+            });
         });
         may_call
     }
@@ -223,17 +226,18 @@ impl<'m> Canonical<'_, 'm> {
 
     /// Returns whether an actual argument is the whole variable that both versions know by this name.
     fn is_variable(&self, argument: &Argument, identity: &str) -> bool {
-        let reference = argument.reference().filter(|own| own.parts.iter().all(|part| part.lists.is_empty()));
+        let reference =
+            argument.reference().filter(|reference| reference.parts.iter().all(|part| part.lists.is_empty()));
         // The runs of the callee must guess bounds that are not declared.
-        let has_known_bounds = |own: &&Reference| {
+        let has_known_bounds = |reference: &&Reference| {
             self.file
                 .names
-                .part_shapes(&self.file.tree, self.id, own)
+                .part_shapes(&self.file.tree, self.id, reference)
                 .into_iter()
                 .flatten()
                 .all(|shape| shape.is_explicit)
         };
-        reference.filter(has_known_bounds).and_then(|own| self.designator(own)).is_some_and(|designator| {
+        reference.filter(has_known_bounds).and_then(|reference| self.designator(reference)).is_some_and(|designator| {
             let shared = self.meanings.pair.surroundings.correspondence.identify(
                 self.meanings.side,
                 &self.meanings.path,
@@ -268,15 +272,16 @@ impl<'m> Canonical<'_, 'm> {
         }
         self.meanings.has_moves.set(true);
         let (steps, (parts, rest)) = (&designator.steps, reference.parts.split_at(designator.steps.len()));
-        let (name, paired) = shared.map_or_else(|| (text_of(steps), 0..0), |own| (own.text, own.paired));
+        let (name, paired) = shared.map_or_else(|| (text_of(steps), 0..0), |name| (name.text, name.paired));
         let variable = match paired.contains(&0) {
             true if designator.lifetime != Lifetime::Constant => None,
             _ => Some(self.entity(entity, layouts[0].is_none())),
         };
         let moved = (variable.is_none() || paired.end > 1)
             .then(|| self.moved_declaration(entity, reference, &paired, &layouts));
-        let own_steps = (usize::from(!is_shared(entity))..steps.len()).filter(|position| !paired.contains(position));
-        let mark = self.redeclared(own_steps.map(|position| steps[position].own_name()));
+        let unpaired_steps =
+            (usize::from(!is_shared(entity))..steps.len()).filter(|position| !paired.contains(position));
+        let mark = self.redeclared(unpaired_steps.map(|position| steps[position].own_name()));
         let (mut subscripts, mut other_lists) = (Vec::new(), String::new());
         for ((part, step), layout) in parts.iter().zip(steps).zip(&layouts) {
             let span = Span::new(parts[0].name.span.start, part.end());
@@ -293,7 +298,7 @@ impl<'m> Canonical<'_, 'm> {
     /// Returns whether a subscript is a section over a whole dimension, or over its old constant bounds.
     fn spans(&self, subscript: &Argument, old_bounds: Option<&SymbolicSubscript>) -> bool {
         let ArgumentValue::Section(Section { lower, upper, stride: None }) = &subscript.value else { return false };
-        let old_bounds = old_bounds.and_then(|own| Some([own.lower(), own.upper()?.clone()]));
+        let old_bounds = old_bounds.and_then(|bounds| Some([bounds.lower(), bounds.upper()?.clone()]));
         [lower, upper].into_iter().enumerate().all(|(end, bound)| {
             bound.as_deref().is_none_or(|bound| {
                 let is_old = old_bounds.as_ref().is_some_and(|old| old[end] == sum_of(bound, self.names()));
@@ -312,12 +317,12 @@ impl<'m> Canonical<'_, 'm> {
     ) -> Vec<String> {
         let mut texts = list.map_or_else(
             || vec!["*".to_owned(); rank],
-            |list| list.items.iter().map(|own| self.argument(own)).collect(),
+            |list| list.items.iter().map(|item| self.argument(item)).collect(),
         );
         let Some(layout @ ChangedLayout { change, .. }) = layout else { return texts };
         let axes = layout.layout(self.meanings.side).axes;
         if list.is_none_or(|list| {
-            list.items.iter().any(|item| item.expression().is_none_or(|own| self.context().is_array(own)))
+            list.items.iter().any(|item| item.expression().is_none_or(|subscript| self.context().is_array(subscript)))
         }) {
             self.meanings.reordered_values.update(|count| count + 1);
         }

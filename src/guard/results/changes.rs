@@ -90,6 +90,7 @@ impl UnitChanges {
         new.take_labels(&old);
         let meanings = [old, new];
         let diff = StatementDiff::new(&meanings);
+
         let ids = [Old, New].map(|side| {
             let changed = diff.changed_positions(side).map(|(position, _)| diff.ids[side][position]);
             let mut ids = Vec::from_iter(changed.filter_map(|id| responsible_statement(units[side], id)));
@@ -101,13 +102,14 @@ impl UnitChanges {
         let counts = [Old, New].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
         let statements = [Old, New]
             .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[side.other()]]));
+
         let signature = Signature::new(pair, units);
         let layouts = || {
             signature.dummies[New].iter().flatten().filter(|&&dummy| pair.surroundings.layouts.of(New, dummy).is_some())
         };
         // The callee may give such an array its bounds.
         let has_other_arguments =
-            signature.is_changed() || layouts().any(|own| own.symbol().is_allocatable || own.symbol().is_pointer);
+            signature.is_changed() || layouts().any(|dummy| dummy.symbol().is_allocatable || dummy.symbol().is_pointer);
         let has_other_name = meanings[Old].path != meanings[New].path;
         UnitChanges {
             statements: statements.map(Arc::from),
@@ -128,11 +130,11 @@ impl UnitChanges {
 
     /// Returns the changed statements of `side` in a range.
     pub(super) fn within(&self, side: Side, range: RangeInclusive<StatementId>) -> impl Iterator<Item = StatementId> {
-        self.statements[side].iter().map(|own| own.id).filter(move |id| range.contains(id))
+        self.statements[side].iter().map(|changed| changed.id).filter(move |id| range.contains(id))
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        !self.has_new_arguments && !self.has_other_arguments && self.statements.iter().all(|own| own.is_empty())
+        !self.has_new_arguments && !self.has_other_arguments && self.statements.iter().all(|changed| changed.is_empty())
     }
 }
 
@@ -166,25 +168,23 @@ impl StatementDiff {
     /// Returns the unchanged conditions of one version that control other statements than in the other: those before
     /// an ELSE that is added or removed, and those of a branch that a statement has left or entered.
     fn regrouping_headers(&self, meanings: &[Meanings<'_>; 2], side: Side) -> Vec<StatementId> {
-        let ([tree, other_tree], mut headers) =
-            ([side, side.other()].map(|own| &*meanings[own].unit.file.tree), Vec::new());
+        let [tree, other_tree] = [side, side.other()].map(|version| &*meanings[version].unit.file.tree);
+        let mut headers = Vec::new();
         for (position, hunk) in self.changed_positions(side) {
             let id = self.ids[side][position];
-            let is_copy = |&other: &usize| self.hashes[side.other()][other] == self.hashes[side][position];
-            let copies = Vec::from_iter(
-                self.changed_positions(side.other())
-                    .map(|own| own.0)
-                    .filter(is_copy)
-                    .map(|own| self.ids[side.other()][own]),
-            );
             if self.counterpart(meanings, side, position, hunk).is_some() {
                 continue;
             }
-            for construct in tree.constructs_around(id).filter(|own| own.kind == ConstructKind::If && own.last != id) {
+            let copies = Vec::from_iter(self.copies(side, position).map(|(copy, _)| copy));
+
+            for construct in tree
+                .constructs_around(id)
+                .filter(|construct| construct.kind == ConstructKind::If && construct.last != id)
+            {
                 let Some(branch) = construct.branch_header(id) else { continue };
                 let keeps = |&copy: &StatementId| {
-                    let mut branches = other_tree.constructs_around(copy).filter_map(|own| own.branch_header(copy));
-                    twin(&self.matches, side, branch).is_none_or(|twin| branches.any(|own| own == twin))
+                    let mut branches = other_tree.constructs_around(copy).filter_map(|outer| outer.branch_header(copy));
+                    twin(&self.matches, side, branch).is_none_or(|twin| branches.any(|header| header == twin))
                 };
                 let has_moved = matches!(
                     tree.statements[id].kind.executed_statement(),
@@ -192,10 +192,10 @@ impl StatementDiff {
                 ) && !copies.is_empty()
                     && !copies.iter().any(keeps);
                 if branch == id || has_moved {
-                    let is_test = |own: &&StatementId| {
-                        **own <= branch && !matches!(tree.statements[**own].kind, StatementKind::Else(_))
+                    let is_test = |header: &&StatementId| {
+                        **header <= branch && !matches!(tree.statements[**header].kind, StatementKind::Else(_))
                     };
-                    headers.extend(construct.headers.iter().rfind(|own| is_test(own) && **own != id));
+                    headers.extend(construct.headers.iter().rfind(|header| is_test(header) && **header != id));
                 }
             }
         }
@@ -210,11 +210,14 @@ impl StatementDiff {
         ids: &[StatementId],
         counts: [&OperandCounts; 2],
     ) -> Vec<ChangedStatement> {
-        let (unit, mut statements) = (meanings[side].unit, ChangedStatement::all(&meanings[side], ids, counts));
+        let unit = meanings[side].unit;
+        let mut statements = ChangedStatement::all(&meanings[side], ids, counts);
         let mut displaced = Vec::new();
         for (position, hunk) in self.changed_positions(side) {
             let id = self.ids[side][position];
-            let Some(index) = responsible_statement(unit, id).and_then(|own| ids.binary_search(&own).ok()) else {
+            let Some(index) =
+                responsible_statement(unit, id).and_then(|responsible| ids.binary_search(&responsible).ok())
+            else {
                 continue;
             };
             statements[index].place = Some(self.place(meanings[side.other()].unit, side.other(), hunk));
@@ -227,7 +230,8 @@ impl StatementDiff {
                 displaced.push(index);
             }
         }
-        for statement in statements.iter_mut().filter(|own| own.partner.is_none()) {
+
+        for statement in statements.iter_mut().filter(|changed| changed.partner.is_none()) {
             statement.partner = twin(&self.matches, side, statement.id);
         }
         // A statement is not in its old place if its END or a label before it has moved.
@@ -235,10 +239,11 @@ impl StatementDiff {
         statements
     }
 
-    /// Returns the hunks of the other version's changed statements that equal the one at a position.
-    fn copies(&self, side: Side, position: usize) -> impl Iterator<Item = &[Range<usize>; 2]> {
-        let is_equal = move |other: usize| self.hashes[side.other()][other] == self.hashes[side][position];
-        self.changed_positions(side.other()).filter_map(move |(other, hunk)| is_equal(other).then_some(hunk))
+    /// Returns the other version's changed statements that equal the one at a position, each with its hunk.
+    fn copies(&self, side: Side, position: usize) -> impl Iterator<Item = (StatementId, &[Range<usize>; 2])> {
+        self.changed_positions(side.other())
+            .filter(move |&(other, _)| self.hashes[side.other()][other] == self.hashes[side][position])
+            .map(move |(other, hunk)| (self.ids[side.other()][other], hunk))
     }
 
     /// See [`ChangedStatement::counterpart`].
@@ -262,24 +267,26 @@ impl StatementDiff {
         position: usize,
         hunk: &[Range<usize>; 2],
     ) -> Option<StatementId> {
-        let mut others = self.changed_positions(side.other()).map(|(other, _)| other);
-        let (file, other_file) = (meanings[side].unit.file, meanings[side.other()].unit.file);
-        let closest = || match &self.ids[side.other()][hunk[side.other()].clone()] {
-            [only] if hunk[side].len() == 1 => Some(*only),
-            others => {
-                most_similar((file, self.ids[side][position]), other_file, others.iter().take(MAX_PARTNERS).copied())
-            }
-        };
-        let mut copy = || others.find(|&other| self.hashes[side.other()][other] == self.hashes[side][position]);
-        self.counterpart(meanings, side, position, hunk)
-            .or_else(|| Some(self.ids[side.other()][copy()?]))
-            .or_else(closest)
+        if let Some(counterpart) = self.counterpart(meanings, side, position, hunk) {
+            return Some(counterpart);
+        }
+        if let Some((copy, _)) = self.copies(side, position).next() {
+            return Some(copy);
+        }
+
+        let replaced = &self.ids[side.other()][hunk[side.other()].clone()];
+        if replaced.len() == 1 && hunk[side].len() == 1 {
+            return Some(replaced[0]);
+        }
+        let statement = (meanings[side].unit.file, self.ids[side][position]);
+        most_similar(statement, meanings[side.other()].unit.file, replaced.iter().take(MAX_PARTNERS).copied())
     }
 
     /// Returns the first statement of a hunk in one version. If it has none, returns a CONTINUE at its place, or else
     /// the next statement.
     fn place(&self, unit: ProgramUnit<'_>, side: Side, hunk: &[Range<usize>; 2]) -> StatementId {
-        let (tree, start) = (&unit.file.tree, hunk[side].start);
+        let tree = &unit.file.tree;
+        let start = hunk[side].start;
         let next = self.ids[side]
             .get(start)
             .copied()
@@ -297,9 +304,10 @@ impl StatementDiff {
 
     /// See [`ChangedStatement::crossed`].
     fn crossed(&self, unit: ProgramUnit<'_>, side: Side, position: usize) -> Vec<StatementId> {
-        let (file, id) = (unit.file, self.ids[side][position]);
+        let file = unit.file;
+        let id = self.ids[side][position];
         let Some(place) =
-            self.copies(side, position).map(|hunk| hunk[side].start).min_by_key(|own| own.abs_diff(position))
+            self.copies(side, position).map(|(_, hunk)| hunk[side].start).min_by_key(|start| start.abs_diff(position))
         else {
             return Vec::new();
         };
@@ -307,13 +315,15 @@ impl StatementDiff {
             file.is_executable(id)
                 && !matches!(file.tree.statements[id].kind, construct_part!() | StatementKind::Do { .. })
         };
-        let mut between = Vec::from_iter((position.min(place)..position.max(place)).filter(|&own| own != position));
-        between.sort_by_key(|own| own.abs_diff(position));
-        let others = between.into_iter().map(|own| self.ids[side][own]).filter(|&other| is_simple(other));
+        if !is_simple(id) {
+            return Vec::new();
+        }
+
+        let mut between = Vec::from_iter((position.min(place)..position.max(place)).filter(|&other| other != position));
+        between.sort_by_key(|other| other.abs_diff(position));
+        let others = between.into_iter().map(|other| self.ids[side][other]).filter(|&other| is_simple(other));
         others
-            .filter(|&other| {
-                is_simple(id) && !are_alternatives(&file.tree, [id, other]) && conflicts(file, [id, other])
-            })
+            .filter(|&other| !are_alternatives(&file.tree, [id, other]) && conflicts(file, [id, other]))
             .take(MAX_CROSSED)
             .collect()
     }
@@ -326,7 +336,8 @@ fn twin(matches: &[[StatementId; 2]], side: Side, id: StatementId) -> Option<Sta
 
 /// Returns whether two statements are in different branches of one construct.
 fn are_alternatives(tree: &Tree, [first, second]: [StatementId; 2]) -> bool {
-    let mut shared = tree.constructs_around(first).filter(|own| (own.headers[0]..=own.last).contains(&second));
+    let mut shared =
+        tree.constructs_around(first).filter(|construct| (construct.headers[0]..=construct.last).contains(&second));
     shared.any(|construct| construct.branch_header(first) != construct.branch_header(second))
 }
 
@@ -340,6 +351,7 @@ fn conflicts(file: &File, ids: [StatementId; 2]) -> bool {
         });
         accesses
     });
+    // `g` overlaps `g%dx`, but `g%dx` does not overlap `g%dy`.
     let overlap = |one: &[Name], other: &[Name]| one.iter().zip(other).all(|(one, other)| one == other);
     ids.iter().any(|&id| is_jump(file, id))
         || first.iter().any(|one| second.iter().any(|other| (one.1 || other.1) && overlap(&one.0, &other.0)))
@@ -369,7 +381,8 @@ fn responsible_statement(unit: ProgramUnit<'_>, id: StatementId) -> Option<State
 
 /// Returns the statements that make up the control flow of a unit.
 pub(super) fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
-    let (file, tree) = (unit.file, &unit.file.tree);
+    let file = unit.file;
+    let tree = &unit.file.tree;
     let is_relevant = |&id: &StatementId| {
         let ends_construct = tree
             .constructs_around(id)
@@ -440,9 +453,12 @@ pub(super) fn callees_at(file: &File, id: StatementId) -> Vec<&str> {
 
 /// Returns a procedure followed by the internal procedures that it names, directly or through others.
 pub(super) fn running_units(procedure: ProgramUnit<'_>) -> Vec<ProgramUnit<'_>> {
-    let (mut units, mut unnamed, mut next) =
-        (vec![procedure], Vec::from_iter(with_internal_procedures(procedure).skip(1)), 0);
-    while let Some(unit) = units.get(next).filter(|_| !unnamed.is_empty()) {
+    let mut units = vec![procedure];
+    let mut unnamed = Vec::from_iter(with_internal_procedures(procedure).skip(1));
+    let mut next = 0;
+    while let Some(unit) = units.get(next)
+        && !unnamed.is_empty()
+    {
         let words = statement_words(unit.file, unit.statements().iter().copied());
         units.extend(unnamed.extract_if(.., |inner| words.contains(inner.name())));
         next += 1;

@@ -16,7 +16,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::changes::is_jump;
 use super::goal::{Check, Gap, Goal, Lead, Target};
 use super::liveness::Liveness;
-use super::slips::Influences;
 use super::variant::Variant;
 use super::versions::with_internal_procedures;
 use crate::side::Side::{self, New};
@@ -37,41 +36,46 @@ pub(super) struct Coverage {
 impl Coverage {
     /// Adds a goal for each changed statement of a unit of `side` that can affect a result.
     pub(super) fn add_unit(&mut self, variant: &Variant<'_>, side: Side, unit: ProgramUnit<'_>) {
-        let (file, statements) = (unit.file, variant.changed_statements(side, unit));
+        let file = unit.file;
+        let statements = variant.changed_statements(side, unit);
         if statements.is_empty() {
             return;
         }
-        let (liveness, other_unit) =
-            (Liveness::new(&variant.pair.programs[side], unit), variant.counterpart(side, unit));
+        let liveness = Liveness::new(&variant.pair.programs[side], unit);
+        let other_unit = variant.counterpart(side, unit);
         let other = variant.units[side.other()];
         let other_texts = FxHashSet::from_iter(
             with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
         );
+
         for statement in statements.iter() {
             let id = statement.id;
             self.probes.statements.insert(file.site(id));
             let is_added = side == New && statement.counterpart.is_none() && statement.crossed.is_empty();
             if liveness.is_dead(id)
                 || is_added && liveness.is_initialisation(id)
-                || variant.allocates_own_variables(side, unit, id)
+                || variant.allocates_one_sided_variables(side, unit, id)
             {
                 continue;
             }
+
             self.probes.operands.extend(statement.operands.iter().map(|operand| (operand.id, operand.probe)));
             let steps = file.tree.statements[id].kind.loop_controls().into_iter().filter_map(|control| control.3);
             let steps = steps.filter_map(|step| file.names.integer_constant(&file.tree, id, step));
             self.strides.extend(steps.map(i64::saturating_abs));
+
             let goal = self.goals.entry(file.site(id)).or_default();
             goal.counterpart = other_unit.zip(statement.counterpart).map(|(unit, id)| unit.file.site(id));
-            (goal.is_moved, goal.untested_readers) =
-                (statement.has_copy || other_texts.contains(file.source_text(id)), readers(unit, id));
+            goal.is_moved = statement.has_copy || other_texts.contains(file.source_text(id));
+            goal.untested_readers = readers(unit, id);
             // The runs of the procedures that use such a variable test its allocation.
-            if !variant.prepares_own_variables(side, unit, id) {
+            if !variant.prepares_one_sided_variables(side, unit, id) {
                 goal.add_checks(file, statement);
             }
+
             for &crossed in statement.crossed.iter().filter(|&&crossed| !liveness.is_dead(crossed)) {
                 // The order shows only if both statements act, which a jump prevents.
-                let companion = Some(id).filter(|_| !is_jump(file, id) && !is_jump(file, crossed));
+                let companion = if is_jump(file, id) || is_jump(file, crossed) { None } else { Some(id) };
                 let goal = self.goals.entry(file.site(crossed)).or_insert_with(Goal::moved);
                 goal.checks.push(Check::new(Target::Statement(companion)));
             }
@@ -84,8 +88,15 @@ impl Coverage {
         self.goals.iter().filter_map(|(&site, goal)| Some((site, gap(site, goal)?))).collect()
     }
 
-    /// Records which statements a valid run executed, and the inputs that decided their conditions.
-    pub(super) fn observe(&mut self, run: &Execution, inputs: &Inputs, scenario: &Scenario, influences: &Influences) {
+    /// Records which statements a valid run executed, and the inputs that decided their conditions. `influential`
+    /// are the statements on which its outputs depend.
+    pub(super) fn observe(
+        &mut self,
+        run: &Execution,
+        inputs: &Inputs,
+        scenario: &Scenario,
+        influential: &FxHashSet<Site>,
+    ) {
         for (&site, goal) in self.goals.iter_mut().filter(|(site, _)| run.executed.contains_key(site)) {
             goal.observe(run, site);
             let clauses = goal.checks.iter().filter_map(|check| clause_decision(check, run));
@@ -97,7 +108,7 @@ impl Coverage {
                 switches.retain(|&input| inputs.is_switch(input) && !goal.switches.contains(&input));
                 goal.switches.extend(switches.into_iter().take(2));
             }
-            if influences.statements.contains(&site) {
+            if influential.contains(&site) {
                 goal.first_success.get_or_insert_with(|| scenario.clone());
             }
         }
@@ -122,6 +133,8 @@ impl Coverage {
             goal.is_unreachable = Some(
                 goal.is_unreachable != Some(false) && !has_run && trace == Trace::NONE && execution.halt.is_none(),
             );
+
+            // A run has come closer if a later statement stopped it.
             let obstacle = if has_run { obstacle.max(site.statement) } else { obstacle };
             if goal.lead.as_ref().is_none_or(|lead| lead.obstacle <= obstacle) {
                 if goal.lead.as_ref().is_none_or(|lead| lead.obstacle < obstacle) {
@@ -165,8 +178,14 @@ pub(super) fn decision_in_the_way(
         }
         Gap::NeverWas(..) | Gap::Tie(_) | Gap::DynamicType | Gap::OtherValues => site.statement,
     };
-    let clause = goal.open_check().and_then(|check| clause_decision(check, run)).filter(|_| obstacle == site.statement);
-    Some((obstacle, clause.or_else(|| run.decisions.get(&file.site(obstacle)).copied()).unwrap_or_default()))
+
+    // In `if (a .and. b)`, the untested clause says more than the whole condition.
+    if obstacle == site.statement
+        && let Some(clause) = goal.open_check().and_then(|check| clause_decision(check, run))
+    {
+        return Some((obstacle, clause));
+    }
+    Some((obstacle, run.decisions.get(&file.site(obstacle)).copied().unwrap_or_default()))
 }
 
 /// Returns the outcomes in a run of the clause that a check concerns, unless they are constant.
@@ -194,7 +213,8 @@ pub(super) fn deciding_inputs(execution: &Execution, inputs: &Inputs, condition:
 
 /// Returns the decision that kept a run from reaching a statement.
 pub(super) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> Option<StatementId> {
-    let (tree, has_run) = (&file.tree, |id: StatementId| execution.executed.contains_key(&file.site(id)));
+    let tree = &file.tree;
+    let has_run = |id: StatementId| execution.executed.contains_key(&file.site(id));
     let is_decided = |id: &StatementId| execution.decisions.contains_key(&file.site(*id));
     for construct in
         tree.constructs_around(id).filter(|construct| construct.headers[0] < id && has_run(construct.headers[0]))
@@ -204,10 +224,14 @@ pub(super) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> O
             break;
         }
         // Either its own condition was false, or an earlier branch was taken.
-        if let Some(decided) = construct.headers.iter().copied().rfind(|own| *own <= header && is_decided(own)) {
+        if let Some(decided) =
+            construct.headers.iter().copied().rfind(|earlier| *earlier <= header && is_decided(earlier))
+        {
             return Some(decided);
         }
     }
+
+    // No construct around the statement was in the way, so the run jumped or ended, as by `if (n < 1) return`.
     let latest = file.statements[tree.unit_of[id]?]
         .iter()
         .copied()
@@ -222,35 +246,23 @@ pub(super) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> O
 
 /// Returns the statements that may use a value that a statement, or the construct that it heads, assigns.
 fn readers(unit: ProgramUnit<'_>, id: StatementId) -> Vec<StatementId> {
-    let (file, tree) = (unit.file, &unit.file.tree);
-    let accesses = |id: StatementId| {
-        let mut variables: [Vec<SymbolId>; 2] = Default::default();
-        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-            let symbol = file.names.symbol_at(id, reference.parts[0].name.name);
-            let is_written = matches!(
-                access,
-                Access::Assigned | Access::PointerAssigned | Access::Allocated | Access::Argument | Access::Input
-            );
-            variables[0].extend(
-                symbol
-                    .filter(|_| matches!(access, Access::Read | Access::Output | Access::Argument | Access::Selector)),
-            );
-            variables[1].extend(symbol.filter(|_| is_written));
-        });
-        variables
-    };
+    let file = unit.file;
+    let tree = &unit.file.tree;
     let family = with_internal_procedures(unit.host_procedure().unwrap_or(unit)).flat_map(ProgramUnit::statements);
-    let table: FxHashMap<StatementId, _> =
-        family.filter(|&&own| file.is_executable(own)).map(|&own| (own, accesses(own))).collect();
-    let own_construct = tree.constructs_around(id).next().filter(|construct| construct.headers.contains(&id));
-    let own_statements = id..=own_construct.map_or(id, |construct| construct.branch_end(id));
+    let table: FxHashMap<StatementId, _> = family
+        .filter(|&&statement| file.is_executable(statement))
+        .map(|&statement| (statement, read_and_written(file, statement)))
+        .collect();
+    let headed_construct = tree.constructs_around(id).next().filter(|construct| construct.headers.contains(&id));
+    let writers = id..=headed_construct.map_or(id, |construct| construct.branch_end(id));
     let mut variables = FxHashSet::from_iter(
-        table.iter().filter(|(own, _)| own_statements.contains(*own)).flat_map(|(_, [_, written])| written),
+        table.iter().filter(|(statement, _)| writers.contains(*statement)).flat_map(|(_, [_, written])| written),
     );
+
     let mut readers = FxHashSet::default();
     loop {
-        let is_reader = |(own, [read, _]): &(&StatementId, &[Vec<SymbolId>; 2])| {
-            !readers.contains(*own) && read.iter().any(|symbol| variables.contains(symbol))
+        let is_reader = |(statement, [read, _]): &(&StatementId, &[Vec<SymbolId>; 2])| {
+            !readers.contains(*statement) && read.iter().any(|symbol| variables.contains(symbol))
         };
         let further = Vec::from_iter(table.iter().filter(is_reader));
         if further.is_empty() {
@@ -258,16 +270,33 @@ fn readers(unit: ProgramUnit<'_>, id: StatementId) -> Vec<StatementId> {
             readers.sort_unstable();
             return readers;
         }
-        for (&own, [_, written]) in further {
-            readers.insert(own);
+        for (&reader, [_, written]) in further {
+            readers.insert(reader);
             // A value that is copied to another temporary matters only if that does.
             variables.extend(written.iter().filter(|&&symbol| {
                 let symbol = file.names.symbol(symbol);
                 !symbol.is_dummy
                     && !symbol.use_associated
                     && !symbol.in_common
-                    && matches!(tree.statements[own].kind.executed_statement(), StatementKind::Assignment { .. })
+                    && matches!(tree.statements[reader].kind.executed_statement(), StatementKind::Assignment { .. })
             }));
         }
     }
+}
+
+/// Returns the variables that a statement may read, and the variables that it may write.
+fn read_and_written(file: &File, id: StatementId) -> [Vec<SymbolId>; 2] {
+    use Access::{Allocated, Argument, Assigned, Input, Output, PointerAssigned, Read, Selector};
+    let mut read = Vec::new();
+    let mut written = Vec::new();
+    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+        let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
+        if matches!(access, Read | Output | Argument | Selector) {
+            read.push(symbol);
+        }
+        if matches!(access, Assigned | PointerAssigned | Allocated | Argument | Input) {
+            written.push(symbol);
+        }
+    });
+    [read, written]
 }

@@ -35,8 +35,13 @@ pub(super) struct Critic<'c> {
     runs: &'c [Execution; 2],
     /// The calls of the old run that the new one repeats.
     paired: FxHashSet<usize>,
-    /// The words in each version of the procedure, and those in its changed statements.
-    words: OnceCell<[[FxHashSet<String>; 2]; 2]>,
+    words: OnceCell<Words>,
+}
+
+/// The words of each version of a procedure, with the names that the other version has for them.
+struct Words {
+    in_procedure: [FxHashSet<String>; 2],
+    in_changes: [FxHashSet<String>; 2],
 }
 
 /// The inputs and calls of one run on which a difference may depend, the oldest first.
@@ -44,6 +49,29 @@ pub(super) struct Critic<'c> {
 struct Sources<'c> {
     inputs: Vec<&'c Input>,
     calls: Vec<(usize, &'c Call)>,
+}
+
+impl<'c> Sources<'c> {
+    fn new(run: &'c Execution, values: impl IntoIterator<Item = Trace>) -> Self {
+        let mut sources = Sources::default();
+        for trace in run.traces.slice(values) {
+            match *run.traces.step(trace) {
+                Step::Input(index) => sources.inputs.push(&run.inputs[index as usize]),
+                Step::Call(_, index) => {
+                    sources.calls.extend(run.calls.get(index as usize).map(|call| (index as usize, call)))
+                }
+                _ => {}
+            }
+        }
+        sources
+    }
+}
+
+/// Returns whether a difference is a call that gets another value for a real or complex scalar.
+fn is_other_real_scalar(difference: Difference<'_>) -> bool {
+    let Difference::Call(_, new, Some(old)) = difference else { return false };
+    let Some(argument) = changed_argument(old, new).and_then(|pair| pair.old.and(pair.new)) else { return false };
+    argument.element.subscripts.is_empty() && argument.value.data.type_().is_floating()
 }
 
 /// Returns the last name in a designator: `dx` for `g%dx`.
@@ -65,109 +93,117 @@ impl<'c> Critic<'c> {
 
     /// Returns the difference to report in place of one that was observed, and the objection to it, if there is one.
     pub(super) fn review(&self, observed: Difference<'c>) -> (Difference<'c>, Option<Obstacle>) {
-        let mut sources = self.sources(observed.traces(), true);
-        let cause = self.first_mismatch(&sources);
-        if let Some(cause) = cause {
-            sources = self.sources(cause.traces(), true);
+        let sources = self.all_sources(observed);
+        // If `call solve(a, x)` is not executed and gets another `a`, then `x` differs only because it is invented.
+        match self.first_mismatch(&sources) {
+            Some(call) => (call, self.objection(call, &self.all_sources(call))),
+            None => (observed, self.objection(observed, &sources)),
         }
-        let difference = cause.unwrap_or(observed);
-        if let Difference::Call(side, call, _) = difference {
-            sources[side].calls.push((usize::MAX, call));
-        }
-        let argument = if let Difference::Call(_, new, Some(old)) = difference {
-            changed_argument(old, new).and_then(|pair| pair.old.and(pair.new))
-        } else {
-            None
-        };
-        let gets_other_scalar =
-            argument.is_some_and(|own| own.element.subscripts.is_empty() && own.value.data.type_().is_floating());
-        let one_side = |side: Side| {
-            let Sources { inputs, calls } = &sources[side];
-            let callee = calls.iter().find_map(|(_, call)| self.unknown_callee(side, call, gets_other_scalar));
-            callee
-                .or_else(|| self.unknown_value(side, inputs, matches!(difference, Difference::Fault(..))))
-                .or_else(|| self.skipped_values(side, calls))
-        };
-        let objection = self
-            .renamed_macro()
-            .or_else(|| one_side(New))
-            .or_else(|| one_side(Old))
+    }
+
+    /// Returns the first reason to doubt a difference. Any one is enough, so their order only selects the message.
+    fn objection(&self, difference: Difference<'c>, sources: &[Sources<'c>; 2]) -> Option<Obstacle> {
+        self.renamed_macro()
+            // The runs invented a value, a kind or a type.
+            .or_else(|| self.invented_source(New, difference, &sources[New]))
+            .or_else(|| self.invented_source(Old, difference, &sources[Old]))
             .or_else(|| self.missing_kind())
             .or_else(|| self.untyped_values(difference))
+            // The runs guessed the bounds or the layout of an array.
             .or_else(|| self.guessed_argument(difference))
             .or_else(|| self.guessed_shape(difference))
             .or_else(|| self.guessed_work_array())
             .or_else(|| self.other_slice())
             .or_else(|| self.foreign_layout(difference))
+            // The compiled program may take another course than the runs did.
             .or_else(|| self.crossed_call(difference))
             .or_else(|| self.fatal_call(difference))
             .or_else(|| self.shortened_loop())
-            .or_else(|| self.invalid_argument());
-        (difference, objection)
+            .or_else(|| self.invalid_argument())
     }
 
-    /// Collects the sources of some values. A value also depends on the branches that were not taken, so
-    /// `with_branches` adds the sources of all conditions.
-    fn sources(&self, traces: [Trace; 2], with_branches: bool) -> [Sources<'c>; 2] {
+    /// Objects to a call or an input of one version on which a difference depends.
+    fn invented_source(&self, side: Side, difference: Difference<'c>, sources: &Sources<'c>) -> Option<Obstacle> {
+        let mut calls = Vec::from_iter(sources.calls.iter().map(|&(_, call)| call));
+        if let Difference::Call(calling_side, call, _) = difference
+            && calling_side == side
+        {
+            calls.push(call);
+        }
+        let gets_other_scalar = is_other_real_scalar(difference);
+        if let Some(obstacle) = calls.iter().find_map(|call| self.unknown_callee(side, call, gets_other_scalar)) {
+            return Some(obstacle);
+        }
+
+        let is_fault = matches!(difference, Difference::Fault(..));
+        self.unknown_value(side, &sources.inputs, is_fault).or_else(|| self.skipped_values(side, &sources.calls))
+    }
+
+    /// Collects the sources of a difference and of all earlier conditions. After `if (c) x = 0`, the value of `x`
+    /// depends on `c` even if the branch was not taken.
+    fn all_sources(&self, difference: Difference<'_>) -> [Sources<'c>; 2] {
+        let traces = difference.traces();
         [Old, New].map(|side| {
-            let (run, mut sources) = (&self.runs[side], Sources::default());
-            let is_earlier = |own: &Trace| with_branches && (traces[side] == Trace::NONE || *own < traces[side]);
-            let conditions =
-                run.decisions.values().flat_map(|decision| [decision.first_trace, decision.trace]).filter(is_earlier);
-            for trace in run.traces.slice(conditions.chain([traces[side]])) {
-                match *run.traces.step(trace) {
-                    Step::Input(index) => sources.inputs.push(&run.inputs[index as usize]),
-                    Step::Call(_, index) => {
-                        sources.calls.extend(run.calls.get(index as usize).map(|call| (index as usize, call)))
-                    }
-                    _ => {}
-                }
-            }
-            sources
+            let run = &self.runs[side];
+            let conditions = run.decisions.values().flat_map(|decision| [decision.first_trace, decision.trace]);
+            let earlier = conditions.filter(|&condition| traces[side] == Trace::NONE || condition < traces[side]);
+            Sources::new(run, earlier.chain([traces[side]]))
         })
+    }
+
+    /// Collects only the sources in the backward slice of a difference.
+    fn direct_sources(&self, difference: Difference<'_>) -> [Sources<'c>; 2] {
+        let traces = difference.traces();
+        [Old, New].map(|side| Sources::new(&self.runs[side], [traces[side]]))
     }
 
     /// Returns the first call among some sources that differs between the runs. Everything that it may change was
     /// invented afresh, so the later differences say nothing more.
     fn first_mismatch(&self, sources: &[Sources<'c>; 2]) -> Option<Difference<'c>> {
         let mut unpaired = self.runs[Old].calls.iter().enumerate().filter(|(index, _)| !self.paired.contains(index));
-        let mut new_calls = sources[New].calls.iter().map(|&(_, call)| call).filter(|call| call.counterpart.is_none());
-        let new = new_calls.find_map(|call| {
-            let is_earlier = |own: &&Call| own.name == call.name && own.counterpart.is_none() && own.trace < call.trace;
+        for &(_, call) in sources[New].calls.iter().filter(|(_, call)| call.counterpart.is_none()) {
+            // The unpaired calls of one procedure correspond in their order.
+            let is_earlier =
+                |other: &&Call| other.name == call.name && other.counterpart.is_none() && other.trace < call.trace;
             let rank = self.runs[New].calls.iter().filter(is_earlier).count();
             let namesake = unpaired.clone().map(|(_, old)| old).filter(|old| old.name == call.name).nth(rank);
             let is_mismatch = call.side_effects != SideEffects::None
                 || namesake.is_some_and(|old| changed_argument(old, call).is_some());
-            is_mismatch.then_some(Difference::Call(New, call, namesake))
-        });
-        let is_source = |index: usize| sources[Old].calls.iter().any(|own| own.0 == index);
-        new.or_else(|| {
-            let (_, lost) =
-                unpaired.find(|&(index, call)| call.side_effects != SideEffects::None && is_source(index))?;
-            let namesake = self.runs[New].calls.iter().find(|new| new.name == lost.name && new.counterpart.is_none());
-            Some(namesake.map_or(Difference::Call(Old, lost, None), |new| Difference::Call(New, new, Some(lost))))
-        })
+            if is_mismatch {
+                return Some(Difference::Call(New, call, namesake));
+            }
+        }
+
+        let is_source = |index: usize| sources[Old].calls.iter().any(|&(source, _)| source == index);
+        let (_, lost) = unpaired.find(|&(index, call)| call.side_effects != SideEffects::None && is_source(index))?;
+        let namesake = self.runs[New].calls.iter().find(|new| new.name == lost.name && new.counterpart.is_none());
+        Some(namesake.map_or(Difference::Call(Old, lost, None), |new| Difference::Call(New, new, Some(lost))))
     }
 
-    fn words(&self) -> &[[FxHashSet<String>; 2]; 2] {
+    fn words(&self) -> &Words {
         self.words.get_or_init(|| {
             let variant = &self.runner.variant;
             let all = variant
                 .units
                 .map(|unit| statement_words(unit.file, running_units(unit).into_iter().flat_map(control_statements)));
-            [[Old, New].map(|side| variant.with_other_names(side, all[side].clone())), variant.changed_words()]
+            Words {
+                in_procedure: [Old, New].map(|side| variant.with_other_names(side, all[side].clone())),
+                in_changes: variant.changed_words(),
+            }
         })
     }
 
+    /// Returns whether the changed statements of only one version name a variable.
     fn is_one_sided(&self, variable: &str) -> bool {
         self.runner.environments[New].one_sided_words.contains(last_name(variable))
     }
 
     /// Returns a changed statement of `side` that names a variable.
     fn mention(&self, side: Side, variable: &str) -> Option<Site> {
-        let (variant, file) = (&self.runner.variant, self.runner.variant.units[side].file);
+        let variant = &self.runner.variant;
+        let file = self.runner.variant.units[side].file;
         variant
-            .own_changes(side)
+            .changed_ids(side)
             .find(|&id| statement_words(file, [id]).contains(last_name(variable)))
             .map(|id| file.site(id))
     }
@@ -175,13 +211,15 @@ impl<'c> Critic<'c> {
     /// Objects to a call that cannot be run, and that the other version does not make.
     /// Skipped code may ignore most elements of an array, but not a scalar that it reads.
     fn unknown_callee(&self, side: Side, call: &Call, gets_other_scalar: bool) -> Option<Obstacle> {
-        let (name, version) = (&*call.name, side.name());
+        let name = &*call.name;
+        let version = side.name();
         let is_one_sided = || {
-            !self.words()[0][side.other()].contains(name)
-                && self.runs[side.other()].calls.iter().all(|own| own.name != call.name)
+            !self.words().in_procedure[side.other()].contains(name)
+                && self.runs[side.other()].calls.iter().all(|other| other.name != call.name)
         };
         let is_unpaired =
             if side == New { call.counterpart.is_none() } else { call.kind == CallKind::Skipped && is_one_sided() };
+
         let obstacle = match call.kind {
             CallKind::Skipped if is_unpaired && !gets_other_scalar => {
                 Obstacle::new(Cause::SkippedCode, format!("{} gets other values", subject(call)))
@@ -210,30 +248,20 @@ impl<'c> Critic<'c> {
     /// Objects to an input that only one version reads and that the program cannot choose freely, or to an unlikely
     /// value of a constant whose declaration is missing.
     fn unknown_value(&self, side: Side, inputs: &[&Input], is_fault: bool) -> Option<Obstacle> {
-        let (other, version) = (&self.runs[side.other()], side.name());
+        let other = &self.runs[side.other()];
+        let version = side.name();
         let other_variables = OnceCell::new();
-        let is_own = |variable: &str| {
+        let is_read_only_here = |variable: &str| {
             let variables = || FxHashSet::from_iter(other.inputs.iter().map(|input| &*input.element.variable));
             self.is_one_sided(variable) && !other_variables.get_or_init(variables).contains(variable)
-        };
-        let is_switch = |input: &Input| {
-            input.element.origin == Origin::Undeclared && input.id.is_some_and(|id| self.runner.inputs.is_switch(id))
         };
         let is_size = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_size(id));
         let is_missing =
             |name: &str| other.calls.iter().any(|call| call.kind == CallKind::Missing && &*call.name == name);
+
         inputs.iter().find_map(|input| {
-            let (element, name) = (&input.element, &*input.element.variable);
-            let is_unlikely = || match input.data {
-                Data::Real(number, _) => number.float <= 0.0,
-                Data::Integer(..) => {
-                    is_switch(input)
-                        && inputs.iter().any(|own| {
-                            is_switch(own) && own.id != input.id && own.data.to_float() == input.data.to_float()
-                        })
-                }
-                _ => false,
-            };
+            let element = &input.element;
+            let name = &*input.element.variable;
             let obstacle = match element.origin {
                 _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => Obstacle::new(
                     Cause::UnpairedVariable,
@@ -246,15 +274,15 @@ impl<'c> Critic<'c> {
                     "check by reading that the new declaration or use of '{name}' and the marked edit keep the \
                          results; then accept the change with `! camfort: allow(G015)`"
                 )),
-                Origin::Undeclared if is_own(name) => Obstacle::new(
+                Origin::Undeclared if is_read_only_here(name) => Obstacle::new(
                     Cause::MissingSource,
                     format!("only the {version} version uses '{name}', whose declaration is missing"),
                 )
                 .with_help(format!("add the file that declares '{name}' to the paths, or define the macro with -D")),
                 Origin::Undeclared
                     if element.subscripts.is_empty()
-                        && is_unlikely()
-                        && self.words()[1][side].contains(last_name(name)) =>
+                        && self.is_unlikely_constant(input, inputs)
+                        && self.words().in_changes[side].contains(last_name(name)) =>
                 {
                     Obstacle::new(
                         Cause::MissingSource,
@@ -262,8 +290,10 @@ impl<'c> Critic<'c> {
                     )
                 }
                 Origin::Result
-                    if let Some(name) =
-                        name.strip_suffix("(…)").filter(|&name| is_fault && is_size(input) && is_missing(name)) =>
+                    if is_fault
+                        && let Some(name) = name.strip_suffix("(…)")
+                        && is_size(input)
+                        && is_missing(name) =>
                 {
                     Obstacle::new(
                         Cause::MissingSource,
@@ -274,7 +304,9 @@ impl<'c> Critic<'c> {
                     ))
                 }
                 Origin::Shared
-                    if matches!(input.data, Data::Integer(..)) && !element.subscripts.is_empty() && is_own(name) =>
+                    if matches!(input.data, Data::Integer(..))
+                        && !element.subscripts.is_empty()
+                        && is_read_only_here(name) =>
                 {
                     return Some(
                         Obstacle::new(
@@ -295,6 +327,24 @@ impl<'c> Critic<'c> {
         })
     }
 
+    /// Returns whether a constant whose declaration is missing is unlikely to have its invented value.
+    fn is_unlikely_constant(&self, constant: &Input, inputs: &[&Input]) -> bool {
+        let is_switch = |input: &Input| {
+            input.element.origin == Origin::Undeclared && input.id.is_some_and(|id| self.runner.inputs.is_switch(id))
+        };
+        let has_same_value =
+            |other: &Input| other.id != constant.id && other.data.to_float() == constant.data.to_float();
+        match constant.data {
+            // Most named reals are positive, as in `use constants, only: gravity`.
+            Data::Real(number, _) => number.float <= 0.0,
+            // Named options, as in `case (upwind)` and `case (centred)`, differ from each other.
+            Data::Integer(..) => {
+                is_switch(constant) && inputs.iter().any(|other| is_switch(other) && has_same_value(other))
+            }
+            _ => false,
+        }
+    }
+
     /// Returns whether the change is one of plain arithmetic and the reals are the usual ones. Such a change shows for
     /// nearly all values, and so cannot rely on a property that the program gives them.
     fn is_general(&self) -> bool {
@@ -309,7 +359,7 @@ impl<'c> Critic<'c> {
 
     /// Objects to values from skipped code, if the difference may need particular ones.
     fn skipped_values(&self, side: Side, calls: &[(usize, &Call)]) -> Option<Obstacle> {
-        let (_, call) = calls.iter().find(|(index, call)| call.kind == CallKind::Skipped && *index != usize::MAX)?;
+        let (_, call) = calls.iter().find(|(_, call)| call.kind == CallKind::Skipped)?;
         let is_general =
             self.is_general() && !self.runs[side].skipped_results.iter().any(|name| self.is_one_sided(name));
         let line = location(self.runner.program(side).file(call.site.file)?, call.site.statement).start.line;
@@ -320,13 +370,12 @@ impl<'c> Critic<'c> {
         (!is_general).then(|| Obstacle::new(Cause::SkippedCode, reason).at(side, call.site))
     }
 
-    /// Objects to a configuration that sets a macro which may have been renamed.
+    /// Objects to a configuration that sets a macro which may have been renamed. If `#ifdef MPI` has become
+    /// `#ifdef USE_MPI`, setting only one of them compiles other code in each version.
     fn renamed_macro(&self) -> Option<Obstacle> {
-        let (macros, overrides) = (
-            &self.runner.variant.pair.surroundings.exchanged_macros,
-            &self.runner.program(New).configuration().overrides,
-        );
-        overrides.iter().find(|own| macros.iter().any(|names| names.contains(&own.name)))?;
+        let macros = &self.runner.variant.pair.surroundings.exchanged_macros;
+        let overrides = &self.runner.program(New).configuration().overrides;
+        overrides.iter().find(|setting| macros.iter().any(|names| names.contains(&setting.name)))?;
         let [old, new] = macros.each_ref().map(|names| join_with_and(names.iter().take(3).cloned().collect()));
         Some(
             Obstacle::new(Cause::RenamedMacro, format!("only the old version tests {old}, and only the new one {new}"))
@@ -337,6 +386,7 @@ impl<'c> Critic<'c> {
     /// Objects to kinds that the runs had to guess, unless both versions have the same.
     fn missing_kind(&self) -> Option<Obstacle> {
         let kind = self.runs[Old].missing_kinds.symmetric_difference(&self.runs[New].missing_kinds).next()?;
+        // Only the runs with signed reals may take a missing kind, as in `real(wp)`, for single precision.
         let is_single = self.runner.inputs.scenario().reals == Reals::Signed;
         is_single.then(|| {
             Obstacle::new(
@@ -355,8 +405,8 @@ impl<'c> Critic<'c> {
             _ => return None,
         };
         let [old_inputs, new_inputs] = self
-            .sources(difference.traces(), false)
-            .map(|own| BTreeSet::from_iter(own.inputs.iter().map(|input| input.element.key)));
+            .direct_sources(difference)
+            .map(|sources| BTreeSet::from_iter(sources.inputs.iter().map(|input| input.element.key)));
         let is_computed = old_inputs == new_inputs && old_inputs.len() > 1 && new.element.origin != Origin::Result;
         (matches!(new.value.data, Data::Token(_)) && is_computed).then(|| {
             Obstacle::new(Cause::MissingSource, "an operation on values whose declarations are missing has changed")
@@ -379,16 +429,22 @@ impl<'c> Critic<'c> {
             let mut names = self.runs[side].guessed_bounds.iter().map(|(name, _)| &**name);
             names.find(|name| words[side].contains(last_name(name)) && !words[side.other()].contains(last_name(name)))
         };
+        // One name must have replaced another, as from `call halo(u)` to `call halo(state%u)`.
         let is_exchange = !words[Old].is_subset(&words[New]) && !words[New].is_subset(&words[Old]);
-        guessed(Old).xor(guessed(New)).filter(|_| is_exchange).map(guessed_bounds)
+        if !is_exchange {
+            return None;
+        }
+        guessed(Old).xor(guessed(New)).map(guessed_bounds)
     }
 
     /// Objects if an array is local in one version, while the other has it in a module and its bounds were guessed.
     fn guessed_work_array(&self) -> Option<Obstacle> {
         let pairs = &self.runner.variant.pair.surroundings.correspondence.variables;
         let is_local_in = |side: Side, name: &str| {
-            let mut moved = pairs.iter().filter(|own| !own.is_equivalent).map(|own| &own.places);
-            moved.any(|own| own[side].lifetime == Some(Lifetime::Local) && own[side.other()].last().own_name() == name)
+            let mut moved = pairs.iter().filter(|pair| !pair.is_equivalent).map(|pair| &pair.places);
+            moved.any(|places| {
+                places[side].lifetime == Some(Lifetime::Local) && places[side.other()].last().own_name() == name
+            })
         };
         let guessed =
             |side: Side| self.runs[side].guessed_bounds.iter().find(|(name, _)| is_local_in(side.other(), name));
@@ -423,9 +479,13 @@ impl<'c> Critic<'c> {
         else {
             return None;
         };
-        let (pair, layouts) = (changed_argument(old, call)?, &self.runner.variant.pair.surroundings.layouts);
+        let pair = changed_argument(old, call)?;
+        let layouts = &self.runner.variant.pair.surroundings.layouts;
         let array = &*pair.new.or(pair.old)?.element.variable;
-        layouts.names().find(|name| unqualified_name(name) == array).filter(|_| !self.has_dummy_layout(call))?;
+        if !layouts.names().any(|name| unqualified_name(name) == array) || self.has_dummy_layout(call) {
+            return None;
+        }
+
         let cause = if call.kind == CallKind::Missing { "whose source is missing" } else { "which could not be run" };
         let reason = format!("'{array}' has a new layout and is passed to '{}', {cause}", call.name);
         let help =
@@ -446,11 +506,13 @@ impl<'c> Critic<'c> {
 
     /// Objects if an array has gained a dimension, and the new version does not use its first index at all.
     fn other_slice(&self) -> Option<Obstacle> {
-        let (run, array) = (&self.runs[New], self.runs[New].sliced_array.as_ref()?);
-        let mut elements = run.inputs.iter().map(|own| &own.element).chain(run.outputs.iter().map(|own| &own.element));
+        let run = &self.runs[New];
+        let array = self.runs[New].sliced_array.as_ref()?;
+        let mut elements =
+            run.inputs.iter().map(|input| &input.element).chain(run.outputs.iter().map(|output| &output.element));
         let reason =
             format!("'{array}' has gained a dimension, and its old elements are not those with the first index");
-        (!elements.any(|own| own.variable == *array && !own.is_property))
+        (!elements.any(|element| element.variable == *array && !element.is_property))
             .then(|| Obstacle::new(Cause::ChangedLayout, reason))
     }
 
@@ -458,18 +520,25 @@ impl<'c> Critic<'c> {
     fn crossed_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
         let has_moved =
             self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values()).any(|goal| goal.is_moved);
-        let (true, Difference::Value(..)) = (has_moved, difference) else { return None };
-        let [old, new] = self.sources(difference.traces(), false).map(|own| own.calls);
-        let is_shared = |call: &Call| old.iter().any(|own| Some(own.0) == call.counterpart);
+        if !has_moved || !matches!(difference, Difference::Value(..)) {
+            return None;
+        }
+
+        // If `y = x` moves across `call update(x)`, both runs make the call, but only one `y` depends on it.
+        let [old, new] = self.direct_sources(difference).map(|sources| sources.calls);
+        let is_shared = |call: &Call| old.iter().any(|&(index, _)| Some(index) == call.counterpart);
         let only_new =
-            new.iter().filter(|(_, call)| call.counterpart.is_some() && !is_shared(call)).map(|own| (New, own.1));
+            new.iter().filter(|(_, call)| call.counterpart.is_some() && !is_shared(call)).map(|&(_, call)| (New, call));
         let only_old = old
             .iter()
-            .filter(|(index, _)| self.paired.contains(index) && new.iter().all(|own| own.1.counterpart != Some(*index)))
-            .map(|own| (Old, own.1));
+            .filter(|(index, _)| {
+                self.paired.contains(index) && new.iter().all(|(_, call)| call.counterpart != Some(*index))
+            })
+            .map(|&(_, call)| (Old, call));
         let (side, call) = only_new
             .chain(only_old)
             .find(|(_, call)| call.kind == CallKind::Missing && call.side_effects != SideEffects::None)?;
+
         let reason = format!("a statement has moved across a call of '{}', whose source is missing", call.name);
         Some(
             Obstacle::new(Cause::MissingSource, reason)
@@ -479,17 +548,20 @@ impl<'c> Critic<'c> {
     }
 
     /// Objects to a run that went on after a conditional call of a procedure that is named like an error handler.
+    /// The edit may rely on a check such as `if (n < 1) call abort_model()`.
     fn fatal_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
         let traces = difference.traces();
         let side = if traces[New] == Trace::NONE { Old } else { New };
-        let (graph, goals) = (&self.runs[side].traces, &self.runner.coverage[side].goals);
-        let is_changed = |own: &Trace| graph.step(*own).site().is_some_and(|site| goals.contains_key(&site));
+        let graph = &self.runs[side].traces;
+        let goals = &self.runner.coverage[side].goals;
+        let is_changed = |trace: &Trace| graph.step(*trace).site().is_some_and(|site| goals.contains_key(&site));
         let first_change = graph.slice([traces[side]]).into_iter().find(is_changed).unwrap_or(traces[side]);
+
         let is_conditional = |site: Site| {
             self.runner.program(side).file(site.file).is_some_and(|file| {
                 let construct = file.tree.constructs_around(site.statement).next();
                 file.tree.statements[site.statement].kind.action().is_some()
-                    || construct.is_some_and(|own| own.kind != ConstructKind::Do)
+                    || construct.is_some_and(|construct| construct.kind != ConstructKind::Do)
             })
         };
         let is_fatal = |(index, call): &(usize, &Call)| {
@@ -500,7 +572,10 @@ impl<'c> Critic<'c> {
                 && is_named_like_stop(&call.name)
                 && is_conditional(call.site)
         };
-        let (_, call) = self.runs[side].calls.iter().enumerate().find(is_fatal).filter(|_| !self.is_general())?;
+        let (_, call) = self.runs[side].calls.iter().enumerate().find(is_fatal)?;
+        if self.is_general() {
+            return None;
+        }
         Some(
             Obstacle::new(
                 Cause::UnusualInputs,
@@ -513,21 +588,24 @@ impl<'c> Critic<'c> {
     /// Objects to a loop that stopped early, if work may have moved into it or out of it, or if its length may matter.
     fn shortened_loop(&self) -> Option<Obstacle> {
         let variant = &self.runner.variant;
-        let mut places = BTreeSet::new();
+        let mut has_change_inside = false;
+        let mut has_change_outside = false;
         for side in [Old, New] {
             let header = self.runs[side].shortened_loop?;
             let unit = variant.unit_at(side, header)?;
-            places.extend(
-                variant
-                    .changed_statements(side, unit)
-                    .iter()
-                    .map(|own| unit.file.extent(header.statement).contains(&own.id)),
-            );
+            for changed in variant.changed_statements(side, unit).iter() {
+                if unit.file.extent(header.statement).contains(&changed.id) {
+                    has_change_inside = true;
+                } else {
+                    has_change_outside = true;
+                }
+            }
         }
+
         let reason = format!(
             "a long loop was stopped after {MAX_ITERATIONS} iterations, and a statement outside it may rely on its full length"
         );
-        (places.contains(&false) && (places.contains(&true) || !self.is_general()))
+        (has_change_outside && (has_change_inside || !self.is_general()))
             .then(|| Obstacle::new(Cause::Shortcut, reason))
     }
 

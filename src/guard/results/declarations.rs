@@ -78,9 +78,10 @@ impl<'m> Canonical<'_, 'm> {
                 table.iter().flat_map(|table| &table.components).for_each(|component| component.name.hash(&mut hasher));
             }
             SymbolKind::Variable if symbol.is_equivalenced => {
-                let own = entity.owner().map_or(&[][..], ProgramUnit::statements).iter().copied();
-                statements
-                    .extend(own.filter(|&id| matches!(file.tree.statements[id].kind, StatementKind::Equivalence(_))));
+                let in_owner = entity.owner().map_or(&[][..], ProgramUnit::statements).iter().copied();
+                statements.extend(
+                    in_owner.filter(|&id| matches!(file.tree.statements[id].kind, StatementKind::Equivalence(_))),
+                );
             }
             SymbolKind::StatementFunction { statement } => statements.push(*statement),
             _ => {}
@@ -118,14 +119,19 @@ impl<'m> Canonical<'_, 'm> {
                 let is_reordered = self.meanings.pair.surroundings.has_reordered_type(file, type_);
                 format!("{:?} {}", file.names.derived_type(id).map(|table| &table.name), self.mark(is_reordered))
             }
-            _ => format!("{:?} {:?} {:?}", type_.intrinsic().map(|own| own.category), type_.bytes(), type_.length),
+            _ => format!(
+                "{:?} {:?} {:?}",
+                type_.intrinsic().map(|intrinsic| intrinsic.category),
+                type_.bytes(),
+                type_.length
+            ),
         })
     }
 
     fn add_declaration(&self, file: &'m File, declaration: &Declaration<'_>, hasher: &mut FxHasher) {
         let Some(writer) = declaration.statement.map(|id| self.inside(file, id)) else { return };
         if let Some(TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(kind)), .. }) =
-            declaration.type_spec.map(|own| &own.kind)
+            declaration.type_spec.map(|type_spec| &type_spec.kind)
             && writer.context().integer_constant(kind).is_none()
         {
             writer.expression(kind).hash(hasher);
@@ -157,7 +163,7 @@ impl<'m> Canonical<'_, 'm> {
         for (position, part) in moved.parts.iter().enumerate() {
             let component = type_
                 .filter(|_| position > 0)
-                .and_then(|own| file.names.component(own.derived()?, file.text(part.name.name)));
+                .and_then(|parent| file.names.component(parent.derived()?, file.text(part.name.name)));
             if let Some(component) = component {
                 (type_, shape) = (component.type_, component.shape.as_ref());
                 is_dynamic = (component.attributes.pointer, component.attributes.allocatable);
@@ -165,12 +171,18 @@ impl<'m> Canonical<'_, 'm> {
             let bounds = shape.iter().filter(|_| layouts[position].is_none()).flat_map(|shape| &shape.bounds);
             if steps.contains(&position) {
                 bounds.for_each(|bounds| bounds.hash(&mut hasher));
-                [is_dynamic].iter().filter(|own| own.0 || own.1).for_each(|own| own.hash(&mut hasher));
+                [is_dynamic]
+                    .iter()
+                    .filter(|attributes| attributes.0 || attributes.1)
+                    .for_each(|attributes| attributes.hash(&mut hasher));
             }
         }
         if steps.start == 0 {
-            let has_variable_bounds =
-                symbol.shape.iter().flat_map(|shape| &shape.bounds).any(|own| own.lower.and(own.upper).is_none());
+            let has_variable_bounds = symbol
+                .shape
+                .iter()
+                .flat_map(|shape| &shape.bounds)
+                .any(|bounds| bounds.lower.and(bounds.upper).is_none());
             let declaration = entity.declaration();
             let is_written =
                 has_variable_bounds && !symbol.is_pointer && !symbol.is_allocatable && layouts[0].is_none();
@@ -204,13 +216,19 @@ pub(super) fn module_declarations<'m>(pair: &'m ProgramPair<'m>, side: Side, fil
         let has_same_layout = |array: &str| pair.surroundings.layouts.get(side, array, || Some(file)).is_none();
         for &id in module.statements() {
             let StatementKind::TypeDeclaration(declaration) = &file.tree.statements[id].kind else { continue };
-            let header = file.tree.constructs_around(id).next().map(|own| &file.tree.statements[own.headers[0]].kind);
+            let header = file
+                .tree
+                .constructs_around(id)
+                .next()
+                .map(|construct| &file.tree.statements[construct.headers[0]].kind);
             for entity in &declaration.entities {
                 let (name, writer) = (file.text(entity.name.name), meanings.writer(id));
                 let Some(StatementKind::DerivedType { name: type_name, .. }) = header else {
-                    let variable = module.declared(name).map(|own| (own.qualified_name(), own));
-                    hashes
-                        .extend(variable.map(|(name, own)| (name.clone(), writer.entity(own, has_same_layout(&name)))));
+                    let variable = module.declared(name).map(|variable| (variable.qualified_name(), variable));
+                    hashes.extend(
+                        variable
+                            .map(|(name, variable)| (name.clone(), writer.entity(variable, has_same_layout(&name)))),
+                    );
                     continue;
                 };
                 let (name, mut alone) =

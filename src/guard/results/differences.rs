@@ -1,7 +1,5 @@
 //! Compares the two runs of one scenario.
 
-use std::rc::Rc;
-
 use camfort_interpreter::execution::{Agreement, Call, CallKind, Output, OutputPair, SideEffects};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
@@ -36,7 +34,7 @@ pub(super) enum Difference<'e> {
 impl Difference<'_> {
     /// Returns the origin of the difference in each run.
     pub(super) fn traces(&self) -> [Trace; 2] {
-        let on = |side: Side, trace: Trace| [Old, New].map(|own| if own == side { trace } else { Trace::NONE });
+        let on = |side: Side, trace: Trace| [Old, New].map(|version| if version == side { trace } else { Trace::NONE });
         match *self {
             Difference::Value(old, new) | Difference::Rounding(old, new) => [old.value.trace, new.value.trace],
             Difference::Assigned(side, output) => on(side, output.value.trace),
@@ -108,7 +106,8 @@ pub(super) fn fault(run: &Execution) -> Option<Difference<'_>> {
 pub(super) fn have_other_scalars(runs: [&Execution; 2]) -> bool {
     let differs = |pair: &OutputPair<'_>| {
         let element = pair.old.or(pair.new).map(|output| &output.element);
-        element.is_some_and(|own| own.subscripts.is_empty() && !own.is_property && own.unshared.is_none())
+        element
+            .is_some_and(|element| element.subscripts.is_empty() && !element.is_property && element.unshared.is_none())
             && (pair.old.is_none() || pair.new.is_none() || pair.agreement() > Agreement::Rounding)
     };
     let mut comparison = RunComparison::default();
@@ -132,6 +131,7 @@ pub(super) fn compare_runs(runs: [&Execution; 2]) -> RunComparison<'_> {
         comparison.doubt =
             Some(Obstacle::new(Cause::Shortcut, "a loop that is too long to run has another number of iterations"));
     }
+
     // The variables do not matter once the program has stopped.
     if !runs.iter().any(|run| run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_)))) {
         comparison.compare_outputs(runs);
@@ -142,7 +142,8 @@ pub(super) fn compare_runs(runs: [&Execution; 2]) -> RunComparison<'_> {
 impl<'e> RunComparison<'e> {
     /// Returns whether the runs may differ by more than rounding.
     pub(super) fn has_exact_difference(&self) -> bool {
-        self.doubt.is_some() || self.differences.iter().any(|own| !matches!(own, Difference::Rounding(..)))
+        self.doubt.is_some()
+            || self.differences.iter().any(|difference| !matches!(difference, Difference::Rounding(..)))
     }
 
     fn compare_outputs(&mut self, runs: [&'e Execution; 2]) {
@@ -175,6 +176,8 @@ impl<'e> RunComparison<'e> {
                 (Agreement::Different, Some(old), Some(new)) => Difference::Value(old, new),
                 _ => Difference::Assigned(side, output),
             };
+
+            // A statement such as `a(:) = 0` gives one difference, and not one for each element.
             let kind = std::mem::discriminant(&difference);
             let is_new = seen.insert((kind, runs[side].traces.step(output.value.trace).site()));
             if is_new
@@ -184,6 +187,8 @@ impl<'e> RunComparison<'e> {
                 self.differences.push(difference);
             }
         }
+
+        // If each version assigns a variable that the other lacks, one may have replaced the other.
         if let [Some(old), Some(new)] = foreign {
             self.doubt = Some(Obstacle::new(
                 Cause::UnpairedVariable,
@@ -200,7 +205,8 @@ impl<'e> RunComparison<'e> {
         if pair.old.is_none_or(|old| old.value.data.is_usable()) {
             for (roots, output) in self.roots.iter_mut().zip([pair.old, pair.new]) {
                 let Some(Output { value, .. }) = output else { continue };
-                if value.data.type_().is_floating() { &mut roots.reals } else { &mut roots.others }.push(value.trace);
+                let traces = if value.data.type_().is_floating() { &mut roots.reals } else { &mut roots.others };
+                traces.push(value.trace);
             }
         }
     }
@@ -212,7 +218,9 @@ impl<'e> RunComparison<'e> {
         let paired: FxHashSet<usize> = new_calls.iter().filter_map(|(_, call)| call.counterpart).collect();
         let mut unpaired =
             Vec::from_iter(old_calls.iter().filter(|(index, _)| !paired.contains(index)).map(|&(_, call)| call));
-        let (mut differences, mut latest_transfer, mut latest_call) = (Vec::new(), None, None);
+        let mut differences = Vec::new();
+        let mut latest_transfer = None;
+        let mut latest_call = None::<usize>;
         for (_, call) in new_calls {
             let Some(index) = call.counterpart else {
                 let namesake =
@@ -222,6 +230,7 @@ impl<'e> RunComparison<'e> {
                 differences.push(Difference::Call(New, call, namesake));
                 continue;
             };
+
             let old = &runs[Old].calls[index];
             for pair in OutputPair::all(&old.arguments, &call.arguments) {
                 self.add_roots(pair);
@@ -233,32 +242,26 @@ impl<'e> RunComparison<'e> {
             }
             self.roots[Old].others.push(old.trace);
             self.roots[New].others.push(call.trace);
-            if call.kind == CallKind::Transfer && latest_transfer.replace(index) > Some(index) {
-                differences.push(Difference::Order(call));
+
+            if call.kind == CallKind::Transfer {
+                if latest_transfer > Some(index) {
+                    differences.push(Difference::Order(call));
+                }
+                latest_transfer = Some(index);
             }
-            if call.side_effects == SideEffects::Ordered
-                && let Some(previous) = latest_call.replace(index).filter(|&previous| previous > index)
-            {
-                let (later, earlier) = (subject(call), subject(&runs[Old].calls[previous]));
-                let reason = format!("{later} now runs after {earlier}, and both may have side effects");
-                let help = "restore the order; or check that neither call depends on the other, and then accept this \
-                            with `! camfort: allow(G015)`";
-                self.doubt = Some(
-                    Obstacle::new(Cause::SideEffects, reason).with_help(help).about(&call.name).at(New, call.site),
-                );
+            if call.side_effects == SideEffects::Ordered {
+                if let Some(previous) = latest_call
+                    && previous > index
+                {
+                    self.doubt = Some(reordered_call(call, &runs[Old].calls[previous]));
+                }
+                latest_call = Some(index);
             }
-            let differs = |(key, (_, hash)): &(&u64, &(Rc<str>, u64))| {
-                [old, call].iter().any(|own| own.context.get(key).is_none_or(|own| own.1 != *hash))
-            };
-            if let Some((_, (name, _))) = call.context.iter().chain(&old.context).find(differs) {
-                let reason = format!("'{name}' has another value than before at {}, which may read it", subject(call));
-                let help = format!(
-                    "check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`"
-                );
-                self.doubt =
-                    Some(Obstacle::new(Cause::SideEffects, reason).with_help(help).about(name).at(New, call.site));
+            if let Some(doubt) = changed_context(old, call) {
+                self.doubt = Some(doubt);
             }
         }
+
         differences.extend(unpaired.into_iter().map(|call| Difference::Call(Old, call, None)));
         let mut sites = FxHashSet::default();
         differences.retain(|difference| match difference {
@@ -267,4 +270,24 @@ impl<'e> RunComparison<'e> {
         });
         self.differences.extend(differences.into_iter().take(MAX_DIFFERENCES));
     }
+}
+
+/// Returns the doubt about a call of the new version that now follows a call which it used to precede.
+fn reordered_call(call: &Call, previous: &Call) -> Obstacle {
+    let reason = format!("{} now runs after {}, and both may have side effects", subject(call), subject(previous));
+    let help = "restore the order; or check that neither call depends on the other, and then accept this \
+                with `! camfort: allow(G015)`";
+    Obstacle::new(Cause::SideEffects, reason).with_help(help).about(&call.name).at(New, call.site)
+}
+
+/// Returns the doubt about two paired calls, if a variable that the callee may read has another value.
+fn changed_context(old: &Call, new: &Call) -> Option<Obstacle> {
+    let value_hash = |call: &Call, key: &u64| call.context.get(key).map(|&(_, hash)| hash);
+    let mut variables = new.context.iter().chain(&old.context);
+    let (_, (name, _)) = variables.find(|(key, _)| value_hash(old, key) != value_hash(new, key))?;
+
+    let reason = format!("'{name}' has another value than before at {}, which may read it", subject(new));
+    let help =
+        format!("check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`");
+    Some(Obstacle::new(Cause::SideEffects, reason).with_help(help).about(name).at(New, new.site))
 }

@@ -60,11 +60,14 @@ impl ParallelCode {
     /// Collects those of a unit and of the units that it contains, and its host's THREADPRIVATE variables that it
     /// mentions. `directives` are those of its file.
     pub(super) fn new(unit: ProgramUnit<'_>, directives: &Directives) -> Self {
-        let (mut code, file, bounds) = (ParallelCode::default(), unit.file, &unit.file.tree.units[unit.id]);
+        let mut code = ParallelCode::default();
+        let file = unit.file;
+        let bounds = &unit.file.tree.units[unit.id];
         code.add(file, directives, &|id| bounds.first < id && id <= bounds.last);
-        let is_in_host = |own: &&ParsedDirective| {
-            own.has_leaf(DirectiveLeaf::Threadprivate)
-                && file.tree.unit_of.get(own.next_statement) == Some(&bounds.parent)
+
+        let is_in_host = |directive: &&ParsedDirective| {
+            directive.has_leaf(DirectiveLeaf::Threadprivate)
+                && file.tree.unit_of.get(directive.next_statement) == Some(&bounds.parent)
         };
         let is_mentioned =
             |name: &String| unit.statements().iter().any(|&id| contains_word(file.source_text(id), name.as_bytes()));
@@ -84,11 +87,14 @@ impl ParallelCode {
     fn add(&mut self, file: &File, directives: &Directives, is_included: &dyn Fn(StatementId) -> bool) {
         let statement = |id| file.tree.statements.get(id).map_or(Vec::new(), |_| without_layout(file.source_text(id)));
         let mut safeguards = Vec::new();
-        for (id, directive) in directives.all.iter_enumerated().filter(|(_, own)| is_included(own.next_statement)) {
+        for (id, directive) in
+            directives.all.iter_enumerated().filter(|(_, directive)| is_included(directive.next_statement))
+        {
             let lines = directive.lines.iter().flat_map(|&line| text(file, line).into_bytes());
             self.texts.push([lines.collect(), statement(directive.next_statement)]);
-            safeguards
-                .extend(directive_safeguards(file, directives, id).into_iter().map(|own| (own, directive.lines[0])));
+            safeguards.extend(
+                directive_safeguards(file, directives, id).into_iter().map(|safeguard| (safeguard, directive.lines[0])),
+            );
         }
         for id in file.tree.statements.indices().filter(|&id| is_included(id)) {
             if let Some(routine) = file.lock_routine(id) {
@@ -97,6 +103,7 @@ impl ParallelCode {
                 safeguards.push((Safeguard::Synchronisation(routine.to_owned(), call), file.tree.statements[id].span));
             }
         }
+
         for (safeguard, span) in safeguards {
             self.locations.insert(safeguard.clone(), Location::from_span(&file.tree.source.texts, span));
             let weight = if matches!(safeguard, Safeguard::ImpliedWait(_)) { -1 } else { 1 };
@@ -114,17 +121,28 @@ fn text(file: &File, span: Span) -> String {
 }
 
 fn directive_safeguards(file: &File, directives: &Directives, id: DirectiveId) -> Vec<Safeguard> {
-    let (directive, mut safeguards) = (&directives.all[id], Vec::new());
+    let directive = &directives.all[id];
+    let mut safeguards = Vec::new();
     let clause_text = |clause: &Clause| text(file, clause.span);
-    for name in directive.leaves.iter().map(|leaf| leaf.name()).filter(|_| !directive.is_end) {
-        let clauses = directive.clauses.iter().filter(|_| matches!(name, "critical" | "wait"));
-        let synchronisation = || Safeguard::Synchronisation(name.to_owned(), clauses.map(clause_text).collect());
-        safeguards.extend(SYNCHRONISING_DIRECTIVES.contains(&name).then(synchronisation));
+    for name in directive.leaves.iter().map(|leaf| leaf.name()) {
+        if directive.is_end || !SYNCHRONISING_DIRECTIVES.contains(&name) {
+            continue;
+        }
+        // `!$omp critical (a)` and `!$acc wait(1)` concern only the lock or the queue that they name.
+        let lock = if matches!(name, "critical" | "wait") {
+            directive.clauses.iter().map(clause_text).collect()
+        } else {
+            String::new()
+        };
+        safeguards.push(Safeguard::Synchronisation(name.to_owned(), lock));
     }
+
+    // An `!$omp do` outside any other region divides its loop among the threads of a caller.
     let is_outermost = directives.regions.iter().any(|region| region.directive == id && region.parent.is_none());
     if is_outermost && matches!(directive.leaves[..], [DirectiveLeaf::Do | DirectiveLeaf::Workshare, ..]) {
         safeguards.push(Safeguard::SharedLoop);
     }
+
     let condition = directive.clause("if").map(clause_text).unwrap_or_default();
     for clause in &directive.clauses {
         match clause.name {
@@ -137,8 +155,9 @@ fn directive_safeguards(file: &File, directives: &Directives, id: DirectiveId) -
         for variable in clause.items.iter().map(|item| text(file, item.span)) {
             let transfer = |&is_back: &bool| Safeguard::Transfer(variable.clone(), is_back, condition.clone());
             safeguards.extend(directions(directive, clause).iter().map(transfer));
-            safeguards
-                .extend(directive.has_leaf(DirectiveLeaf::Threadprivate).then_some(Safeguard::Threadprivate(variable)));
+            if directive.has_leaf(DirectiveLeaf::Threadprivate) {
+                safeguards.push(Safeguard::Threadprivate(variable));
+            }
         }
     }
     safeguards
@@ -170,9 +189,15 @@ pub(super) fn removed_safeguard(
     };
     let candidates = procedure[Old].safeguards.keys().chain(procedure[New].safeguards.keys());
     // The rules for races see across a NOWAIT, and serial code had no wait to lose.
-    let is_first_nowait = |own: &Safeguard| *own == Safeguard::ImpliedWait("nowait") && procedure[Old].texts.is_empty();
-    let lost = Vec::from_iter(candidates.filter(|own| is_lost(procedure, own) && !is_first_nowait(own)));
-    let whole_change = (!lost.is_empty()).then(whole_change)?;
+    let is_first_nowait =
+        |safeguard: &Safeguard| *safeguard == Safeguard::ImpliedWait("nowait") && procedure[Old].texts.is_empty();
+    let lost =
+        Vec::from_iter(candidates.filter(|safeguard| is_lost(procedure, safeguard) && !is_first_nowait(safeguard)));
+    if lost.is_empty() {
+        return None;
+    }
+
+    let whole_change = whole_change();
     let safeguard = lost.into_iter().find(|safeguard| is_lost(&whole_change, safeguard))?;
     let change = match safeguard {
         Safeguard::Synchronisation(name, _) => format!("the synchronisation by {} was removed", name.to_uppercase()),
@@ -182,14 +207,14 @@ pub(super) fn removed_safeguard(
         Safeguard::SharedLoop => "a loop is no longer divided among the threads of a caller".to_owned(),
         Safeguard::ImpliedWait(clause) => format!("a new {} clause removes a wait", clause.to_uppercase()),
     };
+
     let side = if let Safeguard::ImpliedWait(_) = safeguard { New } else { Old };
-    let location = procedure[side].locations.get(safeguard);
-    let old_line =
-        location.filter(|_| side == Old).map(|own| format!(" (see line {} of the old version)", own.start.line));
-    let obstacle = Obstacle::new(
-        Cause::RemovedSafeguard,
-        format!("{change}{}, which a serial run cannot test", old_line.unwrap_or_default()),
-    );
+    let (old_line, mark) = match (side, procedure[side].locations.get(safeguard)) {
+        (Old, Some(location)) => (format!(" (see line {} of the old version)", location.start.line), None),
+        (_, location) => (String::new(), location.cloned()),
+    };
+    let obstacle =
+        Obstacle::new(Cause::RemovedSafeguard, format!("{change}{old_line}, which a serial run cannot test"));
     let help = "compare the results of a parallel build, and then accept this with `! camfort: allow(G015)`";
-    Some(obstacle.marking(location.filter(|_| side == New).cloned()).with_help(help))
+    Some(obstacle.marking(mark).with_help(help))
 }

@@ -66,18 +66,21 @@ impl<'p> OtherVersion<'p> {
             let is_call = |&id: &StatementId| {
                 matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Call { .. })
             };
-            let names = variant.own_changes(side).filter(is_call).flat_map(|id| callees_at(file, id));
+            let names = variant.changed_ids(side).filter(is_call).flat_map(|id| callees_at(file, id));
             let names = names.flat_map(|name| variant.with_other_names(side, FxHashSet::from_iter([name.to_owned()])));
             names.for_each(|name| *surplus.entry(name).or_default() += sign);
         }
+
         let [old_callees, new_callees] = [Old, New].map(|side| {
             variant.with_other_names(side, called_names(variant.units[side]).into_iter().map(str::to_owned).collect())
         });
-        let (signature, file) = (variant.signature(), variant.units[New].file);
+
+        let signature = variant.signature();
+        let file = variant.units[New].file;
         let arrays = Vec::from_iter(variant.pair.surroundings.layouts.names().map(unqualified_name));
         let has_layout =
             |&id: &StatementId| arrays.iter().any(|name| contains_word(file.source_text(id), name.as_bytes()));
-        let layout_callees = variant.own_changes(New).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
+        let layout_callees = variant.changed_ids(New).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
         OtherVersion {
             variant,
             side,
@@ -97,45 +100,53 @@ impl<'p> OtherVersion<'p> {
 
     fn inlining(&self, callee: ProgramUnit<'_>) -> Inlining {
         let Some(changes) = self.variant.changes(self.side, callee) else { return Inlining::Dependent };
-        let statements = || callee.statements().iter().filter(|&&id| callee.file.is_executable(id));
-        let is_plain = |&id: &StatementId| {
-            !matches!(
-                callee.file.tree.statements[id].kind.executed_statement(),
-                StatementKind::Call { .. } | StatementKind::InputOutput(_)
-            )
-        };
-        // A procedure that takes only strings is a timer or a logger, and not code that was moved.
-        let is_text = |dummy: &Entity<'_>| {
-            dummy.symbol().is_optional || dummy.symbol().type_.is_some_and(|type_| type_.is_character())
-        };
-        let is_message = !callee.dummies().is_empty() && callee.dummies().iter().flatten().all(is_text);
-        let is_unconfirmed = |paths: &FxHashSet<String>| {
-            let new = if self.side == New { Some(callee) } else { self.variant.counterpart(Old, callee) };
-            new.is_some_and(|own| paths.contains(&own.path()))
-        };
-        let unconfirmed = self.variant.pair.surroundings.unconfirmed_arguments.get();
-        if changes.has_new_arguments || callee.host_procedure().is_some() || unconfirmed.is_some_and(is_unconfirmed) {
-            Inlining::Dependent
-        } else if !changes.is_empty() {
+        if changes.has_new_arguments || callee.host_procedure().is_some() || self.has_unconfirmed_arguments(callee) {
+            return Inlining::Dependent;
+        }
+        if !changes.is_empty() {
             let path = &callee.file.tree.source.texts.root().path;
             let is_named = self.variant.pair.surroundings.named_paths[self.side].contains(path);
-            if is_named { Inlining::Changed } else { Inlining::Dependent }
-        } else if self.opaque.contains_key(&callee.path()) {
-            Inlining::Never
-        } else if self.one_sided_callees.contains(callee.name()) && !is_message
-            || self.layout_callees.contains(callee.name()) && !changes.has_moves
-            || statements().count() <= MAX_SHORT_STATEMENTS
-                && (statements().all(is_plain) || self.recounted_callees.contains(callee.name()) && !is_message)
-        {
+            return if is_named { Inlining::Changed } else { Inlining::Dependent };
+        }
+        if self.opaque.contains_key(&callee.path()) {
+            return Inlining::Never;
+        }
+
+        // The other version may have a loop in place of `call scale(a, n)`, and only executing the call compares them.
+        let may_replace_code = !takes_only_strings(callee);
+        if may_replace_code && self.one_sided_callees.contains(callee.name()) {
+            return Inlining::Optional;
+        }
+        // A callee that declares `a(:,:)` may adapt to a new layout by itself.
+        if self.layout_callees.contains(callee.name()) && !changes.has_moves {
+            return Inlining::Optional;
+        }
+
+        let statements = || callee.statements().iter().filter(|&&id| callee.file.is_executable(id));
+        if statements().count() > MAX_SHORT_STATEMENTS {
+            return Inlining::Never;
+        }
+        let mut kinds = statements().map(|&id| callee.file.tree.statements[id].kind.executed_statement());
+        let only_computes =
+            !kinds.any(|kind| matches!(kind, StatementKind::Call { .. } | StatementKind::InputOutput(_)));
+        if only_computes || may_replace_code && self.recounted_callees.contains(callee.name()) {
             Inlining::Optional
         } else {
             Inlining::Never
         }
     }
 
+    /// Returns whether the first runs of a callee have cast doubt on the pairing of its arguments.
+    fn has_unconfirmed_arguments(&self, callee: ProgramUnit<'_>) -> bool {
+        let Some(paths) = self.variant.pair.surroundings.unconfirmed_arguments.get() else { return false };
+        let new = if self.side == New { Some(callee) } else { self.variant.counterpart(Old, callee) };
+        new.is_some_and(|unit| paths.contains(&unit.path()))
+    }
+
     /// Returns whether the other version has the same statements, with the same callees.
     fn are_unchanged(&self, unit: ProgramUnit<'_>, statements: &RangeInclusive<StatementId>) -> Option<bool> {
-        let (side, changes) = (self.side, self.variant.changes(self.side, unit)?);
+        let side = self.side;
+        let changes = self.variant.changes(self.side, unit)?;
         let first = changes.twin(side, *statements.start())?;
         let others = if statements.start() == statements.end() {
             first..=first
@@ -152,6 +163,7 @@ impl<'p> OtherVersion<'p> {
         )
     }
 
+    /// Returns whether the other version has a variable that can get the same input, and be compared as an output.
     fn has_counterpart(&self, variable: Entity<'_>) -> Option<bool> {
         let name = variable.qualified_name();
         if self.find_move(&name).is_some_and(|found| found.identity.is_some()) {
@@ -161,28 +173,41 @@ impl<'p> OtherVersion<'p> {
         }
         let other = self.variant.counterpart(self.side, variable.owner()?)?.declared(variable.name())?;
         let rank = |entity: Entity<'_>| entity.symbol().shape.as_ref().map(|shape| shape.rank);
-        let initial_values = |entity: Entity<'_>| {
-            let values = entity.declaration().values.iter();
-            let (tree, symbol) = (&entity.file.tree, entity.symbol());
-            let statements =
-                entity.file.declaring_statements(symbol.scope, symbol.name).iter().map(|&id| &tree.statements[id].kind);
-            let data = statements
-                .filter(|kind| matches!(kind, StatementKind::Data(_)))
-                .map(|kind| statement_text(kind, &tree.names, Style::Fortran));
-            Vec::from_iter(values.map(|value| expression_text(value, &tree.names, Style::Fortran)).chain(data))
-        };
-        let (symbol, is_local) = (other.symbol(), !variable.symbol().use_associated);
+
+        let symbol = other.symbol();
+        let is_local = !variable.symbol().use_associated;
         let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer);
         // Invented values would hide a changed default of a module variable.
         let is_alike = if is_local {
             symbol.is_saved || other.declaration().has_data
         } else {
             let is_reordered =
-                symbol.type_.is_some_and(|own| self.variant.pair.surroundings.has_reordered_type(other.file, own));
+                symbol.type_.is_some_and(|type_| self.variant.pair.surroundings.has_reordered_type(other.file, type_));
             initial_values(variable) == initial_values(other) && !(is_reordered && other.declaration().is_initialised())
         };
         Some(is_variable && is_alike && (rank(variable) == rank(other) || self.layout(variable.file, &name).is_some()))
     }
+}
+
+/// Returns whether a procedure has arguments, and all but the optional ones are strings, as in `call start('solver')`.
+/// It is then a timer or a logger, and not code that was moved.
+fn takes_only_strings(procedure: ProgramUnit<'_>) -> bool {
+    let dummies = procedure.dummies();
+    let mut required = dummies.iter().flatten().filter(|dummy| !dummy.symbol().is_optional);
+    !dummies.is_empty() && required.all(|dummy| dummy.symbol().type_.is_some_and(|type_| type_.is_character()))
+}
+
+/// Returns the texts of a variable's initialiser and of its DATA statements.
+fn initial_values(variable: Entity<'_>) -> Vec<String> {
+    let tree = &variable.file.tree;
+    let values = variable.declaration().values.iter();
+    let mut texts = Vec::from_iter(values.map(|value| expression_text(value, &tree.names, Style::Fortran)));
+    for &id in variable.file.declaring_statements(variable.symbol().scope, variable.symbol().name) {
+        if let kind @ StatementKind::Data(_) = &tree.statements[id].kind {
+            texts.push(statement_text(kind, &tree.names, Style::Fortran));
+        }
+    }
+    texts
 }
 
 impl Environment for OtherVersion<'_> {
@@ -203,10 +228,8 @@ impl Environment for OtherVersion<'_> {
         let name = format!("{}%{}", component.owner.name(), component.name);
         let has_layout = self.layout(component.owner.file, &name).is_some();
         let look_up = || {
-            let (program, unit) = (
-                &self.variant.pair.programs[self.side.other()],
-                self.variant.counterpart(self.side, component.owner.owner()),
-            );
+            let program = &self.variant.pair.programs[self.side.other()];
+            let unit = self.variant.counterpart(self.side, component.owner.owner());
             let types = unit
                 .and_then(|unit| program.derived_type(unit.file, unit.scope(), component.owner.name()))
                 .map(|type_| program.ancestry(type_));
@@ -243,12 +266,12 @@ impl Environment for OtherVersion<'_> {
 
     fn shared_name(&self, procedure: ProgramUnit<'_>) -> String {
         let has_moved = self.side == Old && self.variant.pair.surroundings.moved_procedures.contains(procedure.name());
-        let new = has_moved.then(|| self.variant.counterpart(Old, procedure)).flatten();
+        let new = if has_moved { self.variant.counterpart(Old, procedure) } else { None };
         new.map_or(procedure.name(), ProgramUnit::name).to_owned()
     }
 
     fn old_site(&self, statement: Site) -> Site {
-        let old = (self.side == New).then(|| self.variant.twin(New, statement)).flatten();
+        let old = if self.side == New { self.variant.twin(New, statement) } else { None };
         old.map_or(statement, |(unit, id)| unit.file.site(id))
     }
 
@@ -258,12 +281,14 @@ impl Environment for OtherVersion<'_> {
 
     fn may_skip(&self, unit: ProgramUnit<'_>, statements: RangeInclusive<StatementId>) -> bool {
         // It is better not to execute such a callee at all, because its results are then ordinary inputs.
-        self.decisions.borrow().get(&unit.key()) != Some(&Inlining::Optional)
-            && *self
-                .skippable
-                .borrow_mut()
-                .entry((unit.file.site(*statements.start()), *statements.end()))
-                .or_insert_with(|| self.are_unchanged(unit, &statements) == Some(true))
+        if self.decisions.borrow().get(&unit.key()) == Some(&Inlining::Optional) {
+            return false;
+        }
+        *self
+            .skippable
+            .borrow_mut()
+            .entry((unit.file.site(*statements.start()), *statements.end()))
+            .or_insert_with(|| self.are_unchanged(unit, &statements) == Some(true))
     }
 
     fn skips(&self, statement: Site) -> bool {
@@ -278,7 +303,8 @@ impl Environment for OtherVersion<'_> {
         let other = || self.variant.counterpart(self.side, constant.owner()?)?.declared(constant.name());
         self.shortcuts.may_shrink(value)
             && matches!(constant.symbol().kind, SymbolKind::Parameter(_))
-            && other()
-                .is_none_or(|other| matches!(other.symbol().kind, SymbolKind::Parameter(Some(own)) if own == value))
+            && other().is_none_or(
+                |other| matches!(other.symbol().kind, SymbolKind::Parameter(Some(other_value)) if other_value == value),
+            )
     }
 }

@@ -88,7 +88,7 @@ pub(super) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap:
 /// kinds of call can reach the code that depends on it.
 pub(super) fn newly_optional_argument<'p>([old, new]: [ProgramUnit<'p>; 2], id: StatementId) -> Option<&'p str> {
     let is_new = |dummy: &Entity<'_>| {
-        dummy.symbol().is_optional && old.declared(dummy.name()).is_none_or(|own| !own.symbol().is_optional)
+        dummy.symbol().is_optional && old.declared(dummy.name()).is_none_or(|old_dummy| !old_dummy.symbol().is_optional)
     };
     let mut names = new.dummies().into_iter().flatten().filter(is_new).map(Entity::name);
     names.find(|name| contains_word(new.file.source_text(id), name.as_bytes()))
@@ -103,7 +103,9 @@ fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, op
     let reason = format!("{slip} changed no output in any run, so a slip there would not have shown");
     if let Some(&reader) = goal.and_then(|goal| goal.untested_readers.iter().find(|&&reader| reader != site.statement))
     {
-        let (text, line, version) = (excerpt(file, reader), location(file, reader).start.line, side.name());
+        let text = excerpt(file, reader);
+        let line = location(file, reader).start.line;
+        let version = side.name();
         let value =
             operand.map_or("the value of a changed statement".to_owned(), |operand| format!("the value of {operand}"));
         let reason =

@@ -198,10 +198,11 @@ impl Goal {
 
     /// Compares the statement's digest with that of its counterpart. Returns whether the run can be evidence: once the
     /// two have differed, only the runs in which they differ show that this is harmless.
-    pub(super) fn compare_digests(&mut self, [own, other]: [&Execution; 2], site: Site) -> bool {
+    pub(super) fn compare_digests(&mut self, [run, other]: [&Execution; 2], site: Site) -> bool {
         let Some(counterpart) = self.counterpart else { return true };
-        let deviates = own.digests.get(&site) != other.digests.get(&counterpart);
-        if deviates && !std::mem::replace(&mut self.has_deviated, true) {
+        let deviates = run.digests.get(&site) != other.digests.get(&counterpart);
+        if deviates && !self.has_deviated {
+            self.has_deviated = true;
             self.checks.iter_mut().for_each(|check| check.score = Score::default());
         }
         deviates || !self.has_deviated
@@ -219,15 +220,23 @@ impl Goal {
     }
 
     pub(super) fn passes(&self, check: &Check) -> bool {
-        let other_case = check.clause().and_then(|(operand, case)| {
-            self.checks.iter().find(|other| other.clause().is_some_and(|own| (own.0.id, own.1) == (operand.id, !case)))
-        });
-        self.valid_weight(check.score) >= ENOUGH
-            || other_case.is_some_and(|other| {
-                let is_constant = other.has_occurred && !check.has_occurred && !other.is_variable;
-                // A test that only saves work has no effect when it is false.
-                is_constant || other.score.outputs >= ENOUGH && check.score.digest >= ENOUGH_FOR_REDUNDANT_CASE
-            })
+        if self.valid_weight(check.score) >= ENOUGH {
+            return true;
+        }
+        let Some(other) = self.opposite_case(check) else { return false };
+
+        // A clause of constants, such as `wp == 8`, never has its other value.
+        let is_constant = other.has_occurred && !check.has_occurred && !other.is_variable;
+        // A test that only saves work, as in `if (a /= 0) y = y + a*x`, has no effect when it is false.
+        let is_redundant = other.score.outputs >= ENOUGH && check.score.digest >= ENOUGH_FOR_REDUNDANT_CASE;
+        is_constant || is_redundant
+    }
+
+    /// Returns the check for the other value of the same clause.
+    fn opposite_case(&self, check: &Check) -> Option<&Check> {
+        let (operand, case) = check.clause()?;
+        let is_opposite = |(other, other_case): (ChangedOperand, bool)| other.id == operand.id && other_case != case;
+        self.checks.iter().find(|other| other.clause().is_some_and(is_opposite))
     }
 
     /// Lets the checks of a loop's bounds start again, because a slip in them may show only at other sizes.
@@ -266,16 +275,30 @@ impl Goal {
 
     /// Returns why the statement, which is of this kind, does not count yet.
     pub(super) fn gap(&self, kind: &StatementKind) -> Option<Gap> {
-        let tie = self.checks.iter().filter_map(Check::clause).find(|(operand, _)| operand.differs_at_tie);
-        Some(match self.open_check().map(|check| (check.target, check.clause().is_some() && !check.has_occurred)) {
-            _ if self.is_disabled() => return None,
-            _ if matches!(kind, StatementKind::TypeGuard(..)) && !self.is_moved => Gap::DynamicType,
-            _ if !self.has_run => Gap::NeverRan,
-            _ if !self.has_acted => Gap::NeverWas(None, true),
-            Some((Target::Operand(operand, case), true)) => Gap::NeverWas(Some(operand.span), case),
-            Some((Target::Operand(operand, _), false)) => Gap::NoInfluence(Some(operand.span)),
-            Some((Target::Statement(_), _)) => Gap::NoInfluence(None),
-            None => Gap::Tie(tie?.0.span),
+        if self.is_disabled() {
+            return None;
+        }
+        if matches!(kind, StatementKind::TypeGuard(..)) && !self.is_moved {
+            return Some(Gap::DynamicType);
+        }
+        if !self.has_run {
+            return Some(Gap::NeverRan);
+        }
+        if !self.has_acted {
+            return Some(Gap::NeverWas(None, true));
+        }
+
+        let Some(check) = self.open_check() else {
+            // An edit from `a > b` to `a >= b` passes all checks without a run in which `a == b`.
+            let (tie, _) = self.checks.iter().filter_map(Check::clause).find(|(operand, _)| operand.differs_at_tie)?;
+            return Some(Gap::Tie(tie.span));
+        };
+        Some(match check.target {
+            Target::Operand(operand, case) if check.clause().is_some() && !check.has_occurred => {
+                Gap::NeverWas(Some(operand.span), case)
+            }
+            Target::Operand(operand, _) => Gap::NoInfluence(Some(operand.span)),
+            Target::Statement(_) => Gap::NoInfluence(None),
         })
     }
 }

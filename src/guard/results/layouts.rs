@@ -31,7 +31,8 @@ impl ChangedLayout {
         let axis = |old: usize| {
             let new = self.change.new_dimension(old)?;
             let bounds = &self.change.bounds[new];
-            let margins = bounds.constant_growth().filter(|_| side == New).unwrap_or_default().map(|own| own.max(0));
+            let growth = if side == New { bounds.constant_growth().unwrap_or_default() } else { [0, 0] };
+            let margins = growth.map(|gain| gain.max(0));
             Some(Axis { position: if side == Old { old } else { new }, is_shifted: !is_zero(&bounds.shift), margins })
         };
         Layout { axes: (0..self.change.old_rank).filter_map(axis).collect() }
@@ -50,27 +51,33 @@ pub(super) struct Layouts {
 impl Layouts {
     pub(super) fn new(reports: &[ArrayReport]) -> Self {
         let mut layouts = Layouts::default();
-        for report @ ArrayReport { layout: change, .. } in reports.iter().filter(|own| own.is_settled) {
+        for report @ ArrayReport { layout: change, .. } in reports.iter().filter(|report| report.is_settled) {
             let only_grows = change
                 .bounds
                 .iter()
-                .all(|own| own.constant_growth().is_some_and(|[below, above]| below >= 0 && above >= 0));
+                .all(|bounds| bounds.constant_growth().is_some_and(|[below, above]| below >= 0 && above >= 0));
             if !change.dropped_dimensions().is_empty() || !only_grows && !change.moves_indices() {
                 continue;
             }
+
             let keeps_indices = only_grows && !change.shifts_indices() && report.has_one_slice && !report.has_table;
             for (side, declaration) in [(Old, &report.old_declaration), (New, &report.new_declaration)] {
-                let (name, file) = without_file(declaration.as_ref().map_or(&report.array, |own| &own.array));
+                let (name, file) =
+                    without_file(declaration.as_ref().map_or(&report.array, |declaration| &declaration.array));
                 let layout = ChangedLayout {
                     change: change.clone(),
-                    old_bounds: report.old_declaration.as_ref().map(|own| Arc::clone(&own.bounds)).unwrap_or_default(),
+                    old_bounds: report
+                        .old_declaration
+                        .as_ref()
+                        .map(|declaration| Arc::clone(&declaration.bounds))
+                        .unwrap_or_default(),
                     file: file.map(str::to_owned),
                     keeps_indices,
                 };
                 layouts.arrays[side].entry(name).or_default().push(layout);
             }
-            let uses = report.uses.iter().filter(|own| own.class == UseClass::UpToDate);
-            layouts.up_to_date.extend(uses.map(|own| own.location.location()));
+            let uses = report.uses.iter().filter(|array_use| array_use.class == UseClass::UpToDate);
+            layouts.up_to_date.extend(uses.map(|array_use| array_use.location.location()));
         }
         layouts
     }
@@ -88,7 +95,7 @@ impl Layouts {
         file: impl Fn() -> Option<&'f File>,
     ) -> Option<&ChangedLayout> {
         let is_in = |name: &String| file().is_none_or(|file| file.tree.source.texts.root().path.ends_with(name));
-        self.arrays[side].get(array)?.iter().find(|own| own.file.as_ref().is_none_or(is_in))
+        self.arrays[side].get(array)?.iter().find(|layout| layout.file.as_ref().is_none_or(is_in))
     }
 
     /// Returns the layout of a variable of one version.

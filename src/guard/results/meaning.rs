@@ -81,7 +81,7 @@ impl<'m> Meanings<'m> {
 
     /// Returns the number that the old version has for a label.
     pub(super) fn label(&self, label: u32) -> u32 {
-        self.labels.iter().find(|own| own[0] == label).map_or(label, |own| own[1])
+        self.labels.iter().find(|numbers| numbers[0] == label).map_or(label, |numbers| numbers[1])
     }
 
     pub(super) fn writer(&self, id: StatementId) -> Canonical<'_, 'm> {
@@ -110,7 +110,7 @@ impl<'m> Meanings<'m> {
     fn hasher_with_labels(&self, id: StatementId) -> FxHasher {
         let (file, mut hasher) = (self.unit.file, FxHasher::default());
         let statement = &file.tree.statements[id];
-        let label = self.labels.iter().find(|own| Some(own[0]) == statement.label).map(|own| own[1]);
+        let label = self.labels.iter().find(|numbers| Some(numbers[0]) == statement.label).map(|numbers| numbers[1]);
         let ends = file.tree.constructs_around(id).take_while(|construct| construct.last == id).count();
         (label, statement.construct_name.map(|name| file.text(name.name)), ends).hash(&mut hasher);
         hasher
@@ -147,10 +147,11 @@ impl<'m> Meanings<'m> {
 /// may be any.
 fn jump_labels(unit: ProgramUnit<'_>) -> Vec<u32> {
     let statements = || unit.statements().iter().map(|&id| &unit.file.tree.statements[id]);
-    let labelled = statements().filter(|own| !matches!(own.kind, StatementKind::Format(_)));
+    let labelled = statements().filter(|statement| !matches!(statement.kind, StatementKind::Format(_)));
     let mut labels = Vec::from_iter(labelled.filter_map(|statement| statement.label));
     if !labels.is_empty()
-        && !statements().any(|own| matches!(own.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)))
+        && !statements()
+            .any(|statement| matches!(statement.kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)))
     {
         let (tree, jumps) = (&*unit.file.tree, Jumps::new(&unit.file.tree, unit.statements()));
         let targets = unit.statements().iter().filter(|&&id| may_jump(tree, id)).flat_map(|&id| jumps.targets(id));

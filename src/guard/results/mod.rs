@@ -90,7 +90,8 @@ pub enum ResultProgress {
 /// Returns the old and the new project. `other_files` are the files of each that only supply modules and callees.
 pub fn index_versions(driver: &Driver, versions: &Versions, other_files: &[Vec<PathBuf>; 2]) -> [Project; 2] {
     [(&versions.old, Old), (&versions.new, New)].map(|(program, side)| {
-        let (paths, others) = (program.paths(), || other_files[side].clone());
+        let paths = program.paths();
+        let others = || other_files[side].clone();
         driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
     })
 }
@@ -144,9 +145,11 @@ impl ResultComparer<'_> {
         pairs.extend(
             [&primary].into_iter().chain(&further_programs).map(|programs| ProgramPair::new(programs, &surroundings)),
         );
+
         let work = Vec::from_iter(files.iter().zip(&configurations).map(|(file, wanted)| {
-            let is_wanted =
-                |pair: &&ProgramPair<'_>| wanted.iter().any(|own| pair.programs[New].configuration() == &own[New]);
+            let is_wanted = |pair: &&ProgramPair<'_>| {
+                wanted.iter().any(|configurations| pair.programs[New].configuration() == &configurations[New])
+            };
             (*file, Vec::from_iter(pairs[..1].iter().chain(pairs[1..].iter().filter(is_wanted))))
         }));
         let procedures: Vec<ChangedProcedure<'_>> = self
@@ -155,6 +158,7 @@ impl ResultComparer<'_> {
             .into_iter()
             .flatten()
             .collect();
+
         let mut results = self.run_all(&procedures, &surroundings, progress)?;
         results.extend(unpaired::unpaired_results(&pairs[0], &results));
         Ok(results)
@@ -194,8 +198,10 @@ impl ResultComparer<'_> {
             indices().partition(|&index| procedures[index].has_changed_statements);
         let mut steps = EDITED_STEPS;
         self.run_some(procedures, &edited, &mut steps, &mut results, progress)?;
+
+        // If `step(dx)` becomes `step(rdx)`, it differs on equal arguments, but its callers may now pass `1/dx`.
         let callers_of = |callee: usize| {
-            edited.iter().copied().filter(move |&own| procedures[own].has_changed_call(&procedures[callee]))
+            edited.iter().copied().filter(move |&caller| procedures[caller].has_changed_call(&procedures[callee]))
         };
         let is_unconfirmed = |&index: &usize| {
             results[&index].verdict == Verdict::Differs
@@ -205,19 +211,13 @@ impl ResultComparer<'_> {
         let unconfirmed = Vec::from_iter(edited.iter().copied().filter(is_unconfirmed));
         surroundings
             .unconfirmed_arguments
-            .get_or_init(|| unconfirmed.iter().map(|&own| procedures[own].unit().path()).collect());
+            .get_or_init(|| unconfirmed.iter().map(|&index| procedures[index].unit().path()).collect());
         let repeated = BTreeSet::from_iter(unconfirmed.iter().flat_map(|&index| callers_of(index)));
         let mut doubtful_callers = Vec::from_iter(repeated.into_iter().filter(|index| !unconfirmed.contains(index)));
         results.retain(|index, _| !unconfirmed.contains(index));
+
         for index in callers {
-            let verdict = |callee: &ProgramUnit<'_>| {
-                let is_callee = |unit: ProgramUnit<'_>| unit.file.id == callee.file.id && unit.path() == callee.path();
-                let position = procedures.iter().position(|procedure| is_callee(procedure.unit()))?;
-                Some(results.get(&position)?.verdict)
-            };
-            let verdicts = Vec::from_iter(procedures[index].edited_callees.iter().map(verdict));
-            let may_differ = |verdict: &Option<Verdict>| !matches!(verdict, Some(Verdict::Same | Verdict::NotCompared));
-            if verdicts.iter().any(may_differ) {
+            if procedures[index].edited_callees.iter().any(|&callee| may_differ(callee, procedures, &results)) {
                 doubtful_callers.push(index);
             } else {
                 results.insert(index, ProcedureResult::without_runs(&procedures[index]));
@@ -225,12 +225,14 @@ impl ResultComparer<'_> {
         }
         steps += CALLER_STEPS;
         self.run_some(procedures, &doubtful_callers, &mut steps, &mut results, progress)?;
+
         let through_callers = Vec::from_iter(
             (0..procedures.len())
                 .filter(|index| !results.contains_key(index))
                 .map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
         );
         results.extend(through_callers);
+
         let mut results = Vec::from_iter(results.into_values());
         verdict::acquit_cleared_procedures(&mut results);
         verdict::merge_causes(&mut results);
@@ -263,7 +265,10 @@ impl ResultComparer<'_> {
                 ControlFlow::Continue(())
             })
         });
-        error.map_or(Ok(()), Err)?;
+        if let Some(error) = error {
+            return Err(error);
+        }
+
         let cut_short = Vec::from_iter(indices.iter().filter(|index| results[index].shortage.is_some()));
         progress(ResultProgress::Planned(cut_short.len()));
         for (position, &index) in cut_short.iter().copied().enumerate() {
@@ -277,4 +282,16 @@ impl ResultComparer<'_> {
         }
         Ok(())
     }
+}
+
+/// Returns whether an edited callee has given other bits, or has no verdict yet. Its callers must then be run.
+fn may_differ(
+    callee: ProgramUnit<'_>,
+    procedures: &[ChangedProcedure<'_>],
+    results: &BTreeMap<usize, ProcedureResult>,
+) -> bool {
+    let is_callee = |unit: ProgramUnit<'_>| unit.file.id == callee.file.id && unit.path() == callee.path();
+    let index = procedures.iter().position(|procedure| is_callee(procedure.unit()));
+    let result = index.and_then(|index| results.get(&index));
+    result.is_none_or(|result| !matches!(result.verdict, Verdict::Same | Verdict::NotCompared))
 }

@@ -23,6 +23,7 @@ pub(super) fn check_initial_values(
     if !correspondence.variables.iter().any(is_checked) {
         return;
     }
+
     let holders = [Old, New].map(|side| holders(&programs[side], &files[side]));
     for position in 0..correspondence.variables.len() {
         let pair = &correspondence.variables[position];
@@ -51,8 +52,12 @@ pub(super) fn check_initial_values(
 fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<String, Vec<Holder<'p>>> {
     let mut holders: FxHashMap<String, Vec<Holder<'p>>> = FxHashMap::default();
     for unit in files.iter().flat_map(|&file| units(file)) {
-        for name in
-            unit.file.names.symbols().filter(|symbol| symbol.scope == unit.scope()).map(|own| unit.file.text(own.name))
+        for name in unit
+            .file
+            .names
+            .symbols()
+            .filter(|symbol| symbol.scope == unit.scope())
+            .map(|symbol| unit.file.text(symbol.name))
         {
             let Some(entity) = unit.declared(name) else { continue };
             match program.derived_type(unit.file, unit.scope(), name) {
@@ -85,29 +90,38 @@ impl Moves {
             let has = |lifetime: Lifetime| pair.places.each_ref().map(|place| place.lifetime == Some(lifetime));
             let is_paired_argument = has(Lifetime::Dummy) == [true; 2]
                 && pair.scope.is_none()
-                && pair.places.iter().all(|own| own.steps.len() == 1);
-            let is_passed =
-                [Old, New].into_iter().any(|own| has(Lifetime::Dummy)[own] && signature.variable(own, pair).is_some());
+                && pair.places.iter().all(|place| place.steps.len() == 1);
+            let is_passed = [Old, New]
+                .into_iter()
+                .any(|version| has(Lifetime::Dummy)[version] && signature.variable(version, pair).is_some());
             // The variables of a main program are not inputs, and so the other version's are not shared.
             if is_paired_argument || is_passed || has(Lifetime::Main).contains(&true) {
                 continue;
             }
-            let (own, other, identity) =
-                (&pair.places[side].steps, &pair.places[side.other()].steps, hash_text(&pair.identity));
+
+            let steps = &pair.places[side].steps;
+            let other = &pair.places[side.other()].steps;
+            let identity = hash_text(&pair.identity);
             let found = moves.moves.entry(path.to_owned()).or_default();
             found.identity = Some(identity);
             found.is_input = has(Lifetime::Saved) != [true; 2];
             found.is_by_position =
                 pair.places.iter().any(|place| place.lifetime == Some(Lifetime::Dummy) && place.steps.len() == 1)
                     && pair.places.iter().all(|place| place.last().rank == place.rank());
+
+            // If `x(:)` has become `p(:)%x`, the array `p` has `x` as a column.
             let ends =
                 path.match_indices('%').map(|(end, _)| end).skip(usize::from(pair.places[side].lifetime.is_none()));
-            for (end, step) in ends.zip(own) {
+            for (end, step) in ends.zip(steps) {
                 let is_column = step.rank > 0 && other.last().is_some_and(|last| last.rank == step.rank);
-                moves.moves.entry(path[..end].to_owned()).or_default().columns.extend(is_column.then_some(identity));
+                let parent = moves.moves.entry(path[..end].to_owned()).or_default();
+                if is_column {
+                    parent.columns.push(identity);
+                }
             }
         }
-        moves.moves.values_mut().for_each(|own| own.columns.sort_unstable());
+        moves.moves.values_mut().for_each(|entry| entry.columns.sort_unstable());
+
         let is_global = |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
         for pair in correspondence.variables.iter().filter(is_global) {
             moves.join(pair.places.each_ref().map(|place| {
@@ -124,7 +138,7 @@ impl Moves {
 
     /// Lets two storages count as one.
     fn join(&mut self, storages: [u64; 2]) {
-        let [kept, replaced] = storages.map(|own| *self.storages.entry(own).or_insert(own));
-        self.storages.values_mut().filter(|own| **own == replaced).for_each(|own| *own = kept);
+        let [kept, replaced] = storages.map(|storage| *self.storages.entry(storage).or_insert(storage));
+        self.storages.values_mut().filter(|storage| **storage == replaced).for_each(|storage| *storage = kept);
     }
 }

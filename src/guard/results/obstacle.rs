@@ -87,8 +87,9 @@ impl Obstacle {
 
     /// Gives the reason why a variable in the changed statements has no partner, if there is one. That is the cause.
     pub(super) fn with_doubt(self, variant: &Variant<'_>) -> Self {
-        let (doubts, words) = (&variant.pair.surroundings.correspondence.doubts, variant.changed_words());
-        let Some((_, doubt)) = doubts.iter().find(|(name, _)| words.iter().any(|own| own.contains(*name))) else {
+        let doubts = &variant.pair.surroundings.correspondence.doubts;
+        let words = variant.changed_words();
+        let Some((_, doubt)) = doubts.iter().find(|(name, _)| words.iter().any(|words| words.contains(*name))) else {
             return self;
         };
         let help = "complete the renaming or the move in all statements; or test it in another way, and then \
@@ -98,9 +99,10 @@ impl Obstacle {
 
     /// Returns the full reason, and the finding.
     pub(super) fn report(self, variant: &Variant<'_>) -> (String, Finding) {
-        let Obstacle { mut reason, mut help, place, difference, location: own_location, name, is_shortage, .. } = self;
-        let (unit, file) =
-            (variant.units[New], place.and_then(|(side, site)| variant.pair.programs[side].file(site.file)));
+        let Obstacle { mut reason, mut help, place, difference, location: marked_location, name, is_shortage, .. } =
+            self;
+        let unit = variant.units[New];
+        let file = place.and_then(|(side, site)| variant.pair.programs[side].file(site.file));
         let modules =
             place.zip(file).map(|((_, site), file)| missing_modules(file, site.statement)).unwrap_or_default();
         if !modules.is_empty() && !is_shortage {
@@ -109,12 +111,14 @@ impl Obstacle {
             reason = format!("{reason}; the {noun} {names} {verb} missing");
             help = Some(format!("add the source of {noun} {names} to the paths"));
         }
+
         let mut finding = not_compared(unit, &reason, help.as_deref());
-        finding.location = own_location.unwrap_or(finding.location);
+        finding.location = marked_location.unwrap_or(finding.location);
         if let Some(difference) = difference {
             let Finding { location, marks, notes, records, .. } = *difference;
             return (reason, Finding { location, marks, notes, records, ..finding });
         }
+
         match place.zip(file) {
             Some(((side, site), _)) if let Some(edit) = Edit::at(variant, side, site) => {
                 edit.mark(&mut finding, UNTESTED);
@@ -124,7 +128,8 @@ impl Obstacle {
             Some(((side, site), file)) => match variant.twin(side, site) {
                 Some((unit, id)) => finding.location = location(unit.file, id),
                 None => {
-                    let (old, text) = (location(file, site.statement), excerpt(file, site.statement));
+                    let old = location(file, site.statement);
+                    let text = excerpt(file, site.statement);
                     let name = old.path.file_name().unwrap_or_default().to_string_lossy();
                     finding
                         .add_remark(format!("The statement is `{text}`, in line {} of the old {name}", old.start.line));
@@ -158,7 +163,8 @@ pub(super) fn not_compared(unit: ProgramUnit<'_>, reason: &str, help: Option<&st
 fn missing_modules(file: &File, id: StatementId) -> BTreeSet<String> {
     let mut modules = BTreeSet::new();
     walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
-        modules.extend(file.names.unknown_reason(&file.tree, id, reference).into_iter().flat_map(|own| own.modules));
+        modules
+            .extend(file.names.unknown_reason(&file.tree, id, reference).into_iter().flat_map(|reason| reason.modules));
     });
     modules
 }

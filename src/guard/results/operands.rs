@@ -41,7 +41,7 @@ impl OperandCounts {
             let mut pending = statement.roots(&meanings.unit.file.tree.statements[id].kind);
             counts.extend(statement.section_keys().into_iter().map(|key| (key, 1)));
             while let Some(node) = pending.pop() {
-                let comparison = statement.comparison_keys(node.expression).map(|[own, _]| own);
+                let comparison = statement.comparison_keys(node.expression).map(|[key, _]| key);
                 comparison.into_iter().chain([node.key]).for_each(|key| *counts.entry(key).or_default() += 1);
                 pending.extend(statement.children(&node));
             }
@@ -60,7 +60,8 @@ pub(super) fn changed_operands(
     id: StatementId,
     counts: [&OperandCounts; 2],
 ) -> Vec<ChangedOperand> {
-    let (statement, kind) = (Operands { meanings, id }, &meanings.unit.file.tree.statements[id].kind);
+    let statement = Operands { meanings, id };
+    let kind = &meanings.unit.file.tree.statements[id].kind;
     let mut operands = Vec::new();
     for root in statement.roots(kind) {
         // The condition of a construct may be the same, and control other statements.
@@ -75,12 +76,13 @@ pub(super) fn changed_operands(
 
 /// Returns whether an expression consists of constants and intrinsic functions.
 pub(super) fn is_constant(context: ExpressionContext<'_>, expression: &Expression) -> bool {
-    let (names, mut is_constant) = (context.resolved, true);
+    let names = context.resolved;
+    let mut is_constant = true;
     walk_subexpressions(expression, &mut |operand| {
         if let ExpressionKind::Reference(reference) = &operand.kind {
             let symbol = names.symbol_at(context.statement, reference.parts[0].name.name).map(|id| names.symbol(id));
             is_constant &=
-                symbol.is_some_and(|own| matches!(own.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic));
+                symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic));
         }
     });
     is_constant
@@ -106,9 +108,15 @@ impl<'t> Operands<'_, 't> {
         ExpressionContext { tree: &file.tree, resolved: &file.names, statement: self.id }
     }
 
-    fn add_changed(&self, node: &Node<'t>, counts @ [own, other]: [&OperandCounts; 2], list: &mut Vec<ChangedOperand>) {
+    /// Adds the innermost changed operands of a changed node. Adds the node if it has none, or is not a plain value.
+    fn add_changed(
+        &self,
+        node: &Node<'t>,
+        counts @ [this, other]: [&OperandCounts; 2],
+        list: &mut Vec<ChangedOperand>,
+    ) {
         let known_count = list.len();
-        for child in self.children(node).iter().filter(|child| own.exceeds(other, child.key)) {
+        for child in self.children(node).iter().filter(|child| this.exceeds(other, child.key)) {
             self.add_changed(child, counts, list);
         }
         if (list.len() == known_count || node.role != OperandRole::Value) && !self.is_huge(node.expression) {
@@ -117,7 +125,7 @@ impl<'t> Operands<'_, 't> {
                 id: node.expression.into(),
                 span: node.expression.span,
                 probe: Probe { role: node.role, is_constant: is_constant(self.context(), node.expression) },
-                differs_at_tie: keys.is_some_and(|[key, twin]| own.exceeds(other, key) && other.exceeds(own, twin)),
+                differs_at_tie: keys.is_some_and(|[key, twin]| this.exceeds(other, key) && other.exceeds(this, twin)),
             });
         }
     }
@@ -170,6 +178,7 @@ impl<'t> Operands<'_, 't> {
             Kind::InputOutput(statement) => self.items(&statement.items, Role::Reference),
             _ => kind.selectors().map(|selector| self.node("=>", selector, Role::Reference)).collect(),
         };
+
         for (variable, first, last, step) in kind.loop_controls() {
             let name = self.meanings.unit.file.text(variable.name);
             let constant_step = step.and_then(|step| self.context().integer_constant(step));
@@ -223,7 +232,10 @@ impl<'t> Operands<'_, 't> {
             ExpressionKind::ArrayConstructor { values, .. } => self.items(values, Value),
             ExpressionKind::Conditional(choices, otherwise) => {
                 let branches = choices.iter().flat_map(|(test, value)| [("if", test, Clause), ("then", value, Value)]);
-                branches.chain([("else", &**otherwise, Value)]).map(|own| self.node(own.0, own.1, own.2)).collect()
+                branches
+                    .chain([("else", &**otherwise, Value)])
+                    .map(|(usage, operand, role)| self.node(usage, operand, role))
+                    .collect()
             }
             _ => Vec::new(),
         }
@@ -249,7 +261,9 @@ impl<'t> Operands<'_, 't> {
             let dummy = keyword.or(function.arguments.get(position).map(|dummy| dummy.name)).unwrap_or_default();
             let (dummy, role) = match (function.name, dummy) {
                 _ if function.is_inquiry() || TYPE_ARGUMENTS.contains(&dummy) => return None,
+                // `max(a, b)` equals `max(b, a)`, so the position is not part of the use.
                 ("max" | "min", _) => ("", OperandRole::Value),
+                // `abs(x)` equals `x` unless a run has a negative `x`.
                 ("abs", _) | ("sign", "b") => (dummy, OperandRole::Signed),
                 (_, "mask") => (dummy, OperandRole::Clause),
                 _ => (dummy, OperandRole::Value),
@@ -286,10 +300,12 @@ impl<'t> Operands<'_, 't> {
     /// Returns the keys of the sections that a bound of the statement's loop could replace: those of the dimensions in
     /// which the loop's variable is a subscript.
     fn ranges_of(&self, bound: &Node<'t>) -> Vec<u64> {
-        let (file, mut keys) = (self.meanings.unit.file, Vec::new());
+        let file = self.meanings.unit.file;
+        let mut keys = Vec::new();
         let controls = file.tree.statements[self.id].kind.loop_controls();
-        let is_own = |own: &Expression| std::ptr::eq(own, bound.expression);
-        let control = controls.iter().find(|(_, first, last, step)| step.is_none() && (is_own(first) || is_own(last)));
+        let is_bound = |expression: &Expression| std::ptr::eq(expression, bound.expression);
+        let control =
+            controls.iter().find(|(_, first, last, step)| step.is_none() && (is_bound(first) || is_bound(last)));
         let (OperandRole::Bound(inwards), Some((variable, ..))) = (bound.role, control) else { return keys };
         for &id in self.meanings.unit.statements().iter().filter(|&id| file.extent(self.id).contains(id)) {
             self.visit_subscripts(id, &mut |dimension, subscript| {
@@ -327,7 +343,8 @@ impl<'t> Operands<'_, 't> {
     /// Returns the hash of a test such as `a > b`, and that of `a >= b`, or the reverse.
     fn comparison_keys(&self, expression: &Expression) -> Option<[u64; 2]> {
         let ExpressionKind::Binary(chain) = &expression.kind else { return None };
-        let (operator, right) = (chain.rest[0].0, &chain.rest[0].1);
+        let operator = chain.rest[0].0;
+        let right = &chain.rest[0].1;
         let operands = match operator {
             BinaryOperator::Greater | BinaryOperator::GreaterEqual => [&chain.first, right],
             BinaryOperator::Less | BinaryOperator::LessEqual => [right, &chain.first],

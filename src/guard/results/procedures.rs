@@ -45,7 +45,7 @@ impl ChangedProcedure<'_> {
     /// Returns whether one of the procedure's changed statements may call another procedure.
     pub(super) fn has_changed_call(&self, callee: &ChangedProcedure<'_>) -> bool {
         let is_call = |variant: &Variant<'_>| {
-            variant.own_changes(New).any(|id| callees_at(variant.units[New].file, id).contains(&callee.unit().name()))
+            variant.changed_ids(New).any(|id| callees_at(variant.units[New].file, id).contains(&callee.unit().name()))
         };
         self.unit().key() != callee.unit().key() && self.variants.iter().any(is_call)
     }
@@ -63,6 +63,34 @@ pub(super) fn changed_procedures<'p>(
     pairs: &[&'p ProgramPair<'p>],
     takes_all: bool,
 ) -> Vec<ChangedProcedure<'p>> {
+    let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
+    let describe = |variants| find_changes(variants, &mut directives, takes_all);
+    let mut procedures = Vec::from_iter(variants_by_procedure(source, pairs).into_iter().map(describe));
+
+    let edited_units = Vec::from_iter(
+        procedures.iter().filter(|procedure| procedure.is_edited()).map(|procedure| procedure.variants[0].units[New]),
+    );
+    for caller in procedures.iter_mut().filter(|procedure| !procedure.has_changed_statements) {
+        let unit = caller.variants[0].units[New];
+        if unit.file.tree.subprogram(unit.id).is_none() {
+            continue;
+        }
+        let names = called_names(unit);
+        let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
+        let callees = edited_units.iter().filter(is_called);
+        caller.edited_callees = callees.copied().collect();
+    }
+    procedures.retain(|procedure| {
+        procedure.is_edited()
+            || procedure.has_moves
+            || procedure.has_changed_directives
+            || !procedure.edited_callees.is_empty()
+    });
+    procedures
+}
+
+/// Returns each procedure of a file that both versions have, in all configurations in which it exists.
+fn variants_by_procedure<'p>(source: &SourceFile, pairs: &[&'p ProgramPair<'p>]) -> Vec<Vec<Variant<'p>>> {
     let is_compared = |unit: ProgramUnit<'_>| {
         is_procedure(unit) && unit.host_procedure().is_none()
             || unit.file.tree.units[unit.id].kind == UnitKind::BlockData
@@ -80,59 +108,53 @@ pub(super) fn changed_procedures<'p>(
             }
         }
     }
-    let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
+    all_variants
+}
+
+/// Finds out in which ways one procedure has changed. `directives` is a cache.
+fn find_changes<'p>(
+    mut variants: Vec<Variant<'p>>,
+    directives: &mut FxHashMap<*const File, Directives>,
+    takes_all: bool,
+) -> ChangedProcedure<'p> {
     let mut parallel_code = |unit: ProgramUnit<'_>| {
         ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
     };
-    let describe = |mut variants: Vec<Variant<'p>>| {
-        let mut untestable_change = change_outside_runs(&variants);
-        let mut has_changed_directives = false;
-        for variant @ &Variant { pair, units } in &variants {
-            untestable_change = untestable_change.or_else(|| unassigned_result(variant));
-            let code = units.map(&mut parallel_code);
-            has_changed_directives |= code[Old].differs_from(&code[New]);
-            let whole_change = || [Old, New].map(|side| ParallelCode::in_files(pair.edited_files(side)));
-            untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
-        }
-        let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
-        let has_moves = |variant: &Variant<'p>| {
-            running_units(variant.units[New])
-                .into_iter()
-                .any(|unit| variant.changes(New, unit).is_some_and(|own| own.has_moves))
-        };
-        let has_moves = variants.iter().any(has_moves);
-        let is_changed =
-            |variant: &Variant<'p>| variant.own_changes(Old).chain(variant.own_changes(New)).next().is_some();
-        let has_changed_statements = variants.iter().any(is_changed);
-        if has_changed_statements {
-            variants.retain(is_changed)
-        } else {
-            variants.truncate(1)
-        }
-        ChangedProcedure {
-            variants,
-            has_new_arguments,
-            has_moves,
-            untestable_change,
-            has_changed_statements: has_changed_statements || takes_all,
-            is_unchanged: takes_all && !has_changed_statements,
-            has_changed_directives,
-            edited_callees: Vec::new(),
-        }
-    };
-    let mut procedures = Vec::from_iter(all_variants.into_iter().map(describe));
-    let edited_units =
-        Vec::from_iter(procedures.iter().filter(|own| own.is_edited()).map(|own| own.variants[0].units[New]));
-    for caller in procedures.iter_mut().filter(|own| !own.has_changed_statements) {
-        let unit = caller.variants[0].units[New];
-        let names = called_names(unit);
-        let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
-        let callees = edited_units.iter().filter(|_| unit.file.tree.subprogram(unit.id).is_some()).filter(is_called);
-        caller.edited_callees = callees.copied().collect();
+    let mut untestable_change = change_outside_runs(&variants);
+    let mut has_changed_directives = false;
+    for variant @ &Variant { pair, units } in &variants {
+        untestable_change = untestable_change.or_else(|| unassigned_result(variant));
+        let code = units.map(&mut parallel_code);
+        has_changed_directives |= code[Old].differs_from(&code[New]);
+        let whole_change = || [Old, New].map(|side| ParallelCode::in_files(pair.edited_files(side)));
+        untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
     }
-    procedures
-        .retain(|own| own.is_edited() || own.has_moves || own.has_changed_directives || !own.edited_callees.is_empty());
-    procedures
+
+    let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
+    let has_moves = |variant: &Variant<'p>| {
+        running_units(variant.units[New])
+            .into_iter()
+            .any(|unit| variant.changes(New, unit).is_some_and(|changes| changes.has_moves))
+    };
+    let has_moves = variants.iter().any(has_moves);
+
+    let is_changed = |variant: &Variant<'p>| variant.changed_ids(Old).chain(variant.changed_ids(New)).next().is_some();
+    let has_changed_statements = variants.iter().any(is_changed);
+    if has_changed_statements {
+        variants.retain(is_changed)
+    } else {
+        variants.truncate(1)
+    }
+    ChangedProcedure {
+        variants,
+        has_new_arguments,
+        has_moves,
+        untestable_change,
+        has_changed_statements: has_changed_statements || takes_all,
+        is_unchanged: takes_all && !has_changed_statements,
+        has_changed_directives,
+        edited_callees: Vec::new(),
+    }
 }
 
 /// Returns the obstacle for an edit of text that no run executes: BLOCK DATA, or lines that the preprocessor removes.
@@ -151,7 +173,8 @@ fn change_outside_runs(variants: &[Variant<'_>]) -> Option<Obstacle> {
 
 /// Returns the obstacle of a scalar argument that has become INTENT(OUT), although a path does not assign it.
 fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
-    let (is_out, signature) = (|dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out), variant.signature());
+    let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
+    let signature = variant.signature();
     let pairs = signature.dummies[New].iter().zip(&signature.fates[New]).filter_map(|(&new, fate)| match *fate {
         Fate::Paired(old) => signature.dummies[Old][old].zip(new),
         _ => None,
@@ -159,8 +182,9 @@ fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
     let unit = variant.units[New];
     let mut results =
         pairs.filter(|&(old, new)| is_out(new) && !is_out(old)).filter_map(|(_, new)| unit.declared(new.name()));
+
     let liveness = LazyCell::new(|| Liveness::new(&variant.pair.programs[New], unit));
-    let result = results.find(|own| own.symbol().shape.is_none() && liveness.may_stay_unassigned(own.id))?;
+    let result = results.find(|dummy| dummy.symbol().shape.is_none() && liveness.may_stay_unassigned(dummy.id))?;
     let obstacle = Obstacle::new(
         Cause::UnassignedArgument,
         format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()),
@@ -173,11 +197,13 @@ fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
 /// Lines that no build can compile, such as those after `#if 0`, are omitted.
 fn uncompiled_lines(variants: &[Variant<'_>], side: Side) -> Vec<Vec<u8>> {
     let unit = variants[0].units[side];
-    let (tree, text) = (&unit.file.tree, unit.file.tree.source.texts.root());
+    let tree = &unit.file.tree;
+    let text = unit.file.tree.source.texts.root();
     let [first, last] = [tree.units[unit.id].first, tree.units[unit.id].last].map(|id| tree.statements[id].span);
     if !tree.source.texts.is_in_root(first) || !tree.source.texts.is_in_root(last) {
         return Vec::new();
     }
+
     let is_inactive = |&line: &u32| {
         let offset = text.line_start(line);
         variants.iter().all(|variant| {
@@ -201,6 +227,7 @@ fn uncompiled_lines(variants: &[Variant<'_>], side: Side) -> Vec<Vec<u8>> {
                 .map(u8::to_ascii_lowercase),
         )
     };
+
     // The model gets no macros and no headers, so that only the file's own text can disable a line.
     let model =
         LazyCell::new(|| BranchModel::new(&text.path, &text.bytes, tree.source.form, &PrescanOptions::default()));

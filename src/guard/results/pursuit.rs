@@ -22,25 +22,31 @@ const MAX_LATER_COMPARISONS: usize = 3;
 impl Runner<'_> {
     /// Changes a scenario so that it comes closer to testing a statement of `side`.
     pub(super) fn pursue(&mut self, side: Side, site: Site, scenario: &mut Scenario) {
-        let (Some(file), mut repaired) = (self.program(side).file(site.file), Vec::new()) else { return };
+        let Some(file) = self.program(side).file(site.file) else { return };
+        let mut repaired = Vec::new();
         while repaired.len() < MAX_REPAIRS && !self.is_spent() {
             let Some(run) = self.run_alone(side, scenario) else { return };
-            let is_fresh = |test: &Site| repaired.iter().filter(|&own| own == test).count() < MAX_REPEATS;
+            let is_fresh = |test: &Site| repaired.iter().filter(|&earlier| earlier == test).count() < MAX_REPEATS;
             let exit = self.early_exit(side, &run);
-            let test = match run.executed.contains_key(&site) {
-                false if run.halt.is_some() => exit,
-                false => obstacle(file, site.statement, &run).map(|id| file.site(id)),
-                true => match exit.filter(is_fresh) {
-                    None => return self.vary_outcome(side, site, &run, scenario),
-                    exit => exit,
-                },
+            let has_reached = run.executed.contains_key(&site);
+            let test = if has_reached || run.halt.is_some() {
+                exit
+            } else {
+                obstacle(file, site.statement, &run).map(|id| file.site(id))
             };
-            let decision = test.filter(is_fresh).and_then(|test| run.decisions.get(&test));
-            let is_first = test.is_some_and(|test| !repaired.contains(&test));
-            if !decision.is_some_and(|&decision| self.reverse(decision, &run, scenario, is_first)) {
+            let Some(test) = test.filter(is_fresh) else {
+                if has_reached {
+                    self.vary_outcome(side, site, &run, scenario);
+                }
+                return;
+            };
+
+            let Some(&decision) = run.decisions.get(&test) else { return };
+            let is_reversed = self.reverse(decision, &run, scenario, !repaired.contains(&test));
+            if !is_reversed {
                 return;
             }
-            repaired.extend(test);
+            repaired.push(test);
         }
     }
 
@@ -48,10 +54,13 @@ impl Runner<'_> {
     pub(super) fn early_exit(&self, side: Side, run: &Execution) -> Option<Site> {
         let (test, outcome) = run.last_decision?;
         let file = self.program(side).file(test.file)?;
-        let construct =
-            file.tree.constructs_around(test.statement).next().filter(|own| own.headers.contains(&test.statement));
-        let branch =
-            test.statement.index()..=construct.map_or(test.statement, |own| own.branch_end(test.statement)).index();
+        let construct = file
+            .tree
+            .constructs_around(test.statement)
+            .next()
+            .filter(|construct| construct.headers.contains(&test.statement));
+        let branch = test.statement.index()
+            ..=construct.map_or(test.statement, |construct| construct.branch_end(test.statement)).index();
         let jumps = outcome && branch.map(camfort_syntax::StatementId::new).any(|id| is_jump(file, id));
         let has_stopped =
             run.halt.as_ref().is_some_and(|halt| matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
@@ -66,15 +75,19 @@ impl Runner<'_> {
         };
         let gap = goal.gap(&file.tree.statements[site.statement].kind).unwrap_or(Gap::NoInfluence(None));
         let mut decisions = Vec::from_iter(
-            decision_in_the_way(goal, gap, (file, site), run).map(|own| own.1).filter(Decision::is_variable),
+            decision_in_the_way(goal, gap, (file, site), run)
+                .map(|(_, decision)| decision)
+                .filter(Decision::is_variable),
         );
         if let Gap::NoInfluence(_) | Gap::OtherValues = gap {
-            let is_own =
+            let is_in_goal =
                 |step: &Step| step.site() == Some(site) || matches!(step, Step::Operand(id, _) if goal.watches(*id));
-            let later = run.traces.dependent_comparisons(&is_own, MAX_LATER_COMPARISONS);
+            let later = run.traces.dependent_comparisons(&is_in_goal, MAX_LATER_COMPARISONS);
             decisions.extend(later.into_iter().map(|trace| Decision { trace, ..Decision::default() }));
         }
-        if let Some(&decision) = decisions.get(self.random() as usize % (decisions.len() + 1)) {
+
+        let choice = self.random() as usize % (decisions.len() + 1);
+        if let Some(&decision) = decisions.get(choice) {
             self.reverse(decision, run, scenario, false);
         }
     }
@@ -82,15 +95,17 @@ impl Runner<'_> {
     /// Changes an input of a scenario so that a decision may get its other outcome. Returns false if no input
     /// affects it. The most promising change is taken if `is_first`, and otherwise a random one.
     fn reverse(&mut self, decision: Decision, run: &Execution, scenario: &mut Scenario, is_first: bool) -> bool {
-        let (repairs, inputs) =
-            (run.traces.repairs(decision.trace), deciding_inputs(run, &self.inputs, decision.trace));
+        let repairs = run.traces.repairs(decision.trace);
+        let inputs = deciding_inputs(run, &self.inputs, decision.trace);
         let choice = if is_first { 0 } else { self.random() as usize };
         match decision.boundary {
+            // For `if (k > 3)`, move `k` to 3 or just past it.
             Some((input, value)) if repairs.is_empty() || choice % 3 == 1 => {
                 let distance = value.saturating_sub(self.inputs.value(input));
                 let offset = if distance == 0 { [1, -1][choice % 2] } else { [0, distance.signum()][choice / 2 % 2] };
                 self.inputs.make_uniform(scenario, input, value.saturating_add(offset));
             }
+            // For `if (t > 273.15)`, move the real into the other range.
             _ if !repairs.is_empty() && (inputs.is_empty() || choice % 3 != 2) => {
                 scenario.adjustments.add(repairs[choice / 3 % repairs.len()])
             }

@@ -40,19 +40,35 @@ pub(super) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &
     if differences.is_empty() {
         return Vec::new();
     }
-    let (critic, is_forced) = (Critic::new(runner, runs), runs.iter().any(|run| run.is_forced));
+    let critic = Critic::new(runner, runs);
+    let is_forced = runs.iter().any(|run| run.is_forced);
     let witness = Witness { runner, runs, suspects: Suspects::new(&runner.variant, runs), known: Default::default() };
-    let evidence = match is_forced || !runs[New].mirrored.is_empty() {
-        _ if runs.iter().any(|run| run.has_rounded_decision) => Evidence::RoundedDecision,
-        true => Evidence::Forced,
-        false => Evidence::True,
+    let evidence = if runs.iter().any(|run| run.has_rounded_decision) {
+        Evidence::RoundedDecision
+    } else if is_forced || !runs[New].mirrored.is_empty() {
+        Evidence::Forced
+    } else {
+        Evidence::True
     };
     // If many inputs are equal, a wrong value may also be one that the old version computes elsewhere.
     let has_coincidences = runner.inputs.scenario().reals.has_coincidences();
-    let mut seen = FxHashSet::default();
-    let report = |(difference, objection): (Difference<'_>, Option<Obstacle>)| {
-        let (finding, edit) = witness.explain(difference);
 
+    // The first value that an edit changes shows its effect best.
+    let mut differences = differences.to_vec();
+    differences.sort_by_key(
+        |difference| if let Difference::Value(_, new) = difference { Some(new.value.trace) } else { None },
+    );
+
+    let mut reports = Vec::new();
+    let mut seen = FxHashSet::default();
+    for observed in differences {
+        let (difference, objection) = critic.review(observed);
+        let is_new = seen.insert(difference.traces());
+        if !is_new {
+            continue;
+        }
+
+        let (finding, edit) = witness.explain(difference);
         let evidence = match difference {
             Difference::Value(_, new) if has_coincidences || witness.first_new_value(new.value.trace).is_none() => {
                 evidence.min(Evidence::Unlocated)
@@ -60,17 +76,10 @@ pub(super) fn explain(runner: &Runner<'_>, runs: &[Execution; 2], differences: &
             _ => evidence,
         };
         // Rounding does not depend on the way in which a statement was reached.
-        Report { evidence, objection, edit, is_forced: is_forced && finding.rule != &rules::ROUNDING_DIFFERS, finding }
-    };
-    // Of the values that one edit changes, the first shows its effect best.
-    let mut differences = differences.to_vec();
-    differences.sort_by_key(|own| if let Difference::Value(_, new) = own { Some(new.value.trace) } else { None });
-    differences
-        .into_iter()
-        .map(|own| critic.review(own))
-        .filter(|(own, _)| seen.insert(own.traces()))
-        .map(report)
-        .collect()
+        let is_forced = is_forced && finding.rule != &rules::ROUNDING_DIFFERS;
+        reports.push(Report { evidence, finding, objection, edit, is_forced });
+    }
+    reports
 }
 
 /// Returns whether two findings have the same rule and line.

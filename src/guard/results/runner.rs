@@ -45,6 +45,17 @@ fn step_limit(steps: u64) -> u64 {
     4 * (steps + SET_UP_STEPS)
 }
 
+/// A measure against the halt of a run. It holds for all later runs of both versions.
+#[derive(Clone, Copy, Debug)]
+enum Remedy {
+    SmallerSizes,
+    MoreSteps,
+    ShorterLoop,
+    OpaqueCallee,
+    SkippedCode,
+}
+
+/// The state that all runs of one procedure share: the inputs, the shortcuts, the coverage and the budget.
 pub(super) struct Runner<'p> {
     pub(super) variant: Variant<'p>,
     assumptions: &'p [Assumption],
@@ -148,16 +159,16 @@ impl<'p> Runner<'p> {
         scenario.pinned.extend(values.get(choice).map(|&value| (input, value)));
     }
 
+    /// Runs one version on the chosen inputs. `earlier` is the old run whose calls a new run must repeat.
     fn execute(&mut self, side: Side, earlier: Option<&Execution>) -> Execution {
         let program = self.program(side);
-        // An iteration need not converge for strange inputs.
-        let is_strange = self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive;
         let limit = match earlier {
             Some(old) => step_limit(old.steps).max(self.max_steps),
             None if self.is_optional => step_limit(self.longest_run).max(USUAL_RUN_STEPS),
-            None if is_strange => step_limit(self.longest_run).max(SHORT_RUN_STEPS),
+            None if self.has_strange_reals() => step_limit(self.longest_run).max(SHORT_RUN_STEPS),
             None => self.max_steps,
         };
+
         let rest = self.budget.steps.saturating_sub(self.steps);
         let trial = Trial {
             environment: &self.environments[side],
@@ -169,6 +180,7 @@ impl<'p> Runner<'p> {
             budget: Budget { steps: limit.min(rest), ..self.budget },
         };
         let run = run_procedure(program, self.variant.units[side], trial);
+
         self.steps += run.steps.min(limit) + SET_UP_STEPS;
         if limits::reached!(self.budget.steps, rest < limit && run.steps > rest) {
             self.shortage = Some(Resource::Steps);
@@ -183,90 +195,165 @@ impl<'p> Runner<'p> {
             run.halt.as_ref().map(|halt| (halt.kind.to_string(), self.line(side, halt.site))),
             run.violations.first().map(|violation| (&violation.message, self.line(side, violation.site))),
         );
-        let decisions =
-            Vec::from_iter(self.environments[side].decisions.borrow().iter().map(|(&key, &inlining)| (key, inlining)));
-        for ((file, id), _) in decisions.into_iter().filter(|&(_, inlining)| inlining == Inlining::Dependent) {
-            if let Some(file) = self.program(side).file(file)
-                && self.tested_callees[side].insert((file.id, id))
-            {
+
+        self.cover_reached_callees(side);
+        run
+    }
+
+    /// Adds goals for the callees that a run has reached for the first time, if only their callers can test them.
+    fn cover_reached_callees(&mut self, side: Side) {
+        for (&(file, id), &inlining) in self.environments[side].decisions.borrow().iter() {
+            if inlining != Inlining::Dependent {
+                continue;
+            }
+            let Some(file) = self.program(side).file(file) else { continue };
+            let is_new = self.tested_callees[side].insert((file.id, id));
+            if is_new {
                 self.coverage[side].add_unit(&self.variant, side, ProgramUnit { file, id });
             }
         }
-        run
     }
 
     fn line(&self, side: Side, site: Site) -> Option<u32> {
         Some(location(self.program(side).file(site.file)?, site.statement).start.line)
     }
 
-    /// Stops inlining the first unchanged callee among those in which a run failed. Returns whether there was one.
-    fn make_opaque(&mut self, side: Side, callees: &[UnitKey], reason: String) -> bool {
-        let is_optional =
-            |key: &&UnitKey| self.environments[side].decisions.borrow().get(key) == Some(&Inlining::Optional);
-        let Some(&(file, id)) = callees.iter().find(is_optional) else { return false };
-        let callee = self.program(side).file(file).map(|file| ProgramUnit { file, id });
-        let paths = Vec::from_iter(
-            callee.into_iter().chain(callee.and_then(|own| self.variant.counterpart(side, own))).map(ProgramUnit::path),
-        );
-        for environment in &mut self.environments {
-            environment.opaque.extend(paths.iter().map(|path| (path.clone(), reason.clone())));
-            environment.decisions.get_mut().clear();
-        }
-        true
+    /// Returns the first of some callees that is unchanged, and so need not be executed.
+    fn first_optional_callee(&self, side: Side, callees: &[UnitKey]) -> Option<UnitKey> {
+        let decisions = self.environments[side].decisions.borrow();
+        callees.iter().copied().find(|key| decisions.get(key) == Some(&Inlining::Optional))
     }
 
-    /// Takes the next measure against the halt of a run. Returns false if there is none.
-    fn work_around(&mut self, side: Side, run: &Execution) -> bool {
-        let Some(halt) = run.halt.as_ref().filter(|_| self.shortage.is_none()) else { return false };
-        let is_long = matches!(halt.kind, HaltKind::Budget(Resource::Steps | Resource::Memory));
-        if is_long && (self.is_optional || self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive) {
-            return false;
+    /// Stops inlining a callee of `side`, in both versions. `reason` is a clause.
+    fn make_opaque(&mut self, side: Side, (file, id): UnitKey, reason: &str) {
+        let callee = self.program(side).file(file).map(|file| ProgramUnit { file, id });
+        let paths = Vec::from_iter(
+            callee
+                .into_iter()
+                .chain(callee.and_then(|unit| self.variant.counterpart(side, unit)))
+                .map(ProgramUnit::path),
+        );
+        for environment in &mut self.environments {
+            environment.opaque.extend(paths.iter().map(|path| (path.clone(), reason.to_owned())));
+            environment.decisions.get_mut().clear();
         }
-        let may_get_memory =
-            matches!(halt.kind, HaltKind::Budget(Resource::Memory)) && self.budget.bytes < MAX_RUN_BYTES;
-        let (variant, was_short) = (self.variant, is_long && self.max_steps < USUAL_RUN_STEPS);
-        if was_short {
-            self.max_steps = USUAL_RUN_STEPS;
+    }
+
+    /// Takes the next measure against the halt of a run. Returns `None` if there is none left.
+    fn work_around(&mut self, side: Side, run: &Execution) -> Option<Remedy> {
+        let halt = run.halt.as_ref()?;
+        if self.shortage.is_some() {
+            return None;
         }
-        is_long
-            && (shortcuts::shrink_constants(&variant, &mut self.environments)
-                || was_short
-                || side == Old && shortcuts::shorten_loop(&variant, &mut self.environments, run)
-                || std::mem::replace(&mut self.max_steps, MAX_RUN_STEPS) < MAX_RUN_STEPS)
-            || !may_get_memory
-                && (self.make_opaque(side, &halt.callees, halt.kind.to_string())
-                    || is_long && side == Old && shortcuts::skip(&variant, &mut self.environments, halt.site))
+
+        let is_too_long = matches!(halt.kind, HaltKind::Budget(Resource::Steps | Resource::Memory));
+        if is_too_long {
+            // A shortcut weakens all later runs, so it is not taken for inputs that the program may never have.
+            if self.is_optional || self.has_strange_reals() {
+                return None;
+            }
+            if let Some(remedy) = self.make_run_fit(side, run) {
+                return Some(remedy);
+            }
+        }
+
+        // The remaining measures leave code unexecuted. It is better to run the procedure again with all the memory.
+        if matches!(halt.kind, HaltKind::Budget(Resource::Memory)) && self.budget.bytes < MAX_RUN_BYTES {
+            return None;
+        }
+        if let Some(key) = self.first_optional_callee(side, &halt.callees) {
+            self.make_opaque(side, key, &halt.kind.to_string());
+            return Some(Remedy::OpaqueCallee);
+        }
+        if !is_too_long || side == New {
+            return None;
+        }
+        let is_skipped = shortcuts::skip(&self.variant, &mut self.environments, halt.site);
+        is_skipped.then_some(Remedy::SkippedCode)
+    }
+
+    /// Takes the next measure against a run that was too long, among the measures that still execute every statement.
+    fn make_run_fit(&mut self, side: Side, run: &Execution) -> Option<Remedy> {
+        // The first limit only decides whether sizes shrink, so it is lifted in any case.
+        let had_first_limit = self.max_steps < USUAL_RUN_STEPS;
+        self.max_steps = self.max_steps.max(USUAL_RUN_STEPS);
+
+        // Smaller sizes, as for `parameter (nx = 192)`, come first, because every loop then still runs to its end.
+        let have_shrunk = shortcuts::shrink_constants(&self.variant, &mut self.environments);
+        if have_shrunk {
+            return Some(Remedy::SmallerSizes);
+        }
+        if had_first_limit {
+            return Some(Remedy::MoreSteps);
+        }
+
+        // A time loop, such as `do step = 1, 10000`, repeats the same work on the same elements.
+        if side == Old {
+            let is_shortened = shortcuts::shorten_loop(&self.variant, &mut self.environments, run);
+            if is_shortened {
+                return Some(Remedy::ShorterLoop);
+            }
+        }
+
+        if self.max_steps < MAX_RUN_STEPS {
+            self.max_steps = MAX_RUN_STEPS;
+            return Some(Remedy::MoreSteps);
+        }
+        None
+    }
+
+    /// Returns whether the reals are not the usual positive ones, although other inputs have given a valid run. An
+    /// iteration such as `do while (residual > tolerance)` need not converge for them.
+    fn has_strange_reals(&self) -> bool {
+        self.run_count > 0 && self.inputs.scenario().reals != Reals::Positive
     }
 
     /// Counts a scenario that a statement of the old version has rejected. Returns whether later runs will skip that
     /// statement, or the callee that contains it.
     fn bypass(&mut self, site: Site, reason: &str) -> bool {
-        let is_needed = self.run_count == 0
-            || self.coverage.iter().flat_map(|own| own.goals.values()).any(|goal| !goal.has_run && !goal.is_disabled());
-        let Some(count) = self.rejections.entry(site).or_insert(Some(0)).as_mut().filter(|_| !self.is_optional) else {
+        let Some(count) = self.rejections.entry(site).or_insert(Some(0)) else { return false };
+        if self.is_optional {
             return false;
-        };
-        *count += 1;
-        let (variant, is_due) = (self.variant, *count >= MAX_REJECTIONS && is_needed);
-        let callee = Vec::from_iter(variant.unit_at(Old, site).map(ProgramUnit::key));
-        let is_bypassed = is_due
-            && (self.make_opaque(Old, &callee, reason.to_owned())
-                || shortcuts::skip(&variant, &mut self.environments, site));
-        if is_bypassed {
-            self.inputs.forget_constraints();
         }
-        is_bypassed
+        *count += 1;
+
+        let mut goals = self.coverage.iter().flat_map(|coverage| coverage.goals.values());
+        let is_needed = self.run_count == 0 || goals.any(|goal| !goal.has_run && !goal.is_disabled());
+        if *count < MAX_REJECTIONS || !is_needed {
+            return false;
+        }
+
+        let unit = self.variant.unit_at(Old, site).map(ProgramUnit::key);
+        if let Some(key) = self.first_optional_callee(Old, unit.as_slice()) {
+            self.make_opaque(Old, key, reason);
+        } else {
+            let is_skipped = shortcuts::skip(&self.variant, &mut self.environments, site);
+            if !is_skipped {
+                return false;
+            }
+        }
+        self.inputs.forget_constraints();
+        true
     }
 
     /// Runs one version without the other, with sizes that suit the old one.
     pub(super) fn run_alone(&mut self, side: Side, scenario: &mut Scenario) -> Option<Execution> {
         scenario.adjustments.complete(&self.ranges);
         self.inputs.forget_scenario();
-        (0..MAX_REPAIRS).find_map(|_| {
-            let run = self.inputs.choose(scenario).then(|| self.execute(side, None));
-            run.iter().flat_map(|run| &run.violations).filter(|_| side == Old).for_each(|own| self.inputs.avoid(own));
-            (run.is_none() || !self.inputs.is_outdated()).then_some(run)
-        })?
+        for _ in 0..MAX_REPAIRS {
+            let has_sizes = self.inputs.choose(scenario);
+            if !has_sizes {
+                return None;
+            }
+            let run = self.execute(side, None);
+            if side == Old {
+                run.violations.iter().for_each(|violation| self.inputs.avoid(violation));
+            }
+            if !self.inputs.is_outdated() {
+                return Some(run);
+            }
+        }
+        None
     }
 
     /// Returns a repair of the reals from which a subscript out of bounds was computed. `earlier` are those that the
@@ -275,7 +362,11 @@ impl<'p> Runner<'p> {
         let is_allowed = earlier.len() < MAX_RANGE_REPAIRS
             && self.vain_repairs < MAX_VAIN_REPAIRS
             && self.inputs.scenario().reals == Reals::Positive;
-        let violation = run.violations.iter().find(|own| own.real_test != Trace::NONE && is_allowed)?;
+        if !is_allowed {
+            return None;
+        }
+
+        let violation = run.violations.iter().find(|violation| violation.real_test != Trace::NONE)?;
         let repairs = run.traces.repairs(violation.real_test);
         let choice = if self.vain_repairs == 0 { 0 } else { self.random() as usize };
         repairs.get(choice % repairs.len().max(1)).copied()
@@ -287,7 +378,7 @@ impl<'p> Runner<'p> {
         let mut repairs = Vec::new();
         loop {
             if let Some(runs) = self.try_runs(scenario, &mut repairs) {
-                if runs[Old].violations.iter().any(|own| own.real_test != Trace::NONE) {
+                if runs[Old].violations.iter().any(|violation| violation.real_test != Trace::NONE) {
                     self.vain_repairs += repairs.len();
                 } else {
                     repairs.into_iter().for_each(|repair| self.ranges.add(repair));
@@ -297,14 +388,23 @@ impl<'p> Runner<'p> {
                 return Some(runs);
             }
             self.vain_repairs += std::mem::take(&mut repairs).len();
+
             // The tables from which subscripts are computed may need values that no repair finds.
-            let is_stuck = self.run_count == 0 && !self.is_optional && !self.inputs.choose(scenario);
-            if is_stuck && !std::mem::replace(&mut self.inputs.is_lenient, true) {
-                self.inputs.forget_scenario();
-                continue;
+            if self.run_count == 0 && !self.is_optional {
+                let has_sizes = self.inputs.choose(scenario);
+                if !has_sizes && !self.inputs.is_lenient {
+                    self.inputs.is_lenient = true;
+                    self.inputs.forget_scenario();
+                    continue;
+                }
             }
+
             let Obstacle { place: Some((Old, site)), reason, .. } = self.rejection.clone()? else { return None };
-            if self.has_given_up() || !self.bypass(site, &reason) {
+            if self.has_given_up() {
+                return None;
+            }
+            let is_bypassed = self.bypass(site, &reason);
+            if !is_bypassed {
                 return None;
             }
         }
@@ -314,10 +414,12 @@ impl<'p> Runner<'p> {
     fn try_runs(&mut self, scenario: &mut Scenario, repairs: &mut Vec<Repair>) -> Option<[Execution; 2]> {
         for _ in 0..MAX_REPAIRS {
             scenario.is_called_twice = self.is_called_twice;
-            if self.shortage.is_some() || !self.inputs.choose(scenario) {
+            let has_sizes = if self.shortage.is_some() { false } else { self.inputs.choose(scenario) };
+            if !has_sizes {
                 tracing::debug!("no sizes satisfy the constraints of {}", self.variant.units[New].name());
                 return None;
             }
+
             let known_callees = self.tested_callees.each_ref().map(FxHashSet::len);
             let old = self.execute(Old, None);
             old.violations.iter().for_each(|violation| self.inputs.avoid(violation));
@@ -326,14 +428,10 @@ impl<'p> Runner<'p> {
             }
             if let Some(Halt { kind: HaltKind::Excluded(index, trace), .. }) = old.halt {
                 self.failed_assumption = Some(index);
-                let inputs = deciding_inputs(&old, &self.inputs, trace);
-                match inputs.get(self.random() as usize % inputs.len().max(1)) {
-                    _ if !old.violations.is_empty() => {}
-                    Some(&input) => self.change(scenario, input),
-                    None => (scenario.reals, scenario.real_seed) = (Reals::Positive, self.random()),
-                }
+                self.vary_excluded_inputs(scenario, &old, trace);
                 continue;
             }
+
             self.has_passed_assumptions = true;
             let halt = old.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_)));
             if self.inputs.is_outdated() {
@@ -344,31 +442,40 @@ impl<'p> Runner<'p> {
                 repairs.push(repair);
                 continue;
             }
-            if halt.is_some() && self.work_around(Old, &old) {
+            let remedy = if halt.is_some() { self.work_around(Old, &old) } else { None };
+            if remedy.is_some() {
                 continue;
             }
+
             // If no sizes avoid a subscript out of bounds, the element is undefined, and the rest can be compared.
             let is_invalid = !old.violations.iter().all(|violation| violation.is_tolerable);
             if halt.is_some() || is_invalid {
-                halt.filter(|_| old.violations.is_empty()).into_iter().for_each(|halt| self.record_halt(Old, halt));
+                if let Some(halt) = halt
+                    && old.violations.is_empty()
+                {
+                    self.record_halt(Old, halt);
+                }
                 self.follow(Old, &old, scenario);
                 return None;
             }
-            let mut new = self.execute(New, Some(&old));
-            new.violations.retain(|violation| !violation.is_tolerable || old.violations.is_empty());
-            let invented =
-                Vec::from_iter(new.violations.iter().filter(|violation| self.inputs.is_invented_bound(violation)));
-            invented.iter().for_each(|violation| self.inputs.avoid(violation));
+
+            let new = self.execute_new_version(&old);
             let halt = new.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
             self.is_called_twice |= old.has_own_state || new.has_own_state;
             // The operands of a callee are watched only once a run has reached it.
             let has_new_goals = known_callees != self.tested_callees.each_ref().map(FxHashSet::len);
             let is_repeated =
                 self.inputs.is_outdated() || self.is_called_twice != scenario.is_called_twice || has_new_goals;
-            if is_repeated || halt.is_some() && self.work_around(New, &new) {
+            if is_repeated {
                 continue;
             }
-            if let Some(halt) = halt.filter(|_| new.violations.is_empty()) {
+            let remedy = if halt.is_some() { self.work_around(New, &new) } else { None };
+            if remedy.is_some() {
+                continue;
+            }
+            if let Some(halt) = halt
+                && new.violations.is_empty()
+            {
                 self.record_halt(New, halt);
                 return None;
             }
@@ -377,15 +484,50 @@ impl<'p> Runner<'p> {
         None
     }
 
+    /// Changes an input on which a failed assumption depends, or else takes new reals.
+    fn vary_excluded_inputs(&mut self, scenario: &mut Scenario, old: &Execution, assumption: Trace) {
+        let inputs = deciding_inputs(old, &self.inputs, assumption);
+        let choice = self.random() as usize % inputs.len().max(1);
+        if !old.violations.is_empty() {
+            return;
+        }
+        match inputs.get(choice) {
+            Some(&input) => self.change(scenario, input),
+            None => {
+                scenario.reals = Reals::Positive;
+                scenario.real_seed = self.random();
+            }
+        }
+    }
+
+    /// Runs the new version after a valid run of the old one. Later runs avoid its violations of invented bounds.
+    fn execute_new_version(&mut self, old: &Execution) -> Execution {
+        let mut new = self.execute(New, Some(old));
+        new.violations.retain(|violation| !violation.is_tolerable || old.violations.is_empty());
+        let invented =
+            Vec::from_iter(new.violations.iter().filter(|violation| self.inputs.is_invented_bound(violation)));
+        invented.iter().for_each(|violation| self.inputs.avoid(violation));
+        new
+    }
+
     /// Like [`Runner::valid_runs`], for a scenario that may be impossible. It is not an obstacle if its runs fail.
     pub(super) fn optional_runs(&mut self, scenario: &mut Scenario) -> Option<[Execution; 2]> {
-        let known = (self.obstacle.take(), self.rejection.take(), self.failures, std::mem::take(&mut self.coverage));
+        let obstacle = self.obstacle.take();
+        let rejection = self.rejection.take();
+        let failures = self.failures;
+        let coverage = std::mem::take(&mut self.coverage);
         let tested_callees = self.tested_callees.clone();
+
         self.is_optional = true;
         self.inputs.forget_scenario();
         let runs = self.valid_runs(scenario);
-        (self.obstacle, self.rejection, self.failures, self.coverage) = known;
-        (self.tested_callees, self.is_optional) = (tested_callees, false);
+
+        self.obstacle = obstacle;
+        self.rejection = rejection;
+        self.failures = failures;
+        self.coverage = coverage;
+        self.tested_callees = tested_callees;
+        self.is_optional = false;
         runs
     }
 
@@ -409,6 +551,7 @@ impl<'p> Runner<'p> {
         Some(run)
     }
 
+    /// Records a halt that has no remedy: as a rejection if other inputs may avoid it, and otherwise as an obstacle.
     fn record_halt(&mut self, side: Side, halt: &Halt) {
         let cause = match halt.kind {
             HaltKind::NotModelled(_) => Cause::NotModelled,
@@ -419,11 +562,9 @@ impl<'p> Runner<'p> {
         if self.shortage.is_some() {
             return;
         }
+
         // An iteration need not converge for strange inputs, and then the old version has no results to compare with.
-        let diverges = side == Old
-            && matches!(halt.kind, HaltKind::Budget(_))
-            && self.run_count > 0
-            && self.inputs.scenario().reals != Reals::Positive;
+        let diverges = side == Old && matches!(halt.kind, HaltKind::Budget(_)) && self.has_strange_reals();
         if diverges || matches!(halt.kind, HaltKind::Fault(_)) {
             self.rejection = Some(obstacle);
         } else {
@@ -447,6 +588,7 @@ impl<'p> Runner<'p> {
                 .collect(),
             false => Vec::from_iter(smaller.next().map(|_| "named sizes were reduced".to_owned())),
         };
+
         let line = |site: Site| self.line(New, site).unwrap_or(0);
         clauses.extend(run.shortened_loop.map(|site| {
             format!("the loop in line {} was stopped after {} iterations", line(site), shortcuts::MAX_ITERATIONS)
@@ -468,6 +610,7 @@ impl<'p> Runner<'p> {
         scenario
     }
 
+    /// Records how close a run came to each open goal.
     pub(super) fn follow(&mut self, side: Side, run: &Execution, scenario: &Scenario) {
         let scenario = self.with_switches_pinned(scenario, &[run]);
         let program = self.program(side);

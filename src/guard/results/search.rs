@@ -46,6 +46,8 @@ const RUNS_FOR_MOVED_CALLS: usize = 16;
 const MAX_PAIRED_LENGTH: i64 = 70;
 const MAX_BOUNDARIES: usize = 6;
 const MAX_FINDINGS: usize = 5;
+/// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
+const MAX_UNCONFIRMED: usize = 4;
 /// The numbers of runs with a credible difference, and with any difference, after which the search ends.
 const MAX_REFUTING_RUNS: usize = 6;
 const MAX_DIFFERING_RUNS: usize = 30;
@@ -77,6 +79,7 @@ const MODES: [(Reals, Comparisons); 12] = [
 /// The position in [`MODES`] of positive reals with forced comparisons.
 const FORCED_MODE: usize = 3;
 
+/// The runs of one procedure in one configuration, with the findings so far.
 pub(super) struct Search<'p> {
     pub(super) runner: Runner<'p>,
     /// The valid scenarios, each with the number of changed statements that it executed.
@@ -132,7 +135,7 @@ impl<'p> Search<'p> {
         let mut others = coverage[side].goals.iter().filter(|(_, goal)| !goal.is_in_step());
         let (&site, goal) = others.next()?;
         let is_alone =
-            others.next().is_none() && coverage[side.other()].goals.values().all(|own| own.counterpart.is_some());
+            others.next().is_none() && coverage[side.other()].goals.values().all(|other| other.counterpart.is_some());
         (is_alone && goal.has_deviated).then_some(site)
     }
 
@@ -144,6 +147,7 @@ impl<'p> Search<'p> {
         }
     }
 
+    /// Makes all runs of a changed procedure.
     pub(super) fn run(&mut self) {
         for index in 0..RANDOM_RUNS {
             let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
@@ -151,10 +155,15 @@ impl<'p> Search<'p> {
                 self.test(scenario);
             }
         }
+
         for index in 0..MAX_STEERED_RUNS {
-            let Some(scenario) = self.steered(index).filter(|_| !self.is_exhausted()) else { break };
+            let Some(scenario) = self.steered(index) else { break };
+            if self.is_exhausted() {
+                break;
+            }
             self.test(scenario);
         }
+
         let mut best = self.scenarios.clone();
         best.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
         for (rank, (_, scenario)) in best.iter().take(REPEATED_RUNS).enumerate() {
@@ -165,6 +174,7 @@ impl<'p> Search<'p> {
                 }
             }
         }
+
         self.test_boundaries();
         self.test_ties();
         if let Some((_, scenario)) = best.first() {
@@ -176,7 +186,13 @@ impl<'p> Search<'p> {
         }
         self.confirm_forced_runs();
         self.add_precondition();
-        if self.has_enough_evidence() && (self.runner.shortage.take().is_some() || self.is_confirmed()) {
+
+        if !self.has_enough_evidence() {
+            return;
+        }
+        // With enough evidence, the end of the budget is a shortcut and not an obstacle.
+        let shortage = self.runner.shortage.take();
+        if shortage.is_some() || self.is_confirmed() {
             self.shortcuts.push(format!("the search ended after {}", counted(self.runner.run_count, "long run")));
         }
     }
@@ -208,7 +224,11 @@ impl<'p> Search<'p> {
 
     /// Tests a scenario whose runs may be too long, which is then no obstacle.
     fn test_optional(&mut self, mut scenario: Scenario) {
-        if !self.is_settled() && !self.is_confirmed() && self.runner.optional_runs(&mut scenario).is_some() {
+        if self.is_settled() || self.is_confirmed() {
+            return;
+        }
+        let is_possible = self.runner.optional_runs(&mut scenario).is_some();
+        if is_possible {
             self.test(scenario);
         }
     }
@@ -225,8 +245,10 @@ impl<'p> Search<'p> {
             .filter(|goal| !goal.switches.is_empty());
         let conditions =
             goals.filter_map(|goal| Some((goal.first_success.clone()?, goal.switches.clone(), goal.boundary)));
-        let (mut conditions, mut seen) = (Vec::from_iter(conditions), FxHashSet::default());
+        let mut conditions = Vec::from_iter(conditions);
+        let mut seen = FxHashSet::default();
         conditions.retain(|(_, switches, boundary)| seen.insert((switches.clone(), *boundary)));
+
         for (success, switches, boundary) in conditions.into_iter().take(MAX_BOUNDARIES) {
             for offset in [-1, 0, 1, -1, 1] {
                 let mut scenario = self.in_mode(&success, 0);
@@ -262,6 +284,7 @@ impl<'p> Search<'p> {
     fn test_long_axes(&mut self, scenario: &Scenario) {
         let axes = self.runner.inputs.long_axes();
         let mut runs = Vec::from_iter(axes.iter().take(MAX_LONG_RUNS).map(|&axis| vec![axis]));
+        // An unrolled loop such as `do i = 1, n, 4` takes another path for each remainder of `n`.
         let strides = self.runner.coverage[Old].strides.union(&self.runner.coverage[New].strides);
         for length in BTreeSet::from_iter(strides.copied().flat_map(Inputs::lengths_around)) {
             runs.extend(axes.iter().take(MAX_LONG_RUNS).map(|&(axis, _)| vec![(axis, length)]));
@@ -269,11 +292,10 @@ impl<'p> Search<'p> {
         let pairs = [(0, 1), (0, 2), (1, 2)]
             .into_iter()
             .filter_map(|(first, second)| Some(vec![*axes.get(first)?, *axes.get(second)?]));
-        runs.extend(
-            pairs.filter(|pair| {
-                self.runner.inputs.has_tiles() && pair[0].1 <= MAX_PAIRED_LENGTH && !self.is_exhausted()
-            }),
-        );
+        if self.runner.inputs.has_tiles() && !self.is_exhausted() {
+            runs.extend(pairs.filter(|pair| pair[0].1 <= MAX_PAIRED_LENGTH));
+        }
+
         self.runner.coverage.iter_mut().flat_map(|coverage| coverage.goals.values_mut()).for_each(Goal::retry_bounds);
         for long_axes in runs {
             let mut scenario = self.in_mode(scenario, 0);
@@ -288,6 +310,7 @@ impl<'p> Search<'p> {
         let count = if goals.any(|goal| goal.is_moved) { RUNS_FOR_MOVED_CALLS } else { 1 };
         let changed_by_calls =
             std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
+
         for stress in self.runner.inputs.stresses(MAX_EMPTY_RUNS).into_iter().chain(changed_by_calls) {
             if self.is_settled() || self.is_confirmed() {
                 return;
@@ -332,6 +355,7 @@ impl<'p> Search<'p> {
             && !self.runner.coverage[New].goals.is_empty()
     }
 
+    /// Returns whether the search has gone on for long enough since it had enough evidence.
     fn is_confirmed(&self) -> bool {
         self.steps_at_evidence.is_some_and(|steps| limits::exceeds!(self.runner.steps - steps, MAX_CONFIRMING_STEPS))
     }
@@ -343,9 +367,10 @@ impl<'p> Search<'p> {
 
     /// Returns whether a credible run has differed by more than rounding.
     pub(super) fn has_difference(&self) -> bool {
-        self.findings.iter().any(|(_, own)| own.rule != &rules::ROUNDING_DIFFERS)
+        self.findings.iter().any(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS)
     }
 
+    /// Returns whether only the indispensable runs should still be made.
     fn is_exhausted(&self) -> bool {
         let differences = self.findings.iter().filter(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
         self.runner.is_spent() || self.runner.has_given_up() || differences.count() >= MAX_FINDINGS || self.is_refuted()
@@ -360,51 +385,73 @@ impl<'p> Search<'p> {
 
     /// Returns a scenario with the same sizes and switches, and new reals.
     fn in_mode(&mut self, scenario: &Scenario, mode: usize) -> Scenario {
-        let ((reals, comparisons), real_seed) = (MODES[mode % MODES.len()], self.runner.random());
+        let (reals, comparisons) = MODES[mode % MODES.len()];
+        let real_seed = self.runner.random();
         Scenario {
             real_seed,
             reals,
             comparisons,
-            is_first_call: real_seed % 2 == 0,
+            is_first_call: real_seed.is_multiple_of(2),
             reverses_concurrent_loops: (mode + 1).is_multiple_of(MODES.len()),
             ..scenario.clone()
         }
     }
 
+    /// Returns the open goal that has had the fewest attempts, unless all have had their share.
+    fn least_tried_goal(&self) -> Option<(Side, Site)> {
+        let mut open = Vec::new();
+        for (side, coverage) in Side::enumerate(&self.runner.coverage) {
+            for (site, _) in coverage.gaps(self.runner.program(side)) {
+                let goal = &coverage.goals[&site];
+                // No input changes a fixed decision directly, so it gets fewer attempts.
+                let is_fixed = goal.lead.as_ref().is_some_and(|lead| lead.is_fixed);
+                let max_attempts = if is_fixed { MAX_ATTEMPTS / 3 } else { MAX_ATTEMPTS };
+                if goal.attempts < max_attempts {
+                    open.push((goal.attempts, (side, site)));
+                }
+            }
+        }
+        open.into_iter().min_by_key(|&(attempts, _)| attempts).map(|(_, goal)| goal)
+    }
+
     /// Returns the steered scenario with this index, for the open goal that has had the fewest attempts.
     fn steered(&mut self, index: usize) -> Option<Scenario> {
-        let open = [Old, New].into_iter().flat_map(|side| {
-            self.runner.coverage[side].gaps(self.runner.program(side)).into_iter().map(move |(site, _)| (side, site))
-        });
-        let has_attempts = |(side, site): &(Side, Site)| {
-            let goal = &self.runner.coverage[*side].goals[site];
-            goal.attempts
-                < if goal.lead.as_ref().is_some_and(|lead| lead.is_fixed) { MAX_ATTEMPTS / 3 } else { MAX_ATTEMPTS }
-        };
-        let (side, site) =
-            open.filter(has_attempts).min_by_key(|(side, site)| self.runner.coverage[*side].goals[site].attempts)?;
-        let (random, goal) = (self.runner.random(), &self.runner.coverage[side].goals[&site]);
+        let (side, site) = self.least_tried_goal()?;
+        let random = self.runner.random();
+        let goal = &self.runner.coverage[side].goals[&site];
 
-        let (lead, attempts) = (goal.lead.clone(), goal.attempts);
+        let lead = goal.lead.clone();
+        let attempts = goal.attempts;
+
         // Positive reals are the least likely to make the old version fail.
-        let promising = goal.promising_mode.and_then(|mode| MODES.iter().position(|&own| own == mode));
+        let promising = goal.promising_mode.and_then(|mode| MODES.iter().position(|&candidate| candidate == mode));
         let mode = [promising.unwrap_or(0), FORCED_MODE, index / 3][index % 3];
+
         // The goals with the same obstacle share their attempts.
-        let goals = self.runner.coverage[side].goals.values_mut();
-        goals
-            .filter(|goal| goal.lead.as_ref().map(|own| own.obstacle) == lead.as_ref().map(|own| own.obstacle))
-            .for_each(|goal| goal.attempts += 1);
+        let obstacle = lead.as_ref().map(|lead| lead.obstacle);
+        for goal in self.runner.coverage[side].goals.values_mut() {
+            if goal.lead.as_ref().map(|lead| lead.obstacle) == obstacle {
+                goal.attempts += 1;
+            }
+        }
+
+        // Every third attempt repairs the inputs test by test, every fourth starts afresh, and the others change one
+        // input of the run that came closest.
         if attempts % 3 == 2 {
             let start = lead.map_or_else(|| Scenario { seed: random, ..Scenario::default() }, |lead| lead.scenario);
             let mut scenario = self.in_mode(&start, 0);
             self.runner.pursue(side, site, &mut scenario);
             return Some(scenario);
         }
-        let Some(mut lead) = lead.filter(|_| attempts % 4 != 3) else {
-            return Some(self.in_mode(&Scenario { seed: random, ..Scenario::default() }, mode));
+        let mut lead = match lead {
+            Some(lead) if attempts % 4 != 3 => lead,
+            _ => return Some(self.in_mode(&Scenario { seed: random, ..Scenario::default() }, mode)),
         };
         let choice = if attempts == 0 { 0 } else { random as usize };
-        if let Some((input, value)) = lead.boundary.filter(|_| attempts < 5) {
+        if let Some((input, value)) = lead.boundary
+            && attempts < 5
+        {
+            // For `if (k > 3)`, the attempts 0, 1 and 4 try 3, 4 and 2. The attempts between them have returned above.
             lead.scenario.pinned.insert(input, value.saturating_add([0, 1, 0, 0, -1][attempts as usize]));
         } else if let Some(&input) = lead.inputs.get(choice % lead.inputs.len().max(1)) {
             self.runner.change(&mut lead.scenario, input);
@@ -412,54 +459,88 @@ impl<'p> Search<'p> {
         Some(self.in_mode(&lead.scenario, mode))
     }
 
+    /// Runs both versions in a scenario, and records their differences and the evidence for the goals.
     fn test(&mut self, mut scenario: Scenario) {
         if self.runner.has_given_up() || self.is_refuted() || self.is_confirmed() {
             return;
         }
         self.runner.inputs.forget_scenario();
-        let Some(runs) = self.runner.valid_runs(&mut scenario).filter(|runs| self.is_comparable(runs)) else { return };
+        let Some(runs) = self.runner.valid_runs(&mut scenario) else { return };
+        if runs[New].violations.first().is_some_and(|violation| self.runner.inputs.is_between_sizes(violation)) {
+            self.assume_precondition(&runs);
+            return;
+        }
+        if self.may_fail_by_invented_zero(&runs) {
+            return;
+        }
+
         self.runner.run_count += 1;
         let comparison = compare_runs(runs.each_ref());
         let differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
         self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[New]).is_some());
         let reports = explain(&self.runner, &runs, &differences);
+
         let pinned = self.runner.with_switches_pinned(&scenario, &runs.each_ref());
         let inputs = &self.runner.inputs;
         self.constants.extend(
-            runs[New].constants.iter().filter(|own| inputs.is_size(own.1)).map(|(name, id)| (*id, Rc::clone(name))),
+            runs[New].constants.iter().filter(|(_, id)| inputs.is_size(*id)).map(|(name, id)| (*id, Rc::clone(name))),
         );
         if self.shortcuts.is_empty() {
             self.shortcuts = self.runner.shortcuts_in(&runs[New], false);
         }
         self.count(&runs, &comparison, &scenario, &pinned);
-        let hazard = runs[New].hazard.as_ref().filter(|_| runs[Old].hazard.is_none());
-        let mut obstacles =
-            Vec::from_iter(hazard.map(|Hazard { site, message }| Obstacle::new(Cause::Hazard, message).at(New, *site)));
-        let (doubt, guessed_array) = (comparison.doubt, self.guessed_array(&runs));
+
+        let hazard = match (&runs[Old].hazard, &runs[New].hazard) {
+            (None, Some(Hazard { site, message })) => Some(Obstacle::new(Cause::Hazard, message).at(New, *site)),
+            _ => None,
+        };
+        let doubt = comparison.doubt;
+        let guessed_array = self.guessed_array(&runs);
+        // Weighing the reports may need further runs, and so the memory of these.
         drop(runs);
+        let objection = self.add_reports(reports, &pinned, guessed_array.as_deref());
+        if self.runner.obstacle.is_none() {
+            self.runner.obstacle = hazard.or(objection).or(doubt);
+        }
+
+        if self.has_enough_evidence() {
+            self.steps_at_evidence.get_or_insert(self.runner.steps);
+        } else {
+            self.steps_at_evidence = None;
+        }
+    }
+
+    /// Keeps the findings of the credible reports of a scenario. Returns the first objection to any other.
+    fn add_reports(
+        &mut self,
+        reports: Vec<Report>,
+        pinned: &Scenario,
+        guessed_array: Option<&str>,
+    ) -> Option<Obstacle> {
+        let mut first_objection = None;
         let mut size_objection = None;
         for Report { evidence, finding, objection, edit, is_forced } in reports {
             let is_known = self.findings.iter().any(|(known, other)| *known >= evidence && is_alike(&finding, other));
             let objection = match objection {
                 None if is_forced => {
-                    let is_new =
-                        |edit: &Site| self.unconfirmed.iter().all(|own| own.0 != *edit) || self.unconfirmed.len() < 4;
-                    self.unconfirmed
-                        .extend(edit.as_ref().map(|edit| edit.site).filter(is_new).map(|edit| (edit, pinned.clone())));
+                    if let Some(edit) = &edit {
+                        self.await_confirmation(edit.site, pinned);
+                    }
                     Some(Obstacle::new(
                         Cause::ForcedComparison,
                         "the versions differ only when comparisons of reals are forced, which no inputs confirmed",
                     ))
                 }
-                None if !is_known && finding.rule != &rules::ROUNDING_DIFFERS => size_objection
-                    .get_or_insert_with(|| self.objection_to_sizes(&pinned, guessed_array.as_deref()))
-                    .clone(),
+                None if !is_known && finding.rule != &rules::ROUNDING_DIFFERS => {
+                    size_objection.get_or_insert_with(|| self.objection_to_sizes(pinned, guessed_array)).clone()
+                }
                 objection => objection,
             };
             if let Some(objection) = objection {
-                obstacles.push(objection.against(finding, edit));
+                first_objection.get_or_insert(objection.against(finding, edit));
                 continue;
             }
+
             self.refuting_runs +=
                 usize::from(evidence >= Evidence::Unlocated && finding.rule != &rules::ROUNDING_DIFFERS);
             if !is_known {
@@ -468,20 +549,24 @@ impl<'p> Search<'p> {
                 self.quotations.extend(edit.and_then(|edit| edit.quotation));
             }
         }
-        self.runner.obstacle = self.runner.obstacle.take().or(obstacles.into_iter().chain(doubt).next());
-        self.steps_at_evidence =
-            self.has_enough_evidence().then(|| self.steps_at_evidence.unwrap_or(self.runner.steps));
+        first_objection
+    }
+
+    /// Keeps a forced scenario, so that ordinary inputs for its difference are looked for later.
+    fn await_confirmation(&mut self, edit: Site, scenario: &Scenario) {
+        if self.unconfirmed.len() < MAX_UNCONFIRMED || self.unconfirmed.iter().all(|&(known, _)| known != edit) {
+            self.unconfirmed.push((edit, scenario.clone()));
+        }
     }
 
     /// Returns an array whose bounds some runs have guessed, preferring one that a changed statement names.
     fn guessed_array(&self, runs: &[Execution; 2]) -> Option<String> {
+        if self.differing_runs == 0 {
+            return None;
+        }
         let words = LazyCell::new(|| self.runner.variant.changed_words());
-        let names = runs
-            .iter()
-            .flat_map(|run| &run.guessed_bounds)
-            .map(|(name, _)| &**name)
-            .filter(|_| self.differing_runs > 0);
-        names.min_by_key(|name| !words.iter().any(|own| own.contains(last_name(name)))).map(str::to_owned)
+        let names = runs.iter().flat_map(|run| &run.guessed_bounds).map(|(name, _)| &**name);
+        names.min_by_key(|name| !words.iter().any(|words| words.contains(last_name(name)))).map(str::to_owned)
     }
 
     /// Objects to the differences in a scenario if they vanish with other sizes that the program may have.
@@ -492,47 +577,51 @@ impl<'p> Search<'p> {
         tight.pinned.retain(|&input, value| *value > 2 || !self.runner.inputs.is_size(input));
         let words = &self.runner.environments[New].one_sided_words;
         let are_named = Vec::from_iter(self.constants.values().map(|name| words.contains(&**name)));
-        let mut agrees = |mut scenario: Scenario| {
-            let runs = self.runner.optional_runs(&mut scenario)?;
-            Some(fault(&runs[New]).is_none() && !compare_runs(runs.each_ref()).has_exact_difference())
-        };
-        if let Some(array) = guessed_array.filter(|_| agrees(tight) == Some(true)) {
-            return Some(guessed_bounds(array));
+
+        if let Some(array) = guessed_array {
+            let agrees = self.try_agreement(tight);
+            if agrees == Some(true) {
+                return Some(guessed_bounds(array));
+            }
         }
-        let is_same_mode = |own: Scenario| Scenario { reals: scenario.reals, ..own };
-        // If the true size is too large to run, the edit may still rely on the value of a constant that it names.
-        true_sizes
-            .into_iter()
-            .map(is_same_mode)
-            .zip(are_named)
-            .any(|(own, is_named)| agrees(own).unwrap_or(is_named))
-            .then(|| {
-                Obstacle::new(
-                    Cause::Shortcut,
-                    "the versions differ with reduced sizes, which no run with the true sizes confirmed",
-                )
-            })
+
+        for (with_true_size, is_named) in true_sizes.into_iter().zip(are_named) {
+            let agrees = self.try_agreement(Scenario { reals: scenario.reals, ..with_true_size });
+            // If the true size is too large to run, the edit may still rely on the value of a constant that it names.
+            if agrees.unwrap_or(is_named) {
+                let reason = "the versions differ with reduced sizes, which no run with the true sizes confirmed";
+                return Some(Obstacle::new(Cause::Shortcut, reason));
+            }
+        }
+        None
     }
 
-    /// Returns whether a fault of the new version, if it has one, can be blamed on the change.
-    fn is_comparable(&mut self, runs: &[Execution; 2]) -> bool {
-        let violations = &runs[New].violations;
-        if violations.first().is_some_and(|violation| self.runner.inputs.is_between_sizes(violation)) {
-            // The program may always satisfy this relation. The other runs show whether that is all that changed.
-            if self.precondition.is_none() && !runs[New].is_forced {
-                self.precondition = explain(&self.runner, runs, fault(&runs[New]).as_slice()).pop();
-            }
-            for violation in violations {
-                if self.runner.inputs.is_between_sizes(violation) {
-                    self.runner.inputs.avoid(violation);
-                }
-            }
-            return false;
+    /// Runs a scenario, and returns whether the versions agree up to rounding. Returns `None` if it has no valid run.
+    fn try_agreement(&mut self, mut scenario: Scenario) -> Option<bool> {
+        let runs = self.runner.optional_runs(&mut scenario)?;
+        Some(fault(&runs[New]).is_none() && !compare_runs(runs.each_ref()).has_exact_difference())
+    }
+
+    /// Records a fault of the new version that a relation between two sizes avoids, and lets later runs satisfy it.
+    /// For example, `a(1:m)` needs `m <= n` if the declaration is `a(n)`.
+    fn assume_precondition(&mut self, runs: &[Execution; 2]) {
+        // The program may always satisfy this relation. The other runs show whether that is all that changed.
+        if self.precondition.is_none() && !runs[New].is_forced {
+            self.precondition = explain(&self.runner, runs, fault(&runs[New]).as_slice()).pop();
         }
+        for violation in &runs[New].violations {
+            if self.runner.inputs.is_between_sizes(violation) {
+                self.runner.inputs.avoid(violation);
+            }
+        }
+    }
+
+    /// Returns whether a fault of the new version may come from the inputs, and not from the change.
+    fn may_fail_by_invented_zero(&self, runs: &[Execution; 2]) -> bool {
         // A division by an invented zero spoils a value in both versions, but only a branch on it halts the run.
         let has_zeros = !matches!(self.runner.inputs.scenario().reals, Reals::Positive | Reals::Signed);
         let has_halted = matches!(runs[New].halt, Some(Halt { kind: HaltKind::Fault(_), .. }));
-        !(has_zeros && has_halted && runs[Old].outputs.iter().any(|output| !output.value.data.is_usable()))
+        has_zeros && has_halted && runs[Old].outputs.iter().any(|output| !output.value.data.is_usable())
     }
 
     /// Adds the evidence of a scenario to the goals. `pinned` is the scenario with its switches fixed.
@@ -540,24 +629,29 @@ impl<'p> Search<'p> {
         let agrees = !comparison.has_exact_difference() && fault(&runs[New]).is_none();
         let may_repeat = !self.is_settled() && self.runner.run_count > RUNS_WITHOUT_SLIPS;
         let influences = [Old, New].map(|side| Influences::new(&runs[side], &comparison.roots[side]));
-        let is_own = |side: Side| !runs[side].comparisons.is_subset(&runs[side.other()].comparisons);
+
+        let has_extra_comparison = |side: Side| !runs[side].comparisons.is_subset(&runs[side.other()].comparisons);
         // Rewritten checks may end both runs before they have made the same comparisons.
         let ends_at_new_check = |side: Side| {
             let goal =
                 self.runner.early_exit(side, &runs[side]).and_then(|test| self.runner.coverage[side].goals.get(&test));
             goal.is_some_and(|goal| goal.counterpart.is_none())
         };
-        let has_other_comparisons = is_own(Old) && is_own(New) && !(ends_at_new_check(Old) && ends_at_new_check(New));
+        let has_other_comparisons = has_extra_comparison(Old)
+            && has_extra_comparison(New)
+            && !(ends_at_new_check(Old) && ends_at_new_check(New));
+
         let mut executed_count = 0;
         for (side, influences) in Side::enumerate(&influences) {
             let runner = &mut self.runner;
-            runner.coverage[side].observe(&runs[side], &runner.inputs, pinned, influences);
+            runner.coverage[side].observe(&runs[side], &runner.inputs, pinned, &influences.statements);
             let mut goals = std::mem::take(&mut runner.coverage[side].goals);
             let mut test = SlipTest { runner, runs: runs.each_ref(), side, influences, may_repeat };
             for (&site, goal) in &mut goals {
                 goal.has_other_comparisons |= has_other_comparisons;
                 let has_run = runs[side].executed.contains_key(&site);
-                if goal.compare_digests([&runs[side], &runs[side.other()]], site) && agrees && has_run {
+                let is_evidence = goal.compare_digests([&runs[side], &runs[side.other()]], site);
+                if is_evidence && agrees && has_run {
                     test.test(site, goal);
                 }
                 executed_count += usize::from(has_run);
@@ -565,6 +659,7 @@ impl<'p> Search<'p> {
             self.runner.coverage[side].goals = goals;
             self.runner.follow(side, &runs[side], scenario);
         }
+
         // This may change the inputs of the scenario, so it must follow the runs with slips.
         self.runner.inputs.observe_limits(&runs[Old], &influences[Old].sensitive);
         self.scenarios.push((executed_count, pinned.clone()));

@@ -37,7 +37,7 @@ pub(super) struct Shortcuts {
 
 impl Shortcuts {
     pub(super) fn may_shrink(&self, value: i64) -> bool {
-        let is_far = |kept: &Vec<i64>| kept.iter().all(|own| own.abs_diff(value) > MAX_OFFSET);
+        let is_far = |kept: &Vec<i64>| kept.iter().all(|kept_value| kept_value.abs_diff(value) > MAX_OFFSET);
         value > MAX_SMALL_CONSTANT && self.kept_values.as_ref().is_some_and(is_far)
     }
 
@@ -52,11 +52,13 @@ pub(super) fn shrink_constants(variant: &Variant<'_>, versions: &mut [OtherVersi
     if versions[Old].shortcuts.kept_values.is_some() || has_other_integer_kinds(variant) {
         return false;
     }
-    let [old, new] = [Old, New].map(|side| large_numbers(variant.units[side].file, variant.own_changes(side)));
+    let [old, new] = [Old, New].map(|side| large_numbers(variant.units[side].file, variant.changed_ids(side)));
+    // An edit from `min(nx, 100)` to `min(nx, 200)` would not show with a small `nx`.
     let has_limit = || variant.changed_words().iter().flatten().any(|word| LIMITS.contains(&word.as_str()));
     if old != new && has_limit() {
         return false;
     }
+
     // If each version has numbers of its own, one may stand for the other.
     let is_exchange = !old.is_subset(&new) && !new.is_subset(&old);
     let kept = Vec::from_iter(old.symmetric_difference(&new).map(|(_, value)| *value).filter(|_| is_exchange));
@@ -67,22 +69,25 @@ pub(super) fn shrink_constants(variant: &Variant<'_>, versions: &mut [OtherVersi
 /// Returns whether an integer in a changed statement has another kind than before. It may overflow only in a full run.
 fn has_other_integer_kinds(variant: &Variant<'_>) -> bool {
     let kinds = |side: Side| {
-        let (file, mut kinds) = (variant.units[side].file, FxHashMap::default());
-        for id in variant.own_changes(side) {
+        let file = variant.units[side].file;
+        let mut kinds = FxHashMap::default();
+        for id in variant.changed_ids(side) {
             walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
-                let type_ =
-                    file.names.symbol_at(id, reference.parts[0].name.name).and_then(|own| file.names.symbol(own).type_);
+                let type_ = file
+                    .names
+                    .symbol_at(id, reference.parts[0].name.name)
+                    .and_then(|symbol| file.names.symbol(symbol).type_);
                 kinds.extend(
                     type_
-                        .filter(|own| own.is_integer())
-                        .map(|own| (file.text(reference.parts[0].name.name), own.bytes())),
+                        .filter(|type_| type_.is_integer())
+                        .map(|type_| (file.text(reference.parts[0].name.name), type_.bytes())),
                 );
             });
         }
         kinds
     };
     let new_kinds = kinds(New);
-    kinds(Old).iter().any(|(name, bytes)| new_kinds.get(name).is_some_and(|own| own != bytes))
+    kinds(Old).iter().any(|(name, bytes)| new_kinds.get(name).is_some_and(|new_bytes| new_bytes != bytes))
 }
 
 /// Returns the large integer literals and named constants in some statements, each with its text.
@@ -94,7 +99,7 @@ fn large_numbers(file: &File, statements: impl Iterator<Item = StatementId>) -> 
         walk_expressions(&file.tree.names, &file.tree.statements[statement].kind, &mut |expression| {
             let value = match &expression.kind {
                 ExpressionKind::Literal(literal) => {
-                    file.text(literal.text).split(['.', '_']).next().and_then(|own| own.parse().ok())
+                    file.text(literal.text).split(['.', '_']).next().and_then(|digits| digits.parse().ok())
                 }
                 ExpressionKind::Reference(_) => context.integer_constant(expression),
                 _ => None,
@@ -110,22 +115,22 @@ fn large_numbers(file: &File, statements: impl Iterator<Item = StatementId>) -> 
 pub(super) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], run: &Execution) -> bool {
     let is_long = |&(&header, &count): &(&Site, &u32)| {
         let body = run.executed.get(&Site { statement: header.statement + 1, ..header });
-        body.is_some_and(|&own| own > count.saturating_mul(MAX_ITERATIONS))
+        body.is_some_and(|&iterations| iterations > count.saturating_mul(MAX_ITERATIONS))
             && !versions[Old].shortcuts.shortened.contains(&header)
     };
     let mut headers = Vec::from_iter(run.executed.iter().filter(is_long).map(|(&header, &count)| (count, header)));
     headers.sort_unstable();
+
     let is_time_loop = |pair: &[(ProgramUnit<'_>, StatementId); 2]| {
         [Old, New].into_iter().all(|side| is_time_loop(variant, side, pair[side]))
     };
-    let Some(pair) = headers
-        .into_iter()
-        .filter_map(|(_, header)| twins(variant, header))
-        .find(is_time_loop)
-        .filter(|_| !has_other_integer_kinds(variant))
-    else {
+    let Some(pair) = headers.into_iter().filter_map(|(_, header)| twins(variant, header)).find(is_time_loop) else {
         return false;
     };
+    if has_other_integer_kinds(variant) {
+        return false;
+    }
+
     for (version, (unit, header)) in versions.iter_mut().zip(pair) {
         version.shortcuts.shortened.insert(unit.file.site(header));
     }
@@ -141,26 +146,32 @@ fn twins<'v>(variant: &'v Variant<'_>, site: Site) -> Option<[(ProgramUnit<'v>, 
 /// decides.
 #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement neither opens a loop nor assigns its bounds")]
 fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<'_>, StatementId)) -> bool {
-    let (file, tree, extent) = (unit.file, &unit.file.tree, unit.file.extent(header));
+    let file = unit.file;
+    let tree = &unit.file.tree;
+    let extent = unit.file.extent(header);
     let counter = match &tree.statements[header].kind {
         StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => Some(variable.parts[0].name.name),
         StatementKind::Do { control: DoControl::While(_) | DoControl::Forever, .. } => None,
         _ => return false,
     };
-    let (mut controls, mut has_subscript) = (vec![header], false);
+
+    // If the counter is a subscript, as in `a(i) = 0`, stopping early would leave elements untested.
+    let mut controls = vec![header];
+    let mut has_subscript = false;
     for &id in unit.statements().iter().filter(|&id| extent.contains(id)) {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-            let symbol = file.names.symbol_at(id, reference.parts[0].name.name).map(|own| file.names.symbol(own));
-            let is_array = reference.parts.len() > 1 || symbol.is_some_and(|own| own.shape.is_some());
+            let symbol = file.names.symbol_at(id, reference.parts[0].name.name).map(|symbol| file.names.symbol(symbol));
+            let is_array = reference.parts.len() > 1 || symbol.is_some_and(|symbol| symbol.shape.is_some());
             visit::walk_indices(reference, &mut |index| {
                 has_subscript |= is_array && counter.is_some() && forms::as_name(index) == counter
             });
         });
         if is_jump(file, id) {
-            let conditions = tree.constructs_around(id).take_while(|own| own.kind != ConstructKind::Do);
-            controls.extend(conditions.flat_map(|own| &own.headers).chain([&id]));
+            let conditions = tree.constructs_around(id).take_while(|construct| construct.kind != ConstructKind::Do);
+            controls.extend(conditions.flat_map(|construct| &construct.headers).chain([&id]));
         }
     }
+
     let control_words = statement_words(file, controls.iter().copied());
     let decides = |id: StatementId| match tree.statements[id].kind.executed_statement() {
         StatementKind::Assignment { target, .. } => control_words.contains(file.text(target.parts[0].name.name)),
@@ -177,14 +188,17 @@ fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<
 pub(super) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], site: Site) -> bool {
     let Some(unit) = variant.unit_at(Old, site) else { return false };
     let constructs = || unit.file.tree.constructs_around(site.statement);
-    let own = constructs()
+    let first = constructs()
         .next()
-        .filter(|own| own.headers.contains(&site.statement))
-        .map_or(site.statement, |own| own.headers[0]);
-    let loops = constructs().filter(|own| own.kind == ConstructKind::Do).map(|own| own.headers[0]);
+        .filter(|construct| construct.headers.contains(&site.statement))
+        .map_or(site.statement, |construct| construct.headers[0]);
+    let loops =
+        constructs().filter(|construct| construct.kind == ConstructKind::Do).map(|construct| construct.headers[0]);
     let outermost =
-        [own].into_iter().chain(loops).take_while(|&id| versions[Old].may_skip(unit, unit.file.extent(id))).last();
-    outermost.and_then(|id| twins(variant, unit.file.site(id))).is_some_and(|pair| {
-        [Old, New].map(|side| versions[side].shortcuts.skipped.insert(pair[side].0.file.site(pair[side].1)))[Old]
-    })
+        [first].into_iter().chain(loops).take_while(|&id| versions[Old].may_skip(unit, unit.file.extent(id))).last();
+    let Some(pair) = outermost.and_then(|id| twins(variant, unit.file.site(id))) else { return false };
+
+    let [old, new] = pair.map(|(unit, id)| unit.file.site(id));
+    versions[New].shortcuts.skipped.insert(new);
+    versions[Old].shortcuts.skipped.insert(old)
 }

@@ -49,25 +49,17 @@ impl<'p> Signature<'p> {
         let dummies = [Old, New].map(|side| pair.programs[side].signature(units[side]).dummies());
         let fates = dummies.each_ref().map(|dummies| vec![Fate::Unmatched; dummies.len()]);
         let mut signature = Signature { pair, units, dummies, fates };
-        let [old_names, new_names] = [Old, New]
-            .map(|side| Vec::from_iter(signature.dummies[side].iter().map(|&own| signature.identity(side, own))));
-        for (old, name) in old_names.iter().enumerate() {
-            let is_renamed = || {
-                old_names.len() == new_names.len() && !new_names.contains(name) && !old_names.contains(&new_names[old])
-            };
-            let has_pair = |side: Side| {
-                signature.dummies[side][old].is_some_and(|own| signature.variable_pair(side, own).is_some())
-            };
-            let namesake = new_names
-                .get(old)
-                .filter(|own| *own == name)
-                .map(|_| old)
-                .or_else(|| new_names.iter().position(|own| own == name));
-            let new = namesake.or_else(|| (is_renamed() && !has_pair(Old) && !has_pair(New)).then_some(old));
-            if let Some(new) = new.filter(|&new| signature.are_alike([old, new])) {
+
+        let names = [Old, New]
+            .map(|side| Vec::from_iter(signature.dummies[side].iter().map(|&dummy| signature.identity(side, dummy))));
+        for old in 0..names[Old].len() {
+            if let Some(new) = signature.new_position(&names, old)
+                && signature.are_alike([old, new])
+            {
                 (signature.fates[Old][old], signature.fates[New][new]) = (Fate::Paired(new), Fate::Paired(old));
             }
         }
+
         for side in [Old, New] {
             for position in 0..signature.fates[side].len() {
                 if let (Fate::Unmatched, Some(dummy)) =
@@ -78,6 +70,24 @@ impl<'p> Signature<'p> {
             }
         }
         signature
+    }
+
+    /// Returns the new position of an old dummy argument, given the [identities](Signature::identity) of all.
+    fn new_position(&self, [old_names, new_names]: &[Vec<&str>; 2], old: usize) -> Option<usize> {
+        // The same position comes first, because all alternate returns have the name `*`.
+        let name = old_names[old];
+        if new_names.get(old) == Some(&name) {
+            return Some(old);
+        }
+        if let Some(new) = new_names.iter().position(|&new_name| new_name == name) {
+            return Some(new);
+        }
+
+        // From `f(a, n)` to `f(a, m)`, `n` is taken to be renamed, unless one of the two has another partner.
+        let is_renamed = old_names.len() == new_names.len() && !old_names.contains(&new_names[old]);
+        let has_pair =
+            |side: Side| self.dummies[side][old].is_some_and(|dummy| self.variable_pair(side, dummy).is_some());
+        (is_renamed && !has_pair(Old) && !has_pair(New)).then_some(old)
     }
 
     fn variable_pair(&self, side: Side, dummy: Entity<'_>) -> Option<&'p VariablePair> {
@@ -92,22 +102,24 @@ impl<'p> Signature<'p> {
     /// Returns whether two dummy arguments have the same type, and the same rank or a known change of it.
     fn are_alike(&self, positions: [usize; 2]) -> bool {
         let [old, new] = [Old, New].map(|side| self.dummies[side][positions[side]]);
-        let has_layout = new.is_some_and(|own| self.pair.surroundings.layouts.of(New, own).is_some());
+        let has_layout = new.is_some_and(|dummy| self.pair.surroundings.layouts.of(New, dummy).is_some());
         old.map(type_name) == new.map(type_name) && (old.map(rank) == new.map(rank) || has_layout)
     }
 
     /// Decides on a dummy argument that has no partner.
     fn fate(&self, side: Side, dummy: Entity<'p>) -> Fate<'p> {
-        let (correspondence, unit) = (&self.pair.surroundings.correspondence, self.units[side]);
+        let correspondence = &self.pair.surroundings.correspondence;
+        let unit = self.units[side];
         let prefix = format!("{}%", dummy.qualified_name());
         let is_other_variable =
             |pair: &&VariablePair| pair.scope.is_some() || pair.places[side.other()].steps.len() > 1;
         let is_size = || {
             let mut extents =
                 (0..self.dummies[side.other()].len()).flat_map(|array| self.symbolic_extents(side.other(), array));
-            extents.any(|extent| extent.is_some_and(|own| own.atoms().any(|name| name == dummy.name())))
+            extents.any(|extent| extent.is_some_and(|sum| sum.atoms().any(|name| name == dummy.name())))
         };
         let is_new = || self.dummies[Old].iter().flatten().all(|old| old.name() != dummy.name());
+
         match self.variable_pair(side, dummy).filter(is_other_variable) {
             Some(pair) => Fate::Replaced(pair),
             None if correspondence.pairs_in(side, &unit.path()).any(|(path, _)| path.starts_with(&prefix)) => {
@@ -120,7 +132,8 @@ impl<'p> Signature<'p> {
         }
     }
 
-    /// Returns the extents of an assumed shape of `side`, in terms of the other version's integer arguments.
+    /// Returns the extents of an assumed shape of `side`, in terms of the other version's integer arguments. If `f(a, n)`
+    /// with `a(n)` has become `f(a)` with `a(:)`, the extent is `n`.
     fn symbolic_extents(&self, side: Side, position: usize) -> Vec<Option<TextualSum>> {
         let (Some(array), Fate::Paired(other)) = (self.dummies[side][position], self.fates[side][position]) else {
             return Vec::new();
@@ -128,34 +141,40 @@ impl<'p> Signature<'p> {
         let (Some(shape), Some(other)) = (array.declaration().shape, self.dummies[side.other()][other]) else {
             return Vec::new();
         };
-        let is_argument = |name: &String| self.position(side.other(), name).is_some();
-        let extent = |(dimension, own): (usize, &DimensionSpec)| {
-            let declared = other.declaration().shape.and_then(|shape| shape.dimensions.get(dimension));
-            let bounds = declared
-                .map(|own| SymbolicSubscript::from_dimension(own, &|bound| sum_of(bound, &other.file.tree.names)));
-            let declared = bounds.and_then(|own| Some(shifted(&dimensions::extent(&own)?, 1)));
-            let mut sizes = self.pair.surroundings.correspondence.sizes.iter().filter(|own| {
-                (own.side, own.dimension) == (side.other(), dimension) && own.array == array.qualified_name()
-            });
-            let stated = || {
-                Some(TextualSum::atom(unqualified_name(&sizes.next()?.dummy).to_owned()))
-                    .filter(|_| sizes.next().is_none())
-            };
-            let extent = declared.or_else(stated).filter(|_| matches!(own, DimensionSpec::Colon(_)))?;
-            let is_dropped = |name: &String| {
-                self.position(side.other(), name)
-                    .is_some_and(|own| !matches!(self.fates[side.other()][own], Fate::Paired(_)))
-            };
-            (extent.atoms().all(is_argument) && extent.atoms().any(is_dropped)).then_some(extent)
-        };
-        let is_fixed = !array.symbol().is_allocatable && !array.symbol().is_pointer;
-        shape.dimensions.iter().enumerate().filter(|_| is_fixed).map(extent).collect()
+        if array.symbol().is_allocatable || array.symbol().is_pointer {
+            return Vec::new();
+        }
+
+        let extents = shape.dimensions.iter().enumerate().map(|(dimension, bounds)| {
+            let DimensionSpec::Colon(_) = bounds else { return None };
+            let extent =
+                declared_extent(other, dimension).or_else(|| self.size_argument(side.other(), array, dimension))?;
+            self.is_dropped_size(side.other(), &extent).then_some(extent)
+        });
+        extents.collect()
+    }
+
+    /// Returns the only dummy argument of `side` that the other version replaces by `size(array, dimension)`.
+    fn size_argument(&self, side: Side, array: Entity<'_>, dimension: usize) -> Option<TextualSum> {
+        let sizes = self.pair.surroundings.correspondence.sizes.iter();
+        let mut sizes = sizes
+            .filter(|size| size.side == side && size.dimension == dimension && size.array == array.qualified_name());
+        let (Some(size), None) = (sizes.next(), sizes.next()) else { return None };
+        Some(TextualSum::atom(unqualified_name(&size.dummy).to_owned()))
+    }
+
+    /// Returns whether an extent consists of integer arguments of `side`, and the other version lacks one of them.
+    fn is_dropped_size(&self, side: Side, extent: &TextualSum) -> bool {
+        let positions: Option<Vec<usize>> = extent.atoms().map(|name| self.position(side, name)).collect();
+        positions.into_iter().flatten().any(|position| !matches!(self.fates[side][position], Fate::Paired(_)))
     }
 
     /// Returns the position of an integer scalar among the dummy arguments of one version.
     fn position(&self, side: Side, name: &str) -> Option<usize> {
-        let is_it = |own: Entity<'_>| {
-            own.name() == name && rank(own).is_none() && own.symbol().type_.is_some_and(|type_| type_.is_integer())
+        let is_it = |dummy: Entity<'_>| {
+            dummy.name() == name
+                && rank(dummy).is_none()
+                && dummy.symbol().type_.is_some_and(|type_| type_.is_integer())
         };
         self.dummies[side].iter().position(|dummy| dummy.is_some_and(is_it))
     }
@@ -179,9 +198,9 @@ impl<'p> Signature<'p> {
             Fate::Replaced(_) | Fate::Dissolved | Fate::Size => true,
             Fate::Absent | Fate::Unused | Fate::Unmatched => false,
         };
-        [New, Old]
-            .into_iter()
-            .find_map(|side| *self.dummies[side].iter().zip(&self.fates[side]).find(|own| is_assumed(side, own))?.0)
+        [New, Old].into_iter().find_map(|side| {
+            *self.dummies[side].iter().zip(&self.fates[side]).find(|argument| is_assumed(side, argument))?.0
+        })
     }
 
     /// Returns whether a dummy argument now stands before one that it used to follow.
@@ -196,9 +215,10 @@ impl<'p> Signature<'p> {
     /// inputs, with that entity if the new version has it.
     pub(super) fn mismatch(&self) -> Option<(String, Option<Entity<'p>>)> {
         let [old, new] = [Old, New].map(|side| self.pair.programs[side].signature(self.units[side]).result());
-        if old.map(|own| (type_name(own), rank(own))) != new.map(|own| (type_name(own), rank(own))) {
+        if old.map(|result| (type_name(result), rank(result))) != new.map(|result| (type_name(result), rank(result))) {
             return Some(("its result has another type or rank".to_owned(), new));
         }
+
         let unmatched = |side: Side| {
             let position = self.fates[side].iter().position(|fate| matches!(fate, Fate::Unmatched))?;
             Some((side, self.dummies[side][position]))
@@ -206,18 +226,18 @@ impl<'p> Signature<'p> {
         let (side, dummy) = unmatched(New).or_else(|| unmatched(Old))?;
         let name = dummy.map_or("*", Entity::name);
         let clause = match side {
-            _ if self.dummies[side.other()].iter().flatten().any(|own| own.name() == name) => {
+            _ if self.dummies[side.other()].iter().flatten().any(|other| other.name() == name) => {
                 "has another type or rank"
             }
             New => "is new",
             Old => "was removed",
         };
-        Some((format!("the argument '{name}' {clause}"), dummy.filter(|_| side == New)))
+        Some((format!("the argument '{name}' {clause}"), if side == New { dummy } else { None }))
     }
 
     /// Returns the module variable that a dummy argument of `side` stands for, if its own version has that too.
     pub(super) fn variable(&self, side: Side, pair: &VariablePair) -> Option<Entity<'p>> {
-        let place = Some(&pair.places[side.other()]).filter(|own| own.lifetime == Some(Lifetime::Global))?;
+        let place = Some(&pair.places[side.other()]).filter(|place| place.lifetime == Some(Lifetime::Global))?;
         let ([variable], [_]) = (&place.steps[..], &pair.places[side].steps[..]) else { return None };
         self.pair.programs[side].module(self.units[side].file, variable.owner())?.declared(variable.own_name())
     }
@@ -245,6 +265,13 @@ impl<'p> Signature<'p> {
         };
         self.fates[side].iter().enumerate().map(role).collect()
     }
+}
+
+/// Returns the extent of a dimension with explicit bounds: `n + 1` for `a(0:n)`.
+fn declared_extent(array: Entity<'_>, dimension: usize) -> Option<TextualSum> {
+    let declared = array.declaration().shape?.dimensions.get(dimension)?;
+    let bounds = SymbolicSubscript::from_dimension(declared, &|bound| sum_of(bound, &array.file.tree.names));
+    Some(shifted(&dimensions::extent(&bounds)?, 1))
 }
 
 /// Returns the type without its kind.

@@ -78,11 +78,13 @@ impl SlipTest<'_, '_> {
             } else {
                 continue;
             };
+
             let has_shown = goal.valid_weight(score) > 0;
             let check = &mut goal.checks[index];
             check.score += score;
             if has_shown {
-                (goal.attempts, check.failures) = (0, 0);
+                goal.attempts = 0;
+                check.failures = 0;
             } else {
                 check.failures += 1;
             }
@@ -128,23 +130,28 @@ impl SlipTest<'_, '_> {
         }
     }
 
+    /// Repeats the run with a slip, and returns the places in which that showed.
     /// `loses_iteration` says that the slip makes a loop shorter.
     fn make_slip(&mut self, site: Site, slip: Slip, weight: Weight, loses_iteration: bool) -> Score {
-        let (own, other) = (self.runs[self.side], self.runs[self.side.other()]);
+        let original = self.runs[self.side];
+        let other = self.runs[self.side.other()];
         let Some(run) = self.runner.run_with_slip(self.side, slip, self.runs) else { return Score::default() };
-        let shows_in_outputs = run.violations.len() > own.violations.len()
-            || run.halt.is_some() && own.halt.is_none()
-            || run.surplus_digest != own.surplus_digest
+        let shows_in_outputs = run.violations.len() > original.violations.len()
+            || run.halt.is_some() && original.halt.is_none()
+            || run.surplus_digest != original.surplus_digest
             || compare_runs([self.runs[Old], &run]).has_exact_difference();
+
         let is_exact = matches!(slip, Slip::Operand { step: 0, .. });
         // Only a slip that keeps the path makes other comparisons for no other reason than its value.
-        let has_same_path = is_exact && run.forced_outcomes == own.forced_outcomes;
-        let mut shared = own.comparisons.intersection(&other.comparisons);
-        let shows_in_comparisons = (has_same_path || loses_iteration && run.comparisons.is_subset(&own.comparisons))
+        let has_same_path = is_exact && run.forced_outcomes == original.forced_outcomes;
+        let mut shared = original.comparisons.intersection(&other.comparisons);
+        let shows_in_comparisons = (has_same_path
+            || loses_iteration && run.comparisons.is_subset(&original.comparisons))
             && shared.any(|hash| !run.comparisons.contains(hash));
+
         // A forced comparison notices another value only every second time.
         let weight = if is_exact && !has_same_path { Weight::Slight } else { weight };
-        let shows = [shows_in_outputs, own.digests.get(&site) != run.digests.get(&site), shows_in_comparisons];
+        let shows = [shows_in_outputs, original.digests.get(&site) != run.digests.get(&site), shows_in_comparisons];
         let [outputs, digest, comparisons] = shows.map(|shows| if shows { weight as u32 } else { 0 });
         Score { outputs, digest, comparisons }
     }

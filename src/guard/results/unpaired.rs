@@ -1,8 +1,6 @@
 //! Withholds the verdicts that the correspondence cannot support: those of procedures whose arguments were reordered
 //! without all callers following, and of procedures that may replace deleted ones.
 
-use camfort_interpreter::program::ProgramUnit;
-
 use super::cause::Cause;
 use super::obstacle::{Obstacle, not_compared};
 use super::procedures::ChangedProcedure;
@@ -15,23 +13,27 @@ use crate::side::Side::{New, Old};
 /// them are the same. `results` has an entry for each of the `procedures`.
 pub(super) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut [ProcedureResult]) {
     for (index, procedure) in procedures.iter().enumerate() {
-        let (variant, name) = (&procedure.variants[0], procedure.unit().name());
+        let variant = &procedure.variants[0];
+        let name = procedure.unit().name();
         if results[index].verdict >= Verdict::NotCompared
             || procedure.has_new_arguments
             || !variant.signature().is_reordered()
         {
             continue;
         }
+
         let correspondence = &variant.pair.surroundings.correspondence;
         let callers = correspondence.callers.get(name).map_or(&[][..], Vec::as_slice);
         let verdict = |(path, file): &(String, String)| {
-            let is_caller = |own: &&ProcedureResult| {
-                own.path.ends_with(file)
-                    && (*path == own.procedure || path.starts_with(&format!("{}::", own.procedure)))
+            let is_caller = |result: &&ProcedureResult| {
+                result.path.ends_with(file)
+                    && (*path == result.procedure || path.starts_with(&format!("{}::", result.procedure)))
             };
-            results.iter().find(is_caller).map(|own| own.verdict)
+            results.iter().find(is_caller).map(|result| result.verdict)
         };
-        let doubtful = callers.iter().find(|caller| verdict(caller).is_none_or(|own| own >= Verdict::NotCompared));
+
+        let doubtful =
+            callers.iter().find(|caller| verdict(caller).is_none_or(|verdict| verdict >= Verdict::NotCompared));
         let cause = match doubtful {
             _ if correspondence.indirect_callees.contains(name) => "it may be called under another name".to_owned(),
             _ if callers.is_empty() => "no caller shows that its calls follow".to_owned(),
@@ -59,20 +61,30 @@ pub(super) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
 pub(super) fn unpaired_results(pair: &ProgramPair<'_>, results: &[ProcedureResult]) -> Vec<ProcedureResult> {
     let [deleted, added] = [Old, New].map(|side| {
         let unpaired = pair.surroundings.correspondence.unpaired[side].iter();
-        let untested = unpaired.filter(|own| !results.iter().any(|result| result.reached[side].contains(&own.path)));
+        let untested =
+            unpaired.filter(|procedure| !results.iter().any(|result| result.reached[side].contains(&procedure.path)));
         let find = |path: &str, file: &str| {
-            let mut own_units =
-                pair.edited_files(side).filter(|own| own.tree.source.texts.root().path.ends_with(file)).flat_map(units);
-            own_units.find(|unit| unit.path() == path && unit.file.tree.subprogram(unit.id).is_some())
+            let mut file_units = pair
+                .edited_files(side)
+                .filter(|edited| edited.tree.source.texts.root().path.ends_with(file))
+                .flat_map(units);
+            file_units.find(|unit| unit.path() == path && unit.file.tree.subprogram(unit.id).is_some())
         };
-        Vec::from_iter(untested.filter_map(|own| Some((find(&own.path, &own.file)?, &own.candidates))))
+        Vec::from_iter(
+            untested.filter_map(|procedure| Some((find(&procedure.path, &procedure.file)?, &procedure.candidates))),
+        )
     });
-    let result = |&(unit, candidates): &(ProgramUnit<'_>, &Vec<String>)| {
+    if deleted.is_empty() {
+        return Vec::new();
+    }
+
+    let mut unreached = Vec::new();
+    for (unit, candidates) in added {
         let quoted = |paths: Vec<String>| listed(paths.iter().map(|path| format!("'{path}'")).collect());
         let reason = match candidates.len() {
             0 => format!(
                 "it is new and no run reached it, and it may replace the deleted {}",
-                quoted(deleted.iter().map(|own| own.0.path()).collect())
+                quoted(deleted.iter().map(|(old, _)| old.path()).collect())
             ),
             1 => format!("it resembles the deleted {}, but so does another new procedure", quoted(candidates.clone())),
             _ => format!("it resembles the deleted {} equally", quoted(candidates.clone())),
@@ -81,7 +93,7 @@ pub(super) fn unpaired_results(pair: &ProgramPair<'_>, results: &[ProcedureResul
         let mut result = ProcedureResult::for_units([unit; 2], Verdict::NotCompared, Some(reason.clone()));
         result.cause = Some(Cause::UnpairedProcedure);
         result.findings.push(not_compared(unit, &reason, Some(help)));
-        result
-    };
-    added.iter().filter(|_| !deleted.is_empty()).map(result).collect()
+        unreached.push(result);
+    }
+    unreached
 }

@@ -28,7 +28,8 @@ impl<'p> Variant<'p> {
         if let Some(changes) = self.changes(side, unit) {
             return Arc::clone(&changes.statements[side]);
         }
-        let (meanings, mut ids) = (Meanings::new(unit, side, self.pair), control_statements(unit));
+        let meanings = Meanings::new(unit, side, self.pair);
+        let mut ids = control_statements(unit);
         ids.retain(|&id| unit.file.is_executable(id));
         ChangedStatement::all(&meanings, &ids, [&OperandCounts::new(&meanings, &ids), &OperandCounts::default()]).into()
     }
@@ -40,10 +41,11 @@ impl<'p> Variant<'p> {
     }
 
     pub(super) fn counterpart(&self, side: Side, unit: ProgramUnit<'_>) -> Option<ProgramUnit<'_>> {
-        let (own, other) = (self.units[side], self.units[side.other()]);
+        let procedure = self.units[side];
+        let other = self.units[side.other()];
         match unit.host_procedure() {
-            _ if unit.key() == own.key() => Some(other),
-            Some(host) if host.key() == own.key() => with_internal_procedures(other)
+            _ if unit.key() == procedure.key() => Some(other),
+            Some(host) if host.key() == procedure.key() => with_internal_procedures(other)
                 .skip(1)
                 .find(|inner| inner.name() == unit.name())
                 .or_else(|| self.pair.counterpart(side, unit, Some(other.file))),
@@ -53,74 +55,88 @@ impl<'p> Variant<'p> {
 
     /// Returns whether a statement only allocates or deallocates variables that the other version lacks or does not
     /// allocate. All their uses have changed then, and the runs that test those take the bounds from this statement.
-    pub(super) fn allocates_own_variables(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId) -> bool {
+    pub(super) fn allocates_one_sided_variables(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId) -> bool {
         let (StatementKind::Allocate { objects, .. } | StatementKind::Deallocate { objects, .. }) =
             unit.file.tree.statements[id].kind.executed_statement()
         else {
             return false;
         };
-        objects.iter().all(|object| self.is_own_variable(side, unit, id, object) == Some(true))
+        objects.iter().all(|object| self.is_dynamic_only_here(side, unit, id, object) == Some(true))
     }
 
     /// Returns whether a statement gives such a module variable a constant value, or calls a helper that can change
     /// only such variables, as one that allocates them does.
-    pub(super) fn prepares_own_variables(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId) -> bool {
-        let (file, kind) = (unit.file, unit.file.tree.statements[id].kind.executed_statement());
+    pub(super) fn prepares_one_sided_variables(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId) -> bool {
+        let file = unit.file;
+        let kind = unit.file.tree.statements[id].kind.executed_statement();
         if let StatementKind::Assignment { target, value } = kind {
             let is_shared = file
                 .names
                 .symbol_at(id, target.parts[0].name.name)
-                .is_some_and(|own| file.names.symbol(own).use_associated);
+                .is_some_and(|symbol| file.names.symbol(symbol).use_associated);
             return is_shared
-                && self.is_own_variable(side, unit, id, target) == Some(true)
+                && self.is_dynamic_only_here(side, unit, id, target) == Some(true)
                 && is_constant(ExpressionContext { tree: &file.tree, resolved: &file.names, statement: id }, value);
         }
+
         let StatementKind::Call { procedure } = kind else { return false };
         let program = &self.pair.programs[side];
         let callees = Vec::from_iter(
             callees_at(file, id).into_iter().filter_map(|name| program.procedure(file, unit.scope(), name)),
         );
-        let is_own = |argument: &Argument| {
-            argument.reference().and_then(|own| self.is_own_variable(side, unit, id, own)) == Some(true)
+        let is_one_sided = |argument: &Argument| {
+            argument.reference().and_then(|actual| self.is_dynamic_only_here(side, unit, id, actual)) == Some(true)
         };
         let is_only_read = |position: usize, callee: &ProgramUnit<'_>| {
-            callee.dummies().get(position).copied().flatten().is_none_or(|own| own.symbol().intent == Some(Intent::In))
+            callee
+                .dummies()
+                .get(position)
+                .copied()
+                .flatten()
+                .is_none_or(|dummy| dummy.symbol().intent == Some(Intent::In))
         };
         let is_harmless = |(position, argument): (usize, &Argument)| {
-            is_own(argument)
+            is_one_sided(argument)
                 || argument.reference().is_none()
                 || !callees.is_empty() && callees.iter().all(|callee| is_only_read(position, callee))
         };
-        procedure.arguments().any(is_own) && procedure.arguments().enumerate().all(is_harmless)
+        procedure.arguments().any(is_one_sided) && procedure.arguments().enumerate().all(is_harmless)
     }
 
     /// Returns whether a variable is allocatable or a pointer only in this version.
-    fn is_own_variable(&self, side: Side, unit: ProgramUnit<'_>, id: StatementId, object: &Reference) -> Option<bool> {
+    fn is_dynamic_only_here(
+        &self,
+        side: Side,
+        unit: ProgramUnit<'_>,
+        id: StatementId,
+        object: &Reference,
+    ) -> Option<bool> {
         let symbol = unit.file.names.symbol_at(id, object.parts[0].name.name)?;
         let variable = self.pair.programs[side].home(Entity { file: unit.file, id: symbol });
         let other = self.counterpart(side, variable.owner()?)?.declared(variable.name());
-        let is_dynamic = |own: Entity<'_>| own.symbol().is_allocatable || own.symbol().is_pointer;
+        let is_dynamic = |entity: Entity<'_>| entity.symbol().is_allocatable || entity.symbol().is_pointer;
         Some(object.parts.len() == 1 && is_dynamic(variable) && !other.is_some_and(is_dynamic))
     }
 
     /// Returns the changed statements of the procedure and its internal procedures in one version.
-    pub(super) fn own_changes(&self, side: Side) -> impl Iterator<Item = StatementId> {
+    pub(super) fn changed_ids(&self, side: Side) -> impl Iterator<Item = StatementId> {
         let units = running_units(self.units[side]).into_iter();
-        units.flat_map(move |unit| Vec::from_iter(self.changed_statements(side, unit).iter().map(|own| own.id)))
+        units.flat_map(move |unit| Vec::from_iter(self.changed_statements(side, unit).iter().map(|changed| changed.id)))
     }
 
     /// Returns the words in the changed statements of each version.
     pub(super) fn changed_words(&self) -> [FxHashSet<String>; 2] {
         [Old, New]
-            .map(|side| self.with_other_names(side, statement_words(self.units[side].file, self.own_changes(side))))
+            .map(|side| self.with_other_names(side, statement_words(self.units[side].file, self.changed_ids(side))))
     }
 
     /// Adds to some words of `side` the names that the other version has for them.
     pub(super) fn with_other_names(&self, side: Side, mut words: FxHashSet<String>) -> FxHashSet<String> {
-        let (correspondence, path) = (&self.pair.surroundings.correspondence, self.units[side].path());
-        let procedures = correspondence.units.iter().map(|pair| pair.paths.each_ref().map(|own| plain_name(own)));
+        let correspondence = &self.pair.surroundings.correspondence;
+        let path = self.units[side].path();
+        let procedures = correspondence.units.iter().map(|pair| pair.paths.each_ref().map(|path| plain_name(path)));
         let variables = correspondence.variables.iter().filter(|pair| pair.holds_in(side, &path));
-        let variables = variables.map(|pair| pair.places.each_ref().map(|own| own.last().own_name()));
+        let variables = variables.map(|pair| pair.places.each_ref().map(|place| place.last().own_name()));
         let others = procedures
             .chain(variables)
             .filter(|names| words.contains(names[side]))

@@ -114,7 +114,7 @@ impl ProcedureResult {
     fn new(procedure: &ChangedProcedure<'_>, verdict: Verdict, reason: Option<String>) -> Self {
         let Variant { pair, units: units @ [old, new] } = procedure.variants[0];
         let names = pair.surroundings.correspondence.unit(New, &new.path(), &new.file.tree.source.texts.root().path);
-        let names = names.into_iter().flat_map(|own| own.new_names.clone());
+        let names = names.into_iter().flat_map(|unit_pair| unit_pair.new_names.clone());
         ProcedureResult {
             has_changed_directives: procedure.has_changed_directives,
             new_names: names.chain([(old.name().to_owned(), new.name().to_owned())]).collect(),
@@ -124,7 +124,7 @@ impl ProcedureResult {
 
     /// Creates a result without runs or findings, given the old and the new version.
     pub(super) fn for_units(units @ [_, unit]: [ProgramUnit<'_>; 2], verdict: Verdict, reason: Option<String>) -> Self {
-        let [old_path, path] = units.map(|own| own.file.tree.source.texts.root().path.clone());
+        let [old_path, path] = units.map(|unit| unit.file.tree.source.texts.root().path.clone());
         let [first, last] =
             [unit.file.tree.units[unit.id].first, unit.file.tree.units[unit.id].last].map(|id| location(unit.file, id));
         ProcedureResult {
@@ -183,18 +183,21 @@ impl ProcedureResult {
         procedure: &ChangedProcedure<'_>,
         others: impl Iterator<Item = &'r ProcedureResult>,
     ) -> Self {
-        let (own, path) = (ProcedureResult::new(procedure, Verdict::Same, None), procedure.unit().path());
+        let result = ProcedureResult::new(procedure, Verdict::Same, None);
+        let path = procedure.unit().path();
         let tests = others.flat_map(|caller| caller.tested_callees.iter().map(move |test| (caller, test)));
         let tests =
             Vec::from_iter(tests.filter(|(_, (callee, _))| *callee == path).map(|(caller, test)| (caller, &test.1)));
+
         let is_blamed = |finding: &Finding| {
-            own.location.encloses(&finding.location) && finding.rule != &rules::RESULTS_NOT_COMPARED
+            result.location.encloses(&finding.location) && finding.rule != &rules::RESULTS_NOT_COMPARED
         };
         let blaming = tests.iter().find(|(caller, _)| caller.findings.iter().any(is_blamed));
         let cleared = Vec::from_iter(tests.iter().filter(|(caller, _)| caller.verdict <= Verdict::SameUpToRounding));
         // Other callers may be unchanged, and may reach the statements that these callers disable.
         let is_tested = |statement: &Position| cleared.iter().any(|(_, disabled)| !disabled.contains(statement));
         let clearing = cleared.first().copied().filter(|(_, disabled)| disabled.iter().all(is_tested));
+
         let mismatch = procedure.variants.iter().find_map(|variant| variant.signature().mismatch());
         let (change, dummy) = mismatch.unwrap_or_else(|| {
             let name = procedure.variants[0].signature().assumed_argument().map_or("", Entity::name);
@@ -206,7 +209,7 @@ impl ProcedureResult {
                 let reason = format!("{change}, so it was run through '{}'", caller.procedure);
                 let verdict = blaming.map_or(caller.verdict, |test| test.0.verdict);
                 let cause = (verdict == Verdict::NotCompared).then_some(Cause::ChangedArguments);
-                ProcedureResult { verdict, cause, reason: Some(reason), ..own }
+                ProcedureResult { verdict, cause, reason: Some(reason), ..result }
             }
             (None, None) => {
                 let callers = Vec::from_iter(tests.iter().map(|(caller, _)| format!("'{}'", caller.name)));
@@ -216,12 +219,12 @@ impl ProcedureResult {
                     None => Obstacle::new(Cause::ChangedArguments, format!("{change}, so only a caller can test it, and no run of a caller reached it"))
                         .with_help("add its callers to the paths; or test the change in another way, and then accept it with `! camfort: allow(G015)`"),
                 };
-                let declaration = dummy.and_then(|own| {
-                    Some(Location::from_span(&own.file.tree.source.texts, own.symbol().declaration_span?))
+                let declaration = dummy.and_then(|dummy| {
+                    Some(Location::from_span(&dummy.file.tree.source.texts, dummy.symbol().declaration_span?))
                 });
                 ProcedureResult::untested(
                     procedure,
-                    obstacle.marking(declaration.filter(|found| own.location.encloses(found))),
+                    obstacle.marking(declaration.filter(|found| result.location.encloses(found))),
                 )
             }
         }
@@ -265,9 +268,11 @@ pub(super) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results:
     for (index, procedure) in procedures.iter().enumerate() {
         by_name.entry(procedure.unit().name()).or_default().push(index);
     }
+
     let mut calls = Vec::new();
     for (caller, procedure) in procedures.iter().enumerate() {
-        let (unit, program) = (procedure.unit(), &procedure.variants[0].pair.programs[New]);
+        let unit = procedure.unit();
+        let program = &procedure.variants[0].pair.programs[New];
         let mut names = Vec::from_iter(called_names(unit).into_iter().filter(|name| by_name.contains_key(name)));
         names.sort_unstable();
         for name in names {
@@ -276,6 +281,8 @@ pub(super) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results:
             calls.extend(by_name[name].iter().copied().filter(is_callee).map(|callee| (caller, callee)));
         }
     }
+
+    // A caller of a procedure that differs has no witness itself, so it is only "not compared".
     let inherited = |results: &[ProcedureResult], callee: usize| results[callee].verdict.min(Verdict::NotCompared);
     while let Some(&(caller, callee)) =
         calls.iter().find(|&&(caller, callee)| results[caller].verdict < inherited(results, callee))
@@ -305,14 +312,15 @@ pub(super) fn merge_causes(results: &mut [ProcedureResult]) {
                 .push((index, finding));
         }
     }
+
     for mut findings in causes.into_values() {
         let is_rounding = |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS;
         // The user may accept rounding, which must not hide another finding.
-        findings.sort_by_key(|(index, own)| {
+        findings.sort_by_key(|(index, finding)| {
             (
-                is_rounding(own),
-                own.rule == &rules::RESULTS_NOT_COMPARED,
-                !results[*index].location.encloses(&own.location),
+                is_rounding(finding),
+                finding.rule == &rules::RESULTS_NOT_COMPARED,
+                !results[*index].location.encloses(&finding.location),
             )
         });
         let (owner, mut finding) = findings.remove(0);
@@ -369,133 +377,215 @@ pub(super) fn judge(
     budget: Budget,
 ) -> anyhow::Result<ProcedureResult> {
     let mut result = ProcedureResult::new(procedure, Verdict::Same, None);
-    let (mut findings, mut obstacle) = (Vec::<(Evidence, Finding)>::new(), None);
-    let (mut counted_positions, mut gaps) = (FxHashSet::<Position>::default(), Vec::new());
+    let mut tally = Tally::default();
     for variant in &procedure.variants {
-        let is_open = |side: Side| {
-            let mut sites = variant.own_changes(side).map(|id| variant.units[side].file.site(id));
-            sites.any(|site| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)))
-        };
-        if result.runs > 0 && !is_open(Old) && !is_open(New) {
+        if result.runs > 0 && !tally.has_open_change(variant) {
             continue;
         }
+
         let mut search =
             Search::new(*variant, assumptions, Budget { steps: budget.steps.saturating_sub(result.steps), ..budget });
         for side in [Old, New] {
-            search.runner.coverage[side]
-                .goals
-                .retain(|&site, _| position(variant, side, site).is_some_and(|own| !counted_positions.contains(&own)));
+            search.runner.coverage[side].goals.retain(|&site, _| tally.is_open(variant, side, site));
         }
         if procedure.is_unchanged {
-            search.run_unchanged()
+            search.run_unchanged();
         } else {
-            search.run()
+            search.run();
         }
-        result.steps += search.runner.steps;
-        result.differing_runs += search.differing_runs;
-        result.shortage = result.shortage.or(search.runner.shortage);
-        if !search.shortcuts.is_empty() {
-            (result.has_shortcuts, result.reason) = (true, Some(join_with_and(std::mem::take(&mut search.shortcuts))));
-        }
-        if let Some(index) = search.runner.failed_assumption.filter(|_| !search.runner.has_passed_assumptions) {
+        if let Some(index) = search.runner.failed_assumption
+            && !search.runner.has_passed_assumptions
+        {
             bail!(
                 "no inputs of '{}' satisfy the assumption '{}' together with the others; they may contradict each other",
                 result.procedure,
                 assumptions[index].text()
             );
         }
-        result.runs += search.runner.run_count;
-        result.tested_callees.extend(tested_callees(&search.runner));
-        for (side, reached) in Side::enumerate(&mut result.reached) {
-            let path =
-                |&(file, id): &UnitKey| Some(ProgramUnit { file: search.runner.program(side).file(file)?, id }.path());
-            reached.extend(search.runner.tested_callees[side].iter().filter_map(path));
+
+        add_runs(&mut result, &mut search);
+        tally.add_coverage(&search);
+        // With more steps, the runs might have closed the gaps.
+        if search.runner.is_spent() && !tally.gaps.is_empty() {
+            result.shortage.get_or_insert(Resource::Steps);
         }
-        for side in [New, Old] {
-            let open = search.gaps(side);
-            let goals = search.runner.coverage[side].goals.iter();
-            // A constant that disables a statement may have another value in the next configuration.
-            let closed =
-                goals.filter(|(site, goal)| !goal.is_disabled() && open.iter().all(|(other, _)| other != *site));
-            counted_positions.extend(closed.filter_map(|(&site, _)| position(variant, side, site)));
-            gaps.extend(
-                open.into_iter()
-                    .map(|(site, gap)| (*variant, side, site, gap_obstacle(&search.runner, (side, site), gap))),
-            );
-            if search.runner.is_spent() && !gaps.is_empty() {
-                result.shortage.get_or_insert(Resource::Steps);
-            }
-        }
-        let rejection = (search.runner.run_count == 0).then(|| match search.runner.rejection.take() {
-            Some(obstacle) => Obstacle {
-                cause: Cause::NoValidInputs,
-                reason: format!("no valid inputs were found, because {}", obstacle.reason),
-                ..obstacle
-            }
-            .with_help("state the relations between the inputs under `[guard] assume` in camfort.toml"),
-            None => Obstacle::new(Cause::NoValidInputs, "no valid inputs were found".to_owned()),
-        });
-        obstacle = obstacle.or(search.runner.obstacle.or(rejection).map(|obstacle| (*variant, obstacle)));
-        search.findings.retain(|(_, finding)| !findings.iter().any(|(_, known)| is_alike(finding, known)));
-        findings.append(&mut search.findings);
-        result.quotations.append(&mut search.quotations);
+        tally.add_outcome(search);
     }
-    gaps.retain(|(variant, side, site, _)| {
-        position(variant, *side, *site).is_some_and(|own| !counted_positions.contains(&own))
-    });
-    let line = |(variant, side, site, _): &(Variant<'_>, Side, Site, Obstacle)| {
-        let (_, _, start, _) = position(variant, *side, *site)?;
-        Some(if *side == Old { format!("{} (old)", start.line) } else { start.line.to_string() })
-    };
-    let mut lines = Vec::from_iter(gaps.iter().skip(1).filter_map(line));
-    lines.dedup();
-    let gap = gaps.into_iter().next().map(|(variant, _, _, mut obstacle)| {
+
+    let obstacle = tally.main_obstacle(procedure, result.shortage);
+    Ok(conclude(result, tally.findings, procedure.variants[0], obstacle))
+}
+
+/// A changed statement that the runs in one configuration did not test.
+struct UntestedStatement<'p> {
+    variant: Variant<'p>,
+    side: Side,
+    site: Site,
+    obstacle: Obstacle,
+}
+
+/// The outcomes of the searches in the configurations so far.
+#[derive(Default)]
+struct Tally<'p> {
+    findings: Vec<(Evidence, Finding)>,
+    /// The first obstacle of any search.
+    obstacle: Option<(Variant<'p>, Obstacle)>,
+    /// The changed statements that some configuration has tested. No other needs to test them again.
+    tested: FxHashSet<Position>,
+    gaps: Vec<UntestedStatement<'p>>,
+}
+
+impl<'p> Tally<'p> {
+    /// Returns whether no configuration has tested a statement yet.
+    fn is_open(&self, variant: &Variant<'_>, side: Side, site: Site) -> bool {
+        position(variant, side, site).is_some_and(|position| !self.tested.contains(&position))
+    }
+
+    fn has_open_change(&self, variant: &Variant<'_>) -> bool {
+        [Old, New].into_iter().any(|side| {
+            variant.changed_ids(side).any(|id| self.is_open(variant, side, variant.units[side].file.site(id)))
+        })
+    }
+
+    /// Records which statements a finished search has tested, and which it has not.
+    fn add_coverage(&mut self, search: &Search<'p>) {
+        let variant = search.runner.variant;
+        for side in [New, Old] {
+            let gaps = search.gaps(side);
+            for (&site, goal) in &search.runner.coverage[side].goals {
+                // A constant that disables a statement may have another value in the next configuration.
+                if !goal.is_disabled() && gaps.iter().all(|&(open, _)| open != site) {
+                    self.tested.extend(position(&variant, side, site));
+                }
+            }
+            for (site, gap) in gaps {
+                let obstacle = gap_obstacle(&search.runner, (side, site), gap);
+                self.gaps.push(UntestedStatement { variant, side, site, obstacle });
+            }
+        }
+    }
+
+    /// Takes the obstacle and the new findings of a finished search.
+    fn add_outcome(&mut self, search: Search<'p>) {
+        let Search { runner, mut findings, .. } = search;
+        let rejection = (runner.run_count == 0).then(|| no_valid_inputs(runner.rejection));
+        if let Some(obstacle) = runner.obstacle.or(rejection) {
+            self.obstacle.get_or_insert((runner.variant, obstacle));
+        }
+
+        findings.retain(|(_, finding)| !self.findings.iter().any(|(_, known)| is_alike(finding, known)));
+        self.findings.append(&mut findings);
+    }
+
+    /// Returns the obstacle of the first statement that no configuration has tested, with the lines of the others.
+    fn first_gap(&self) -> Option<(Variant<'p>, Obstacle)> {
+        let mut gaps = self.gaps.iter().filter(|gap| self.is_open(&gap.variant, gap.side, gap.site));
+        let first = gaps.next()?;
+        let others = gaps.filter_map(|gap| position(&gap.variant, gap.side, gap.site));
+        let mut lines = Vec::from_iter(others.map(|(side, _, start, _)| match side {
+            Old => format!("{} (old)", start.line),
+            New => start.line.to_string(),
+        }));
+        lines.dedup();
+
+        let mut obstacle = first.obstacle.clone();
         if !lines.is_empty() {
             let noun = if lines.len() == 1 { "line" } else { "lines" };
             obstacle.reason += &format!("; the runs also failed to test {noun} {}", listed(lines));
         }
-        (variant, obstacle)
-    });
-    let mut obstacle = obstacle.or(gap);
-    if let Some(resource) =
-        result.shortage.filter(|_| obstacle.as_ref().is_none_or(|(_, own)| own.difference.is_none()))
-    {
-        let (variant, known) = obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
-        let reason = format!("the runs were cut short, because the budget for {resource} ran out");
-        let help = "the budget is fixed, and all changed procedures share it: run the command again with only this file as its path";
-        obstacle =
-            Some((variant, Obstacle { cause: Cause::Budget, reason, is_shortage: true, ..known }.with_help(help)));
+        Some((first.variant, obstacle))
     }
-    let obstacle = obstacle.map(|(variant, obstacle)| (variant, obstacle.with_doubt(&variant)));
-    let obstacle = obstacle.or(procedure.untestable_change.clone().map(|obstacle| (procedure.variants[0], obstacle)));
-    Ok(conclude(result, findings, procedure.variants[0], obstacle))
+
+    /// Returns the one obstacle to report, with its configuration.
+    fn main_obstacle(
+        &self,
+        procedure: &ChangedProcedure<'p>,
+        shortage: Option<Resource>,
+    ) -> Option<(Variant<'p>, Obstacle)> {
+        let mut obstacle = self.obstacle.clone().or_else(|| self.first_gap());
+
+        // A lack of budget may explain any obstacle, except for a difference that a run has shown.
+        let shows_difference = obstacle.as_ref().is_some_and(|(_, known)| known.difference.is_some());
+        if let Some(resource) = shortage
+            && !shows_difference
+        {
+            let (variant, known) =
+                obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
+            let reason = format!("the runs were cut short, because the budget for {resource} ran out");
+            let help = "the budget is fixed, and all changed procedures share it: run the command again with only this \
+                        file as its path";
+            obstacle =
+                Some((variant, Obstacle { cause: Cause::Budget, reason, is_shortage: true, ..known }.with_help(help)));
+        }
+
+        match obstacle {
+            Some((variant, obstacle)) => Some((variant, obstacle.with_doubt(&variant))),
+            None => Some((procedure.variants[0], procedure.untestable_change.clone()?)),
+        }
+    }
+}
+
+/// Returns the obstacle of a search without a valid run, given the latest reason why a scenario had none.
+fn no_valid_inputs(rejection: Option<Obstacle>) -> Obstacle {
+    let Some(rejection) = rejection else { return Obstacle::new(Cause::NoValidInputs, "no valid inputs were found") };
+    let reason = format!("no valid inputs were found, because {}", rejection.reason);
+    Obstacle { cause: Cause::NoValidInputs, reason, ..rejection }
+        .with_help("state the relations between the inputs under `[guard] assume` in camfort.toml")
+}
+
+/// Adds the counts, the shortcuts and the callees of a finished search to a result.
+fn add_runs(result: &mut ProcedureResult, search: &mut Search<'_>) {
+    let runner = &search.runner;
+    result.runs += runner.run_count;
+    result.steps += runner.steps;
+    result.differing_runs += search.differing_runs;
+    result.shortage = result.shortage.or(runner.shortage);
+    result.quotations.append(&mut search.quotations);
+    if !search.shortcuts.is_empty() {
+        result.has_shortcuts = true;
+        result.reason = Some(join_with_and(std::mem::take(&mut search.shortcuts)));
+    }
+
+    result.tested_callees.extend(tested_callees(runner));
+    for (side, reached) in Side::enumerate(&mut result.reached) {
+        let path = |&(file, id): &UnitKey| Some(ProgramUnit { file: runner.program(side).file(file)?, id }.path());
+        reached.extend(runner.tested_callees[side].iter().filter_map(path));
+    }
 }
 
 /// Returns the [tested callees](ProcedureResult::tested_callees) of a finished search.
 fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
-    let describe = |&(file, id): &UnitKey| {
+    let callees = runner.tested_callees[New].iter().filter_map(|&(file, id)| {
         let callee = ProgramUnit { file: runner.program(New).file(file)?, id };
         let old_callee = runner.variant.counterpart(New, callee)?;
-        let tests_new_dummy = |id| newly_optional_argument([old_callee, callee], id).is_some();
-        let mut disabled = Vec::new();
-        for (side, unit) in [(Old, old_callee), (New, callee)] {
-            let is_own =
-                |site: Site| site.file == unit.file.id && unit.file.tree.unit_of[site.statement] == Some(unit.id);
-            for (&site, goal) in
-                runner.coverage[side].goals.iter().filter(|(site, goal)| is_own(**site) && goal.is_disabled())
-            {
-                let condition =
-                    goal.lead.as_ref().filter(|_| !goal.has_run).map_or(site.statement, |lead| lead.obstacle);
-                disabled.extend(
-                    position(&runner.variant, side, site).filter(|_| side == Old || !tests_new_dummy(condition)),
-                );
-            }
-        }
-        Some((callee.path(), disabled))
-    };
-    runner.tested_callees[New].iter().filter_map(describe).collect()
+        Some((callee.path(), disabled_statements(runner, [old_callee, callee])))
+    });
+    callees.collect()
 }
 
+/// Returns the changed statements in both versions of a callee that constants kept from running.
+fn disabled_statements(runner: &Runner<'_>, callee: [ProgramUnit<'_>; 2]) -> Vec<Position> {
+    let mut disabled = Vec::new();
+    for (side, unit) in Side::enumerate(callee) {
+        for (&site, goal) in &runner.coverage[side].goals {
+            let is_in_callee = site.file == unit.file.id && unit.file.tree.unit_of[site.statement] == Some(unit.id);
+            if !is_in_callee || !goal.is_disabled() {
+                continue;
+            }
+            let condition = match &goal.lead {
+                Some(lead) if !goal.has_run => lead.obstacle,
+                _ => site.statement,
+            };
+            // No unchanged caller can reach the code under `if (present(mask))`, if that argument is new.
+            if side == Old || newly_optional_argument(callee, condition).is_none() {
+                disabled.extend(position(&runner.variant, side, site));
+            }
+        }
+    }
+    disabled
+}
+
+/// Chooses the findings to report, and the verdict. A difference outweighs an obstacle, which outweighs rounding.
 fn conclude<'p>(
     mut result: ProcedureResult,
     mut findings: Vec<(Evidence, Finding)>,
@@ -504,14 +594,15 @@ fn conclude<'p>(
 ) -> ProcedureResult {
     let is_rounding = |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS;
     if findings.iter().any(|(_, finding)| is_rounding(finding)) {
+        // If `x` is rounded differently, `if (x > limit)` may take the other branch without any slip.
         let count = findings.len();
         findings.retain(|(evidence, finding)| *evidence > Evidence::RoundedDecision || is_rounding(finding));
         let reason = "the exact values differ in a run in which rounding decided a comparison";
-        obstacle =
-            obstacle
-                .or((findings.len() < count)
-                    .then(|| (variant, Obstacle::new(Cause::RoundedComparison, reason.to_owned()))));
+        if findings.len() < count {
+            obstacle.get_or_insert((variant, Obstacle::new(Cause::RoundedComparison, reason)));
+        }
     }
+
     // A slip shows in many runs, and those with weaker evidence say nothing new about it.
     let strongest = findings
         .iter()
@@ -523,13 +614,16 @@ fn conclude<'p>(
     result.findings.sort_by_key(|finding| finding.rule.code);
     let mut lines = FxHashSet::default();
     result.findings.retain(|finding| lines.insert((finding.location.path.clone(), finding.location.start.line)));
+
     if !result.findings.iter().all(is_rounding) {
-        (result.verdict, result.shortage) = (Verdict::Differs, None);
+        result.verdict = Verdict::Differs;
+        result.shortage = None;
     } else if let Some((variant, obstacle)) = obstacle {
         result.cause = Some(obstacle.cause);
         let (reason, finding) = obstacle.report(&variant);
         result.findings.push(finding);
-        (result.verdict, result.reason) = (Verdict::NotCompared, Some(reason));
+        result.verdict = Verdict::NotCompared;
+        result.reason = Some(reason);
     } else if !result.findings.is_empty() {
         result.verdict = Verdict::SameUpToRounding;
     }
@@ -550,10 +644,13 @@ pub fn closing_text(results: &[ProcedureResult]) -> String {
     });
     let shortened =
         results.iter().filter(|result| result.has_shortcuts && result.verdict < Verdict::NotCompared).count();
-    let parts =
-        parts.chain((shortened > 0).then(|| format!("{shortened} took a shortcut, which `--format json` describes")));
+    let mut parts = Vec::from_iter(parts);
+    if shortened > 0 {
+        parts.push(format!("{shortened} took a shortcut, which `--format json` describes"));
+    }
+
     match results.len() {
         0 => "no procedure changed, so none was run".to_owned(),
-        count => format!("{} changed: {}", counted(count, "procedure"), Vec::from_iter(parts).join("; ")),
+        count => format!("{} changed: {}", counted(count, "procedure"), parts.join("; ")),
     }
 }

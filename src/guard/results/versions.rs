@@ -29,7 +29,8 @@ use crate::snapshot::{plain_name, unqualified_name};
 /// Returns the files of each version that differ from the other version, or that include such a file.
 pub(super) fn edited_files<'v>(driver: &Driver, versions: &'v Versions, cache: &WordCache) -> [Vec<&'v SourceFile>; 2] {
     let Versions { old, new } = versions;
-    let (includes, scanner) = (old.changed_includes(new), WordScanner::new(&new.options, cache));
+    let includes = old.changed_includes(new);
+    let scanner = WordScanner::new(&new.options, cache);
     let has_same_includes = |file: &&SourceFile| {
         let mentions_none = |words: FileWords| !includes.iter().any(|name| words.contains(name));
         includes.is_empty() || new.read(file).is_some_and(|text| mentions_none(scanner.words(&text)))
@@ -78,23 +79,34 @@ impl Surroundings {
             .map(|side| Vec::from_iter(edited_paths[side].iter().filter_map(|path| programs[side].file_at(path))));
         let mut correspondence = comparison.correspondence.clone();
         check_initial_values(&mut correspondence, programs, &files);
+
         let moved =
-            correspondence.units.iter().filter(|own| own.has_other_arguments || own.paths[Old] != own.paths[New]);
+            correspondence.units.iter().filter(|pair| pair.has_other_arguments || pair.paths[Old] != pair.paths[New]);
         let layouts = Layouts::new(&comparison.arrays);
-        let has_other_result = |unit: &ProgramUnit<'_>| unit.result().is_some_and(|own| layouts.of(New, own).is_some());
+        let has_other_result =
+            |unit: &ProgramUnit<'_>| unit.result().is_some_and(|result| layouts.of(New, result).is_some());
         let functions = FxHashSet::from_iter(
             files[New].iter().flat_map(|file| units(file)).filter(has_other_result).map(|unit| unit.name().to_owned()),
         );
-        let moved_procedures =
-            moved.flat_map(|own| &own.paths).map(|path| plain_name(path).to_owned()).chain(functions.clone()).collect();
+        let moved_procedures = moved
+            .flat_map(|pair| &pair.paths)
+            .map(|path| plain_name(path).to_owned())
+            .chain(functions.clone())
+            .collect();
+
         let [old_macros, new_macros] = [(&versions.old, Old), (&versions.new, New)].map(|(program, side)| {
             BTreeSet::from_iter(
                 edited[side].iter().filter_map(|file| program.read(file)).flat_map(|text| tested_macros(&text.bytes)),
             )
         });
-        let own_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
+        let one_sided_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
+
         let mut surroundings = Surroundings {
-            exchanged_macros: if own_macros.iter().any(BTreeSet::is_empty) { Default::default() } else { own_macros },
+            exchanged_macros: if one_sided_macros.iter().any(BTreeSet::is_empty) {
+                Default::default()
+            } else {
+                one_sided_macros
+            },
             old_paths: versions.old.files.iter().map(|file| (file.name.clone(), file.path.clone())).collect(),
             redeclared_names: FxHashSet::default(),
             affecting_names: functions,
@@ -106,6 +118,7 @@ impl Surroundings {
             edited_paths,
             layouts,
         };
+        // The hashes of declarations depend on the pairs and the layouts, so they come last.
         let [old, new] = [Old, New].map(|side| {
             let pair = ProgramPair::new(programs, &surroundings);
             FxHashMap::from_iter(files[side].iter().flat_map(|file| module_declarations(&pair, side, file)))
@@ -123,23 +136,31 @@ impl Surroundings {
     ) {
         // The names of other arrays are those of a procedure, followed by their own.
         let is_global = |name: &&str| new.contains_key(*name) || name.contains(['%', '/']);
-        let edited =
-            new.iter().filter(|&(name, hash)| old.get(name).is_some_and(|old| old != hash)).map(|own| own.0.as_str());
+        let edited = new
+            .iter()
+            .filter(|&(name, hash)| old.get(name).is_some_and(|old| old != hash))
+            .map(|(name, _)| name.as_str());
         let is_unmatched = |name: &&str| self.layouts.get(New, &without_file(name).0, || None).is_none();
-        let moved = comparison.arrays.iter().filter(|own| own.layout.moves_indices()).map(|own| own.array.as_str());
+        let moved =
+            comparison.arrays.iter().filter(|report| report.layout.moves_indices()).map(|report| report.array.as_str());
         let names = edited.chain(moved.filter(is_global).filter(is_unmatched));
         self.redeclared_names = names.map(|name| unqualified_name(name).to_owned()).collect();
+
         let arrays = self.layouts.names().filter(is_global).map(unqualified_name);
         // An unchanged file may get such a variable through a module that exports it again.
-        let is_reexported = |pair: &&VariablePair| pair.places.iter().all(|own| own.lifetime == Some(Lifetime::Global));
+        let is_reexported =
+            |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
         let variables =
             self.correspondence.variables.iter().filter(is_reexported).map(|pair| pair.places[New].last().own_name());
         let procedures = self.correspondence.callers.keys().chain(&self.redeclared_names).map(String::as_str);
         self.affecting_names.extend(arrays.chain(variables).chain(procedures).map(str::to_owned));
         self.affecting_names.extend(self.correspondence.reordered_types.iter().cloned());
+
         let variables = old.keys().chain(new.keys()).filter(|&name| old.contains_key(name) != new.contains_key(name));
-        let moved = self.correspondence.units.iter().map(|own| &own.paths).filter(|[old, new]| old != new).flatten();
-        let names = variables.chain(moved).chain(self.correspondence.unpaired.iter().flatten().map(|own| &own.path));
+        let moved = self.correspondence.units.iter().map(|pair| &pair.paths).filter(|[old, new]| old != new).flatten();
+        let names = variables
+            .chain(moved)
+            .chain(self.correspondence.unpaired.iter().flatten().map(|procedure| &procedure.path));
         self.exported_names = names
             .filter_map(|name| name.split_once("::"))
             .map(|(module, name)| [module, name].map(str::to_owned))
@@ -148,8 +169,10 @@ impl Surroundings {
 
     /// Returns whether an unchanged file may have another meaning. `words` returns its words.
     pub(super) fn may_affect(&self, words: impl FnOnce() -> Option<FileWords>) -> bool {
-        let has_names = !self.affecting_names.is_empty() || !self.exported_names.is_empty();
-        has_names.then(words).flatten().is_some_and(|words| {
+        if self.affecting_names.is_empty() && self.exported_names.is_empty() {
+            return false;
+        }
+        words().is_some_and(|words| {
             // With implicit typing, a name that a module gains or loses silently denotes another variable.
             self.affecting_names.iter().any(|name| words.contains(name))
                 || self.exported_names.iter().any(|names| names.iter().all(|name| words.contains(name)))
@@ -159,7 +182,7 @@ impl Surroundings {
     /// Returns whether a type of a file, or one that it contains, has its components in another order than before.
     pub(super) fn has_reordered_type(&self, file: &File, type_: SymbolType) -> bool {
         let is_reordered =
-            |id| file.names.ancestors(id).any(|own| self.correspondence.reordered_types.contains(&own.name));
+            |id| file.names.ancestors(id).any(|ancestor| self.correspondence.reordered_types.contains(&ancestor.name));
         !self.correspondence.reordered_types.is_empty()
             && file.names.contained_types(type_).into_iter().any(is_reordered)
     }
@@ -189,12 +212,18 @@ pub(super) fn configurations(projects: &[Project; 2], paths: [Option<&Path>; 2])
     let mut pairs: Vec<[Configuration; 2]> = Vec::new();
     for (side, view) in [New, Old].into_iter().filter_map(|side| Some((side, views[side].as_ref()?))) {
         let openmp = view.depends_on_openmp().then(|| view.in_openmp_build());
-        for own in view.configurations()[1..].iter().chain(&openmp).map(FileView::configuration) {
+        for configuration in view.configurations()[1..].iter().chain(&openmp).map(FileView::configuration) {
             let translate = |other: &Option<FileView<'_>>| {
-                other.as_ref().map_or_else(|| own.clone(), |other| other.branch_model().equivalent_configuration(own))
+                other.as_ref().map_or_else(
+                    || configuration.clone(),
+                    |other| other.branch_model().equivalent_configuration(configuration),
+                )
             };
-            let pair =
-                if side == New { [translate(&views[Old]), own.clone()] } else { [own.clone(), translate(&views[New])] };
+            let pair = if side == New {
+                [translate(&views[Old]), configuration.clone()]
+            } else {
+                [configuration.clone(), translate(&views[New])]
+            };
             if !pairs.contains(&pair) {
                 pairs.push(pair);
             }
@@ -229,16 +258,17 @@ impl<'p> ProgramPair<'p> {
         unit: ProgramUnit<'_>,
         near: Option<&'p File>,
     ) -> Option<ProgramUnit<'p>> {
-        let (other, own_path) = (&self.programs[side.other()], unit.path());
-        let pair = self.surroundings.correspondence.unit(side, &own_path, &unit.file.tree.source.texts.root().path);
-        let path = pair.map_or(&own_path, |pair| &pair.paths[side.other()]);
+        let other = &self.programs[side.other()];
+        let unit_path = unit.path();
+        let pair = self.surroundings.correspondence.unit(side, &unit_path, &unit.file.tree.source.texts.root().path);
+        let path = pair.map_or(&unit_path, |pair| &pair.paths[side.other()]);
         let paired_file = pair.and_then(|pair| {
             let mut paths = self.surroundings.edited_paths[side.other()].iter();
             other.file_at(paths.find(|path| path.ends_with(&pair.files[side.other()]))?)
         });
         let mut known = near.into_iter().chain(paired_file).flat_map(units);
         known
-            .find(|own| own.path() == *path)
+            .find(|candidate| candidate.path() == *path)
             .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path))
     }
 
@@ -268,5 +298,5 @@ pub(super) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
 
 /// Returns a procedure followed by its internal procedures.
 pub(super) fn with_internal_procedures(unit: ProgramUnit<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
-    units(unit.file).filter(move |own| own.id == unit.id || unit.file.tree.units[own.id].parent == Some(unit.id))
+    units(unit.file).filter(move |other| other.id == unit.id || unit.file.tree.units[other.id].parent == Some(unit.id))
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_interpreter::Execution;
-use camfort_interpreter::execution::{Agreement, CallKind, Input, Output, OutputPair};
+use camfort_interpreter::execution::{Agreement, Call, CallKind, Input, Output, OutputPair};
 use camfort_interpreter::program::{File, ProgramUnit, Site};
 use camfort_interpreter::trace::{Step, Trace};
 use camfort_interpreter::value::{Data, Fingerprint};
@@ -60,15 +60,17 @@ pub(super) fn heading(unit: ProgramUnit<'_>) -> Location {
     let tree = &unit.file.tree;
     tree.subprogram(unit.id).map_or_else(
         || location(unit.file, tree.units[unit.id].first),
-        |own| Location::from_span(&tree.source.texts, own.name.span),
+        |subprogram| Location::from_span(&tree.source.texts, subprogram.name.span),
     )
 }
 
 /// Returns a procedure's name as its source spells it.
 pub(super) fn spelling(unit: ProgramUnit<'_>) -> String {
     let tree = &unit.file.tree;
-    tree.subprogram(unit.id)
-        .map_or_else(|| unit.path(), |own| tree.spelling(tree.units[unit.id].first, own.name).into_owned())
+    tree.subprogram(unit.id).map_or_else(
+        || unit.path(),
+        |subprogram| tree.spelling(tree.units[unit.id].first, subprogram.name).into_owned(),
+    )
 }
 
 /// Joins some items with commas and "and". A long list ends with the number of those that it omits.
@@ -93,7 +95,8 @@ impl Witness<'_> {
 
     /// Returns the finding for a difference, and the edit that it marks.
     pub(super) fn explain(&self, difference: Difference<'_>) -> (Finding, Option<MarkedEdit>) {
-        let (mut origins, unit) = (difference.traces(), self.runner.variant.units[New]);
+        let mut origins = difference.traces();
+        let unit = self.runner.variant.units[New];
         let values = match difference {
             Difference::Value(old, new) | Difference::Rounding(old, new) => Some((old, new)),
             Difference::Call(_, new, Some(old)) => changed_argument(old, new).and_then(|pair| pair.old.zip(pair.new)),
@@ -101,6 +104,7 @@ impl Witness<'_> {
         };
         let (rule, predicate, sentence) = self.symptom(difference, values);
         let mut finding = Finding::new(rule, heading(unit), format!("'{}' {predicate}", spelling(unit)));
+
         let edit = if let Difference::Rounding(..) = difference {
             let (first, span) = self.first_rounded_value(origins[New]);
             let edit = self.suspects.culprit_of_rounding([origins[Old], first]);
@@ -116,6 +120,7 @@ impl Witness<'_> {
             origins[New] = first.unwrap_or(origins[New]);
             call.or_else(|| self.declaration(difference.traces())).or_else(|| self.suspects.culprit(origins))
         };
+
         let marked = edit.map(|edit| edit.mark(&mut finding, "causes the difference"));
         let edited_words = edit.map(|edit| edit.words()).unwrap_or_default();
         self.describe(&mut finding, difference.traces(), sentence, values, &edited_words);
@@ -135,7 +140,8 @@ impl Witness<'_> {
                 format!("{} was {before} and is now {after}", new.element)
             }
         });
-        let (effects, change) = (&rules::EFFECTS_DIFFER, change.unwrap_or_default());
+        let effects = &rules::EFFECTS_DIFFER;
+        let change = change.unwrap_or_default();
         match difference {
             Difference::Value(_, new) if new.element.is_property => {
                 (effects, "gives a variable other bounds or another status than before", change)
@@ -166,29 +172,7 @@ impl Witness<'_> {
                 format!("the {} statement in {} now runs later", call.name, self.line(New, call.site)),
             ),
             Difference::Call(side, call, namesake) => {
-                let sentence = match namesake.and_then(|old| changed_argument(old, call)) {
-                    Some(OutputPair { old: Some(_), new: Some(_) }) => {
-                        format!("{} in {} gets other data: {change}", subject(call), self.line(New, call.site))
-                    }
-                    Some(OutputPair { old, new }) => {
-                        let (version, element) = (
-                            if new.is_some() { New.name() } else { Old.name() },
-                            new.or(old).map(|own| own.element.to_string()),
-                        );
-                        format!(
-                            "{} in {} can read {}, which only the {version} version sets before it",
-                            subject(call),
-                            self.line(New, call.site),
-                            element.unwrap_or_default()
-                        )
-                    }
-                    None => format!(
-                        "only the {} version executes {} in {}",
-                        side.name(),
-                        subject(call),
-                        self.line(side, call.site)
-                    ),
-                };
+                let sentence = self.call_evidence(side, call, namesake, &change);
                 let predicate = match call.kind {
                     CallKind::Transfer | CallKind::Stop => "reads, writes or stops differently than before",
                     _ if namesake.is_some() => "passes other data to a callee than before",
@@ -199,12 +183,36 @@ impl Witness<'_> {
         }
     }
 
+    /// Returns the clause for a call without a counterpart. `change` describes the first argument that differs.
+    fn call_evidence(&self, side: Side, call: &Call, namesake: Option<&Call>, change: &str) -> String {
+        match namesake.and_then(|old| changed_argument(old, call)) {
+            Some(OutputPair { old: Some(_), new: Some(_) }) => {
+                format!("{} in {} gets other data: {change}", subject(call), self.line(New, call.site))
+            }
+            Some(OutputPair { old, new }) => {
+                let version = if new.is_some() { New.name() } else { Old.name() };
+                let element = new.or(old).map(|output| output.element.to_string());
+                format!(
+                    "{} in {} can read {}, which only the {version} version sets before it",
+                    subject(call),
+                    self.line(New, call.site),
+                    element.unwrap_or_default()
+                )
+            }
+            None => {
+                format!("only the {} version executes {} in {}", side.name(), subject(call), self.line(side, call.site))
+            }
+        }
+    }
+
     /// Names the line of a statement, and its file unless that holds the procedure.
     fn line(&self, side: Side, site: Site) -> String {
-        let own = location(self.file(side, site), site.statement);
-        match own.path.file_name().filter(|_| own.path != heading(self.runner.variant.units[side]).path) {
-            Some(name) => format!("line {} of {}", own.start.line, name.to_string_lossy()),
-            None => format!("line {}", own.start.line),
+        let place = location(self.file(side, site), site.statement);
+        match place.path.file_name() {
+            Some(name) if place.path != heading(self.runner.variant.units[side]).path => {
+                format!("line {} of {}", place.start.line, name.to_string_lossy())
+            }
+            _ => format!("line {}", place.start.line),
         }
     }
 
@@ -237,6 +245,7 @@ impl Witness<'_> {
                 .filter_map(|pair| Some(pair.new?.value.trace));
             (self.old_values().map(|value| value.exact).collect(), run.traces.slice(agreeing))
         });
+
         let is_new = |&trace: &Trace| {
             matches!(*run.traces.step(trace), Step::RealStore(site, value, _)
                 if !known.contains(&value.exact) && innocent.binary_search(&trace).is_err() && !self.is_new_constant(site))
@@ -261,7 +270,8 @@ impl Witness<'_> {
     /// Returns the first assignment on the way to a value that has an exact value of the old version with other bits,
     /// and the expression in which the bits first differ.
     fn first_rounded_value(&self, output: Trace) -> (Trace, Option<Span>) {
-        let (traces, known) = (&self.runs[New].traces, FxHashSet::from_iter(self.old_values()));
+        let traces = &self.runs[New].traces;
+        let known = FxHashSet::from_iter(self.old_values());
         let exact_values = FxHashSet::from_iter(known.iter().map(|value| value.exact));
         let is_rounded = |&trace: &Trace| match traces.step(trace) {
             Step::Operation(_, value, _) | Step::RealStore(_, value, _) => {
@@ -286,20 +296,15 @@ impl Witness<'_> {
         run.traces.slice([trace]).into_iter().filter_map(input).collect()
     }
 
-    /// Adds the sentence with the inputs of the run, the remarks on how it was made, the advice and the JSON record.
-    fn describe(
-        &self,
-        finding: &mut Finding,
-        traces: [Trace; 2],
-        sentence: String,
-        values: Option<(&Output, &Output)>,
-        edited_words: &FxHashSet<String>,
-    ) {
-        let (reads, mut keys) = ([Old, New].map(|side| self.reads(side, traces[side])), FxHashSet::default());
+    /// Returns the inputs that a finding shows: scalars before elements, and among these the edited names and the
+    /// switches first. Reals come last, and only if they are few and no comparison was forced against their values.
+    fn inputs_to_list<'i>(&self, reads: &[Vec<&'i Input>; 2]) -> Vec<&'i Input> {
+        let mut keys = FxHashSet::default();
         let mut inputs = [&reads[New][..], &reads[Old]].concat();
         inputs.retain(|input| {
             keys.insert((&input.element.variable, &input.element.subscripts)) && !matches!(input.data, Data::Token(_))
         });
+
         let (mut listed, reals): (Vec<&Input>, Vec<&Input>) = inputs.into_iter().partition(|input| input.id.is_some());
         let is_edited =
             |input: &Input| self.runner.environments[New].one_sided_words.contains(last_name(&input.element.variable));
@@ -309,10 +314,26 @@ impl Witness<'_> {
         if reals.len() <= MAX_REALS && !is_forced {
             listed.extend(reals);
         }
+        listed
+    }
+
+    /// Adds the sentence with the inputs of the run, the remarks on how it was made, the advice and the JSON record.
+    fn describe(
+        &self,
+        finding: &mut Finding,
+        traces: [Trace; 2],
+        sentence: String,
+        values: Option<(&Output, &Output)>,
+        edited_words: &FxHashSet<String>,
+    ) {
+        let reads = [Old, New].map(|side| self.reads(side, traces[side]));
+        let listed = self.inputs_to_list(&reads);
         let mut settings = Vec::from_iter(
             listed.iter().take(MAX_INPUTS).map(|input| format!("{} = {:.4}", input.element, input.data)),
         );
-        settings.extend((listed.len() > MAX_INPUTS).then(|| "further inputs".to_owned()));
+        if listed.len() > MAX_INPUTS {
+            settings.push("further inputs".to_owned());
+        }
         finding.add_remark(if settings.is_empty() {
             format!("In one run, {sentence}")
         } else {
@@ -322,6 +343,8 @@ impl Witness<'_> {
             self.compare_reads(finding, &reads);
         }
         self.describe_run(finding);
+
+        // An edit from `x/dx` to `x*rdx` is right if the set-up has `rdx = 1/dx`, so an unused formula may matter.
         let obstacles = BTreeMap::from_iter(self.runs.iter().flat_map(|run| &run.obstacles));
         let is_read =
             |side: Side, name: &str| reads[side].iter().any(|input| last_name(&input.element.variable) == name);
@@ -341,6 +364,7 @@ impl Witness<'_> {
             ),
             code => format!("correct the edit, or accept an intended change with `! camfort: allow({code})`"),
         });
+
         let shown =
             |output: &Output| (!matches!(output.value.data, Data::Token(_))).then(|| output.value.data.to_string());
         let record = DifferenceRecord {
@@ -393,10 +417,10 @@ impl Witness<'_> {
     fn compare_reads(&self, finding: &mut Finding, reads: &[Vec<&Input>; 2]) {
         let only = |side: Side| {
             let mut seen = FxHashSet::from_iter(reads[side.other()].iter().map(|input| input.element.key));
-            let own = reads[side].iter().filter(|input| {
+            let unshared = reads[side].iter().filter(|input| {
                 input.id.is_none() && !matches!(input.data, Data::Token(_)) && seen.insert(input.element.key)
             });
-            let names = Vec::from_iter(own.map(|input| input.element.to_string()));
+            let names = Vec::from_iter(unshared.map(|input| input.element.to_string()));
             (!names.is_empty()).then(|| listed(names))
         };
         match (only(New), only(Old)) {

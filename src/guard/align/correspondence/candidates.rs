@@ -65,11 +65,13 @@ struct UnitVersions<'s> {
 impl UnitVersions<'_> {
     /// Returns whether one version mentions a place of the other, or a part of it.
     fn has_mention(&self, side: Side, place: &Place) -> bool {
-        let is_same = |(own, other): (&Step, &Step)| own.own_name() == other.own_name();
-        self.mentions[side].iter().any(|own| {
-            let is_same_variable = own.steps[0].name == place.steps[0].name
-                || own.lifetime == Lifetime::Dummy && place.lifetime == Some(Lifetime::Dummy);
-            is_same_variable && own.steps.len() >= place.steps.len() && own.steps.iter().zip(&place.steps).all(is_same)
+        let is_same = |(step, other): (&Step, &Step)| step.own_name() == other.own_name();
+        self.mentions[side].iter().any(|mention| {
+            let is_same_variable = mention.steps[0].name == place.steps[0].name
+                || mention.lifetime == Lifetime::Dummy && place.lifetime == Some(Lifetime::Dummy);
+            is_same_variable
+                && mention.steps.len() >= place.steps.len()
+                && mention.steps.iter().zip(&place.steps).all(is_same)
         })
     }
 }
@@ -87,14 +89,14 @@ impl<'d, 's> Candidates<'d, 's> {
                 is_host(host) && inner.file == host.file && is_within(&inner.path, &host.path)
             };
             let family =
-                || pairs.iter().filter(|own| is_inside(own[New], units[New]) || std::ptr::eq(own[New], units[New]));
+                || pairs.iter().filter(|pair| is_inside(pair[New], units[New]) || std::ptr::eq(pair[New], units[New]));
             let versions = UnitVersions {
                 position,
                 units,
-                mentions: [Old, New].map(|side| family().flat_map(|own| &own[side].mentions).collect()),
+                mentions: [Old, New].map(|side| family().flat_map(|pair| &pair[side].mentions).collect()),
                 is_internal: pairs
                     .iter()
-                    .any(|own| own[New].path != units[New].path && is_inside(units[New], own[New])),
+                    .any(|pair| pair[New].path != units[New].path && is_inside(units[New], pair[New])),
             };
             candidates.add_positions(&versions);
             candidates.add_namesakes(&versions);
@@ -116,7 +118,7 @@ impl<'d, 's> Candidates<'d, 's> {
             runs.filter(|(old, new)| old.len() == new.len()).flat_map(|(old, new)| old.iter().zip(new))
         {
             let find = |side: Side, name: &str| {
-                versions.units[side].variables.iter().find(|own| own.last().own_name() == name)
+                versions.units[side].variables.iter().find(|variable| variable.last().own_name() == name)
             };
             if let (Some(old_dummy), Some(new_dummy)) = (find(Old, before), find(New, after))
                 && (before == after || !new.contains(before) && !old.contains(after))
@@ -127,11 +129,11 @@ impl<'d, 's> Candidates<'d, 's> {
     }
 
     fn add_namesakes(&mut self, versions: &UnitVersions<'s>) {
-        let own = versions.units.map(|unit| {
-            let dummies = unit.variables.iter().filter(|own| own.lifetime == Lifetime::Dummy);
-            unit.mentions.iter().filter(|own| own.extent.is_none()).chain(dummies)
+        let mentions = versions.units.map(|unit| {
+            let dummies = unit.variables.iter().filter(|variable| variable.lifetime == Lifetime::Dummy);
+            unit.mentions.iter().filter(|mention| mention.extent.is_none()).chain(dummies)
         });
-        for designators @ [old, new] in namesakes(own) {
+        for designators @ [old, new] in namesakes(mentions) {
             self.add(Some(versions), designators, |evidence| {
                 evidence.has_same_name_in_unit = true;
                 evidence.has_same_text |= text_of(&old.steps) == text_of(&new.steps);
@@ -146,22 +148,25 @@ impl<'d, 's> Candidates<'d, 's> {
         let [old, new] = [Old, New].map(|side| {
             let unit = versions.units[side];
             let shared_name =
-                |&own: &usize| name(&unit.mentions[own]).filter(|name| names[side.other()].contains(name));
-            let token = |own: &StatementOutline| {
-                FxBuildHasher.hash_one((own.shape, Vec::from_iter(own.operands.iter().map(shared_name))))
+                |&operand: &usize| name(&unit.mentions[operand]).filter(|name| names[side.other()].contains(name));
+            let token = |statement: &StatementOutline| {
+                FxBuildHasher.hash_one((statement.shape, Vec::from_iter(statement.operands.iter().map(shared_name))))
             };
             Vec::from_iter(unit.statements.iter().map(token))
         });
+
         let mut votes: FxHashMap<[usize; 2], [usize; 2]> = FxHashMap::default();
         let runs = differences(Algorithm::Patience, &old, &new);
         for run in runs.iter().filter(|run| run.tag() != DiffTag::Equal) {
             for ((unit, range), redefined) in
                 versions.units.into_iter().zip([run.old_range(), run.new_range()]).zip(&mut self.redefined)
             {
-                let assignments = unit.statements[range].iter().filter(|own| own.is_assignment);
-                redefined.extend(assignments.map(|own| unit.mentions[own.operands[0]].last().name.as_str()));
+                let assignments = unit.statements[range].iter().filter(|statement| statement.is_assignment);
+                redefined
+                    .extend(assignments.map(|statement| unit.mentions[statement.operands[0]].last().name.as_str()));
             }
         }
+
         for run in runs.iter().filter(|run| run.old_range().len() == run.new_range().len()) {
             for (old, new) in run.old_range().zip(run.new_range()) {
                 let (old, new) = (&versions.units[Old].statements[old], &versions.units[New].statements[new]);
@@ -174,9 +179,11 @@ impl<'d, 's> Candidates<'d, 's> {
                 }
             }
         }
+
         for (positions, [strong, weak]) in votes {
             let designators = [Old, New].map(|side| &versions.units[side].mentions[positions[side]]);
             match [Old, New].into_iter().find(|&side| designators[side].extent.is_some()) {
+                // One version has `size(a, 1)` where the other has `n`.
                 Some(side) if strong > 0 => self.add_size(side.other(), designators[side.other()], designators[side]),
                 Some(_) => {}
                 None => self.add(Some(versions), designators, |evidence| {
@@ -198,7 +205,7 @@ impl<'d, 's> Candidates<'d, 's> {
                     && let Some(dummy) = versions.units[side.other()]
                         .variables
                         .iter()
-                        .find(|own| text_of(&own.steps) == text_of(&target.steps))
+                        .find(|variable| text_of(&variable.steps) == text_of(&target.steps))
                 {
                     self.add_size(side.other(), dummy, value);
                 }
@@ -239,48 +246,60 @@ impl<'d, 's> Candidates<'d, 's> {
     /// Returns whether the other version lacks a place of `side`. A component is looked for in the namesake of its
     /// variable too, because the procedure or module that declares that may have another name.
     fn is_one_sided(&self, versions: Option<&UnitVersions<'s>>, side: Side, place: &Place) -> bool {
-        let own_variables = versions
-            .into_iter()
-            .flat_map(|own| own.units[side.other()].variables.iter().chain(own.mentions[side.other()].iter().copied()));
-        let variables =
-            own_variables.chain(self.declarations.globals[side.other()].iter().copied()).map(|own| &own.steps[0]);
-        let namesake = variables
-            .take_while(|_| place.steps.len() > 1 && place.lifetime.is_some())
-            .find(|own| own.own_name() == place.steps[0].own_name());
-        self.declarations.is_one_sided(side, place)
-            && namesake.is_none_or(|namesake| {
-                let mut moved = place.clone();
-                moved.steps[0].name.clone_from(&namesake.name);
-                self.declarations.is_one_sided(side, &moved)
-            })
+        if !self.declarations.is_one_sided(side, place) {
+            return false;
+        }
+        if place.steps.len() <= 1 || place.lifetime.is_none() {
+            return true;
+        }
+
+        let unit_variables = versions.into_iter().flat_map(|versions| {
+            versions.units[side.other()].variables.iter().chain(versions.mentions[side.other()].iter().copied())
+        });
+        let mut variables = unit_variables
+            .chain(self.declarations.globals[side.other()].iter().copied())
+            .map(|variable| &variable.steps[0]);
+        let Some(namesake) = variables.find(|step| step.own_name() == place.steps[0].own_name()) else { return true };
+        let mut moved = place.clone();
+        moved.steps[0].name.clone_from(&namesake.name);
+        self.declarations.is_one_sided(side, &moved)
     }
 
     /// Returns the contest in which two places take part, unless they cannot be a pair.
     fn contest(&mut self, versions: Option<&UnitVersions<'s>>, places @ [old, new]: &[Place; 2]) -> Option<Contest> {
         use Lifetime::{Constant, Dummy, Global, Local};
-        let blocks = [old, new].map(|place| Some(block_of(&place.steps[0].name)).filter(|own| own.starts_with('/')));
+        let blocks =
+            [old, new].map(|place| Some(block_of(&place.steps[0].name)).filter(|block| block.starts_with('/')));
         // Within one block, the members correspond by their places in storage.
         if old == new || old.last().type_ != new.last().type_ || blocks[Old].is_some() && blocks[Old] == blocks[New] {
             return None;
         }
+
         let [is_gone, is_added] = [Old, New].map(|side| self.is_one_sided(versions, side, &places[side]));
         let is_replaced = |side: Side| {
             let is_whole_dummy = places[side].lifetime == Some(Dummy) && places[side].steps.len() == 1;
-            versions.is_some_and(|own| !own.has_mention(side.other(), &places[side]))
+            versions.is_some_and(|versions| !versions.has_mention(side.other(), &places[side]))
                 && (!is_whole_dummy || [is_gone, is_added][side])
         };
-        let scoped = || versions.filter(|own| !own.is_internal).map(|own| Some(own.position));
+        let scoped = || versions.filter(|versions| !versions.is_internal).map(|versions| Some(versions.position));
+
         match (old.lifetime, new.lifetime) {
-            (Some(Dummy), Some(Dummy)) if is_gone && is_added => versions.filter(|own| !own.is_internal).map(|_| None),
+            // An argument was renamed: `f(a)` has become `f(b)`.
+            (Some(Dummy), Some(Dummy)) if is_gone && is_added => {
+                versions.filter(|versions| !versions.is_internal).map(|_| None)
+            }
+            // `f(dx, g)` has become `f(g)`, which uses `g%dx` or a module variable; or the reverse.
             (Some(Dummy), Some(Dummy | Global)) if is_gone && is_replaced(New) => scoped(),
             (Some(Dummy | Global), Some(Dummy)) if is_added && is_replaced(Old) => scoped(),
             (Some(Dummy), _) | (_, Some(Dummy)) => None,
             (old, new) if (old == Some(Constant)) != (new == Some(Constant)) => None,
             (Some(Local), Some(Local)) if old.steps.len() > 1 || new.steps.len() > 1 => None,
             _ if is_gone && is_added => Some(None),
+            // This unit has `use grid` in place of `common /grid/ dx`, but another still uses the block.
             (Some(Global), Some(Global)) if is_added && blocks[Old].is_some() && is_replaced(Old) => {
-                let has_same_name = old.last().own_name() == new.last().own_name();
-                self.half_moved.extend(has_same_name.then(|| places.clone()));
+                if old.last().own_name() == new.last().own_name() {
+                    self.half_moved.insert(places.clone());
+                }
                 None
             }
             _ => None,
@@ -292,7 +311,7 @@ impl<'d, 's> Candidates<'d, 's> {
 fn namesakes<'s>(designators: [impl Iterator<Item = &'s Designator>; 2]) -> Vec<[&'s Designator; 2]> {
     let [old, new] = designators.map(BTreeSet::from_iter);
     let mut by_name: FxHashMap<&str, Vec<&Designator>> = FxHashMap::default();
-    new.iter().for_each(|&own| by_name.entry(own.last().own_name()).or_default().push(own));
+    new.iter().for_each(|&designator| by_name.entry(designator.last().own_name()).or_default().push(designator));
     let pairs = old
         .iter()
         .flat_map(|&old| by_name.get(old.last().own_name()).into_iter().flatten().map(move |&new| [old, new]));
@@ -305,17 +324,25 @@ fn differing_places(designators @ [old, new]: [&Designator; 2]) -> Vec<[Place; 2
     let is_alike =
         |old: &Step, new: &Step| (old.own_name(), old.rank, &old.type_) == (new.own_name(), new.rank, &new.type_);
     let start = old.steps.iter().zip(&new.steps).take_while(|(old, new)| is_alike(old, new)).count();
-    let mut rests = designators.map(|own| &own.steps[start..]);
+    let mut rests = designators.map(|designator| &designator.steps[start..]);
     while let [[.., old_parent, old], [.., new_parent, new]] = rests
         && (old, old_parent.rank, &old_parent.type_) == (new, new_parent.rank, &new_parent.type_)
     {
         rests = rests.map(|steps| &steps[..steps.len() - 1]);
     }
-    let variables = designators.map(|own| Place { steps: own.steps[..1].to_vec(), lifetime: Some(own.lifetime) });
+    let variables = designators
+        .map(|designator| Place { steps: designator.steps[..1].to_vec(), lifetime: Some(designator.lifetime) });
     let rest = [Old, New].map(|side| Place {
         steps: rests[side].to_vec(),
         lifetime: (start == 0).then_some(designators[side].lifetime),
     });
-    let has_rest = rests.iter().all(|steps| !steps.is_empty());
-    (start > 0).then_some(variables).into_iter().chain(has_rest.then_some(rest)).collect()
+
+    let mut places = Vec::new();
+    if start > 0 {
+        places.push(variables);
+    }
+    if rests.iter().all(|steps| !steps.is_empty()) {
+        places.push(rest);
+    }
+    places
 }

@@ -35,9 +35,9 @@ pub(super) struct CommonBlocks<'s> {
 impl<'s> CommonBlocks<'s> {
     pub(super) fn new(outlines: &[Vec<&'s UnitOutline>; 2]) -> Self {
         let members =
-            |side: Side| outlines[side].iter().flat_map(|&unit| unit.members.iter().map(move |own| (unit, own)));
+            |side: Side| outlines[side].iter().flat_map(|&unit| unit.members.iter().map(move |member| (unit, member)));
         let [(first_names, old_irregular), (_, new_irregular)] =
-            [Old, New].map(|side| name_places(members(side).map(|own| own.1)));
+            [Old, New].map(|side| name_places(members(side).map(|(_, member)| member)));
         let mut blocks =
             CommonBlocks { first_names, irregular: [old_irregular, new_irregular], users: Default::default() };
         for side in [Old, New] {
@@ -80,18 +80,28 @@ impl<'s> CommonBlocks<'s> {
 fn name_places<'s>(
     members: impl Iterator<Item = &'s CommonMember>,
 ) -> (FxHashMap<&'s str, &'s str>, FxHashSet<&'s str>) {
-    let (mut places, mut names, mut irregular) = (FxHashMap::default(), BTreeMap::new(), FxHashSet::default());
+    let mut places = FxHashMap::default();
+    let mut names = BTreeMap::new();
+    let mut irregular = FxHashSet::default();
     let mut first_names = FxHashMap::default();
     for CommonMember { name, bytes, .. } in members {
         let Some(bytes) = bytes else { continue };
-        if *places.entry(name).or_insert(bytes) != bytes {
+        let first_place = *places.entry(name).or_insert(bytes);
+        if first_place != bytes {
             irregular.insert(block_of(name));
         }
         let first = *names.entry((block_of(name), bytes.start, bytes.end)).or_insert(name.as_str());
-        first_names.extend((first != name).then_some((name.as_str(), first)));
+        if first != name {
+            first_names.insert(name.as_str(), first);
+        }
     }
-    let neighbours = names.keys().zip(names.keys().skip(1));
-    irregular.extend(neighbours.filter(|(own, next)| own.0 == next.0 && next.1 < own.2).map(|(own, _)| own.0));
+
+    // `common /c/ a(2)` in one unit and `common /c/ x, y` in another overlap in part.
+    for (&(block, _, end), &(next_block, next_start, _)) in names.keys().zip(names.keys().skip(1)) {
+        if block == next_block && next_start < end {
+            irregular.insert(block);
+        }
+    }
     first_names.retain(|name, _| !irregular.contains(block_of(name)));
     (first_names, irregular)
 }

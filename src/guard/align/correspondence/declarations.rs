@@ -25,7 +25,8 @@ impl<'s> Declarations<'s> {
         Declarations {
             steps: [Old, New].map(|side| steps(side).map(|step| (step.name.as_str(), step)).collect()),
             types: [Old, New].map(|side| components(side).map(Step::owner).collect()),
-            globals: [Old, New].map(|side| variables(side).filter(|own| own.lifetime == Lifetime::Global).collect()),
+            globals: [Old, New]
+                .map(|side| variables(side).filter(|variable| variable.lifetime == Lifetime::Global).collect()),
             blocks: CommonBlocks::new(outlines),
         }
     }
@@ -35,7 +36,8 @@ impl<'s> Declarations<'s> {
         if place.steps[0].name.starts_with('/') {
             return self.blocks.users(side.other(), &place.steps[0].name).is_empty();
         }
-        let (others, mut other_type) = (&self.steps[side.other()], None);
+        let others = &self.steps[side.other()];
+        let mut other_type = None;
         for (position, step) in place.steps.iter().enumerate() {
             let name = other_type.map_or_else(|| step.name.clone(), |type_| format!("{type_}%{}", step.own_name()));
             let Some(other) = others.get(name.as_str()) else {

@@ -129,6 +129,7 @@ impl Correspondence {
         let (pairs, unpaired) = units::pair_units(&outlines);
         let mut correspondence = Correspondence { unpaired, ..Correspondence::default() };
         correspondence.pair_variables(&pairs, &Declarations::new(&outlines));
+
         for units in &pairs {
             correspondence.reordered_types.extend(correspondence.find_reordered_types(*units));
             let pair = UnitPair::new(*units, correspondence.new_names(units[Old]));
@@ -137,16 +138,19 @@ impl Correspondence {
                 let callers = outlines[New].iter().filter(|unit| unit.callees.contains(name));
                 let callers = callers.map(|unit| (unit.path.clone(), unit.file.clone())).collect();
                 correspondence.callers.insert(name.to_owned(), callers);
-                correspondence.wanted_words.extend(pair.has_reordered_arguments.then(|| name.to_owned()));
+                if pair.has_reordered_arguments {
+                    correspondence.wanted_words.insert(name.to_owned());
+                }
             }
             correspondence.units.push(pair);
         }
+
         let mentions = snapshots[New]
             .units
             .iter()
             .flat_map(|unit| &unit.mentions)
-            .filter(|own| own.kind == MentionKind::Procedure);
-        let names = mentions.map(|own| &*own.name).filter(|name| correspondence.callers.contains_key(*name));
+            .filter(|mention| mention.kind == MentionKind::Procedure);
+        let names = mentions.map(|mention| &*mention.name).filter(|name| correspondence.callers.contains_key(*name));
         correspondence.indirect_callees = names.map(str::to_owned).collect();
         correspondence
     }
@@ -173,13 +177,18 @@ impl Correspondence {
 
     /// Returns the name by which both versions know a designator in a unit, unless none of its steps has a pair.
     pub(crate) fn identify(&self, side: Side, unit: &str, designator: &Designator) -> Option<SharedName> {
-        let (steps, mut names, mut start, mut paired) = (&designator.steps, Vec::new(), 0, None::<Range<usize>>);
+        let steps = &designator.steps;
+        let mut names = Vec::new();
+        let mut start = 0;
+        let mut paired = None::<Range<usize>>;
         while start < steps.len() {
+            // The longest path wins: a pair for `g%dx` comes before one for `g`.
             let pair = |end: usize| Some((self.pair(side, unit, &path_of(&steps[start..end]))?, end));
             match (start + 1..=steps.len()).rev().find_map(pair) {
                 Some((pair, end)) => {
                     names.push(pair.identity.as_str());
-                    (paired, start) = (Some(paired.map_or(start, |own| own.start)..end), end);
+                    paired = Some(paired.map_or(start, |range| range.start)..end);
+                    start = end;
                 }
                 None => {
                     names.push(steps[start].own_name());
@@ -205,12 +214,12 @@ impl Correspondence {
     fn find_reordered_types(&self, [old, new]: [&UnitOutline; 2]) -> Vec<String> {
         let new_position = |component: &Step| {
             let renamed = self.pair(Old, "", &component.name).map(|pair| &pair.places[New].steps[0]);
-            new.components.iter().position(|own| own.name == renamed.unwrap_or(component).name)
+            new.components.iter().position(|candidate| candidate.name == renamed.unwrap_or(component).name)
         };
         let types = old.components.chunk_by(|one, next| one.owner() == next.owner());
         types
-            .filter(|own| !own.iter().filter_map(new_position).is_sorted())
-            .map(|own| own[0].owner().to_owned())
+            .filter(|components| !components.iter().filter_map(new_position).is_sorted())
+            .map(|components| components[0].owner().to_owned())
             .collect()
     }
 
@@ -249,12 +258,16 @@ fn take_best_pairs<T: Ord + Clone, S: Ord + Copy>(scores: &mut BTreeMap<[T; 2], 
         for (members, &score) in scores.iter() {
             for member in Side::enumerate(members) {
                 let (highest, count) = best.entry(member).or_insert((score, 0));
-                (*highest, *count) =
-                    if score > *highest { (score, 1) } else { (*highest, *count + usize::from(score == *highest)) };
+                if score > *highest {
+                    *highest = score;
+                    *count = 0;
+                }
+                *count += usize::from(score == *highest);
             }
         }
+
         let is_best =
-            |(members, score): &(&[T; 2], &S)| Side::enumerate(*members).all(|own| best[&own] == (**score, 1));
+            |(members, score): &(&[T; 2], &S)| Side::enumerate(*members).all(|member| best[&member] == (**score, 1));
         let winners = Vec::from_iter(scores.iter().filter(is_best).map(|(members, _)| members.clone()));
         if winners.is_empty() {
             return pairs;

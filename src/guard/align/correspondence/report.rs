@@ -69,10 +69,11 @@ impl Correspondence {
             };
             groups.entry("").or_default().insert(format!("'{old}' is now '{new}'"));
         }
+
         for VariablePair { places, scope, .. } in self.moved_variables() {
-            let (owners, [old, new]) =
-                (places.each_ref().map(|own| own.steps[0].owner()), places.each_ref().map(written));
-            let clause = match (old == new, places.each_ref().map(|own| own.lifetime == Some(Lifetime::Dummy))) {
+            let owners = places.each_ref().map(|place| place.steps[0].owner());
+            let [old, new] = places.each_ref().map(written);
+            let clause = match (old == new, places.each_ref().map(|place| place.lifetime == Some(Lifetime::Dummy))) {
                 (true, [false, true]) => format!("'{}' is now the argument '{new}'", places[Old].path()),
                 (true, [true, false]) => format!("the argument '{old}' is now '{}'", places[New].path()),
                 (true, _) => {
@@ -83,6 +84,7 @@ impl Correspondence {
             };
             groups.entry(scope.as_ref().map_or(owners[New], |scope| &scope[New])).or_default().insert(clause);
         }
+
         for ([old, new], names) in moves {
             let subject = if let [name] = names[..] {
                 format!("'{name}' has")
@@ -91,6 +93,7 @@ impl Correspondence {
             };
             groups.entry(new).or_default().insert(format!("{subject} moved here from '{old}'"));
         }
+
         let line = |(owner, clauses): (&str, BTreeSet<String>)| {
             let place = if owner.is_empty() { String::new() } else { format!(" in '{owner}'") };
             let more = (clauses.len() > MAX_LISTED)

@@ -31,7 +31,8 @@ pub(crate) struct UnitPair {
 
 impl UnitPair {
     pub(super) fn new(units @ [old, new]: [&UnitOutline; 2], new_names: BTreeMap<String, String>) -> Self {
-        let position = |name: &String| new.dummies.iter().position(|own| own == new_names.get(name).unwrap_or(name));
+        let position =
+            |name: &String| new.dummies.iter().position(|dummy| dummy == new_names.get(name).unwrap_or(name));
         UnitPair {
             paths: units.map(|unit| unit.path.clone()),
             files: units.map(|unit| unit.file.clone()),
@@ -48,8 +49,8 @@ pub(super) fn same_programs(outlines: &[UnitOutline]) -> Vec<&UnitOutline> {
     let directories = |is_wanted: fn(&UnitOutline) -> bool| {
         FxHashSet::from_iter(outlines.iter().filter(|unit| is_wanted(unit)).map(|unit| Path::new(&unit.file).parent()))
     };
-    let (programs, changed) =
-        (directories(|unit| unit.kind == UnitKind::MainProgram), directories(|unit| unit.is_in_changed_file));
+    let programs = directories(|unit| unit.kind == UnitKind::MainProgram);
+    let changed = directories(|unit| unit.is_in_changed_file);
     let others = if changed.is_subset(&programs) { &programs - &changed } else { FxHashSet::default() };
     outlines.iter().filter(|unit| !others.contains(&Path::new(&unit.file).parent())).collect()
 }
@@ -80,19 +81,24 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
             Vec::from_iter(changed[side].iter().copied().filter(|unit| host(side, unit).is_some() == is_internal))
         })
     };
+
     let mut outer = Pairing { left: part(false), pairs: Vec::new() };
     outer.pair_by_key(|unit| (unit.path.as_str(), unit.file.as_str()));
     outer.pair_by_key(|unit| (unit.path.as_str(), ""));
     outer.pair_by_key(|unit| (plain_name(&unit.path), ""));
     outer.left.iter_mut().for_each(|units| units.retain(|unit| is_procedure(unit)));
     let ties = outer.pair_by_similarity();
+
     let describe = |side: Side, unit: &UnitOutline| {
         let candidates =
             ties.iter().filter(|tie| std::ptr::eq(tie[side], unit)).map(|tie| tie[side.other()].path.clone());
         Unpaired { path: unit.path.clone(), file: unit.file.clone(), candidates: candidates.collect() }
     };
     let unpaired = [Old, New].map(|side| outer.left[side].iter().map(|unit| describe(side, unit)).collect());
-    let (mut pairs, internal) = (outer.pairs.clone(), part(true));
+
+    // Internal procedures are paired only within a pair of hosts.
+    let mut pairs = outer.pairs.clone();
+    let internal = part(true);
     for hosts in outer.pairs {
         let is_inside = |side: Side, unit: &'s UnitOutline| {
             host(side, unit) == Some(&hosts[side].path) && unit.file == hosts[side].file
@@ -121,7 +127,7 @@ impl<'s> Pairing<'s> {
                 groups.entry((key(unit), unit.kind)).or_default()[side].push(position);
             }
         }
-        let unique = groups.values().filter(|group| group.iter().all(|own| own.len() == 1));
+        let unique = groups.values().filter(|group| group.iter().all(|positions| positions.len() == 1));
         self.take(unique.map(|[old, new]| [old[0], new[0]]).collect());
     }
 
@@ -150,7 +156,11 @@ impl<'s> Pairing<'s> {
         self.pairs.extend(units);
         for (side, left) in Side::enumerate(&mut self.left) {
             let taken = BTreeSet::from_iter(pairs.iter().map(|positions| positions[side]));
-            *left = (0..).zip(left.iter().copied()).filter(|own| !taken.contains(&own.0)).map(|own| own.1).collect();
+            *left = (0..)
+                .zip(left.iter().copied())
+                .filter(|(position, _)| !taken.contains(position))
+                .map(|(_, unit)| unit)
+                .collect();
         }
     }
 }
@@ -160,7 +170,8 @@ impl<'s> Pairing<'s> {
 fn features(unit: &UnitOutline) -> FxHashMap<u64, usize> {
     let mut counts = FxHashMap::from_iter([(FxBuildHasher.hash_one(&unit.dummies), 1)]);
     for statement in &unit.statements {
-        let names = BTreeSet::from_iter(statement.operands.iter().map(|&own| unit.mentions[own].last().own_name()));
+        let names =
+            BTreeSet::from_iter(statement.operands.iter().map(|&operand| unit.mentions[operand].last().own_name()));
         let subscripts = (statement.index_shape, statement.operands.len());
         for feature in [statement.shape, FxBuildHasher.hash_one(subscripts), FxBuildHasher.hash_one(names)] {
             *counts.entry(feature).or_default() += 1;

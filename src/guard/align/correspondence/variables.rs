@@ -13,8 +13,8 @@ use crate::snapshot::outline::{Lifetime, UnitOutline, text_of};
 
 impl Correspondence {
     pub(super) fn pair_variables(&mut self, units: &[[&UnitOutline; 2]], declarations: &Declarations<'_>) {
-        let (blocks, Candidates { contests, half_moved, sizes, redefined, .. }) =
-            (&declarations.blocks, Candidates::new(units, declarations));
+        let blocks = &declarations.blocks;
+        let Candidates { contests, half_moved, sizes, redefined, .. } = Candidates::new(units, declarations);
         self.sizes = sizes.into_iter().collect();
         // The contest for the whole program comes first, and so gives its names to the others.
         for (contest, mut scores) in contests {
@@ -35,24 +35,30 @@ impl Correspondence {
                 self.add_places(places, scope, blocks);
             }
         }
+
         self.want_blocks(half_moved.iter());
-        for [member, variable] in half_moved {
-            let (names, users) = ([member.path(), variable.path()], blocks.users(New, &member.steps[0].name));
-            // A unit that has both may copy one to the other.
-            if users.iter().all(|(unit, _)| unit.mentions.iter().all(|own| own.steps != variable.steps)) {
-                let users_text =
-                    join_with_and(users.iter().take(3).map(|(unit, _)| format!("'{}'", unit.path)).collect());
-                let doubt =
-                    format!("'{}' has moved to '{}', but COMMON still has it in {users_text}", names[Old], names[New]);
-                self.doubts.insert(member.last().own_name().to_owned(), doubt);
-                self.stale_members.extend(users.iter().map(|(unit, own)| StaleMember {
-                    names: names.clone(),
-                    unit: unit.path.clone(),
-                    provenance: own.provenance.clone(),
-                }));
-            }
+        for places in half_moved {
+            self.add_stale_members(places, blocks);
         }
         self.keep_remaining_members(declarations);
+    }
+
+    /// Records the units that still use a member of a COMMON block, which others have replaced by a module variable.
+    fn add_stale_members(&mut self, [member, variable]: [Place; 2], blocks: &CommonBlocks<'_>) {
+        let names = [member.path(), variable.path()];
+        let users = blocks.users(New, &member.steps[0].name);
+        // A unit that has both may copy one to the other.
+        if users.iter().all(|(unit, _)| unit.mentions.iter().all(|mention| mention.steps != variable.steps)) {
+            let users_text = join_with_and(users.iter().take(3).map(|(unit, _)| format!("'{}'", unit.path)).collect());
+            let doubt =
+                format!("'{}' has moved to '{}', but COMMON still has it in {users_text}", names[Old], names[New]);
+            self.doubts.insert(member.last().own_name().to_owned(), doubt);
+            self.stale_members.extend(users.iter().map(|(unit, declaration)| StaleMember {
+                names: names.clone(),
+                unit: unit.path.clone(),
+                provenance: declaration.provenance.clone(),
+            }));
+        }
     }
 
     /// Asks for all files that may declare the COMMON blocks in some pairs, and for the main programs.
@@ -69,6 +75,7 @@ impl Correspondence {
         let paired = BTreeSet::from_iter(pairs.iter().flat_map(|places| Side::enumerate(places.clone())));
         let is_paired = |side: Side, places: &[Place; 2]| paired.contains(&(side, places[side].clone()));
         let is_local = |place: &Place| matches!(place.lifetime, Some(Lifetime::Local | Lifetime::Constant));
+
         // A variable that was split, or merged with another, has a rival without a partner.
         let open = scores.iter().filter(|(places, evidence)| match (is_paired(Old, places), is_paired(New, places)) {
             (true, true) => false,
@@ -80,13 +87,17 @@ impl Correspondence {
         });
         let doubtful = BTreeSet::from_iter(open.flat_map(|(places, _)| Side::enumerate(places)));
         pairs.retain(|places| !Side::enumerate(places).any(|place| doubtful.contains(&place)));
+
         for (side, place) in doubtful {
             let rivals = scores.keys().filter(|places| places[side] == *place);
             let rivals = Vec::from_iter(rivals.map(|places| format!("'{}'", text_of(&places[side.other()].steps))));
-            let (name, verb) = (text_of(&place.steps), ["become", "replaced"][side]);
+            let name = text_of(&place.steps);
+            let verb = ["become", "replaced"][side];
             let doubt =
                 format!("'{name}' may have {verb} {}, and the statements do not agree on which", rivals.join(" or "));
-            self.doubts.extend((rivals.len() > 1).then(|| (place.last().own_name().to_owned(), doubt)));
+            if rivals.len() > 1 {
+                self.doubts.insert(place.last().own_name().to_owned(), doubt);
+            }
         }
         pairs
     }
@@ -103,6 +114,7 @@ impl Correspondence {
             let components = &place.path()[place.steps[0].name.len()..];
             blocks.other_names(&place.steps[0].name).map(|name| format!("{name}{components}")).collect()
         });
+
         let irregular = [Old, New].into_iter().find(|&side| !blocks.is_regular(side, &places[side].steps[0].name));
         let doubt = irregular.map(|side| {
             format!(
@@ -129,14 +141,16 @@ impl Correspondence {
             });
             let unshared = members.filter(|member| blocks.users(side.other(), member).is_empty());
             self.unshared_members[side] =
-                unshared.flat_map(|own| blocks.other_names(own).chain([own])).map(str::to_owned).collect();
+                unshared.flat_map(|member| blocks.other_names(member).chain([member])).map(str::to_owned).collect();
         }
-        let remaining = declarations.globals[New].iter().filter(|own| {
-            let name = &own.last().name;
+
+        let remaining = declarations.globals[New].iter().filter(|global| {
+            let name = &global.last().name;
             changed.contains(block_of(name)) && blocks.first_name(name) == name && !blocks.users(Old, name).is_empty()
         });
-        for own in BTreeSet::from_iter(remaining.filter(|own| !blocks.users(New, &own.last().name).is_empty())) {
-            let place = Place { steps: own.steps.clone(), lifetime: Some(own.lifetime) };
+        for global in BTreeSet::from_iter(remaining.filter(|global| !blocks.users(New, &global.last().name).is_empty()))
+        {
+            let place = Place { steps: global.steps.clone(), lifetime: Some(global.lifetime) };
             self.add_places([place.clone(), place], None, blocks);
         }
     }
