@@ -3,9 +3,10 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 12] = [
+const STEPS: [&str; 13] = [
     "rules",
     "base",
+    "side",
     "snapshot",
     "record",
     "align",
@@ -43,4 +44,29 @@ fn steps_import_only_earlier_steps() {
         }
     }
     assert!(faults.is_empty(), "import only earlier steps, as `crate::step::...`:\n{}", faults.join("\n"));
+}
+
+/// The folders of `src/guard/results`, in the order that its `mod.rs` documents.
+const RESULT_STEPS: [&str; 7] = ["changes", "selection", "coverage", "runs", "evidence", "search", "verdict"];
+
+#[test]
+fn steps_of_the_results_import_no_later_step() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/guard/results");
+    for entry in walkdir::WalkDir::new(&root) {
+        let path = entry.unwrap().into_path();
+        let name = path.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
+        if !name.ends_with(".rs") || name == "mod.rs" {
+            continue;
+        }
+        // All steps share the files beside the folders, so these import no step.
+        let first_forbidden = name.split_once('/').map_or(0, |(folder, _)| {
+            1 + RESULT_STEPS.iter().position(|&step| step == folder).expect("every folder is in `RESULT_STEPS`")
+        });
+        let text = std::fs::read_to_string(&path).unwrap();
+        for step in &RESULT_STEPS[first_forbidden..] {
+            for import in [format!("results::{step}"), format!("super::{step}")] {
+                assert!(!text.contains(&import), "{name} imports the later step `{step}`");
+            }
+        }
+    }
 }

@@ -5,50 +5,28 @@
 //!
 //! Entry point: [`ResultComparer::compare`]; result: one [`ProcedureResult`] for each changed procedure.
 //!
-//! 1. `versions` pairs the units and configurations, and `procedures` finds those that changed, each as a `variant`.
-//!    `signature`, `moves` and `layouts` pair their arguments, variables and elements. `changes` finds the changed
-//!    statements by their `meaning`, which is their `canonical` text with its `declarations`, and their changed
-//!    `operands`. `directives` finds the changes that no run can test.
-//! 2. `search` chooses the scenarios, with `pursuit` repairing their inputs. `runner` runs them, with `environment`
-//!    deciding which callees are executed, and with `shortcuts` if a run is too long.
-//! 3. `differences` compares two runs, and `credibility` asks whether the program can have their inputs. `blame` finds
-//!    the edit that causes a difference, `witness` explains it, and `report` weighs the evidence.
-//! 4. `coverage` has a `goal` for each changed statement that `liveness` does not show to be dead, and `slips` finds
-//!    out whether a run has tested it.
-//! 5. `verdict` sums up, with an `obstacle` if the procedure is not compared, as for `gaps` in the tests and for
-//!    `unpaired` procedures.
+//! Each step is a folder, and imports only the steps before it in this list:
+//!
+//! 1. `changes` pairs the two versions of a unit, and finds its changed statements and operands.
+//! 2. `selection` lists the procedures that need a verdict.
+//! 3. `coverage` states what the runs must show for each changed statement.
+//! 4. `runs` executes both versions in one scenario, and compares their outputs.
+//! 5. `evidence` decides whether a difference is credible, and blames an edit.
+//! 6. `search` chooses scenarios until the changes are tested or the versions differ.
+//! 7. `verdict` sums up.
+//!
+//! The steps share the `obstacle` that keeps a procedure from being compared, its `cause`, and some `wording`.
 
-mod blame;
-mod canonical;
 mod cause;
 mod changes;
 mod coverage;
-mod credibility;
-mod declarations;
-mod differences;
-mod directives;
-mod environment;
-mod gaps;
-mod goal;
-mod layouts;
-mod liveness;
-mod meaning;
-mod moves;
+mod evidence;
 mod obstacle;
-mod operands;
-mod procedures;
-mod pursuit;
-mod report;
-mod runner;
+mod runs;
 mod search;
-mod shortcuts;
-mod signature;
-mod slips;
-mod unpaired;
-mod variant;
+mod selection;
 mod verdict;
-mod versions;
-mod witness;
+mod wording;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -62,11 +40,13 @@ use camfort_project::workspace::{Driver, OtherFiles, Project};
 use rustc_hash::FxHashSet;
 
 pub use self::cause::Cause;
-use self::procedures::ChangedProcedure;
-pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
-use self::versions::{ProgramPair, Surroundings};
+use self::changes::versions::{self, ProgramPair, Surroundings};
 #[cfg(feature = "schema")]
-pub(crate) use self::witness::DifferenceRecord;
+pub(crate) use self::evidence::witness::DifferenceRecord;
+use self::selection::ChangedProcedure;
+use self::verdict::judgement::judge;
+use self::verdict::unpaired;
+pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 use crate::compare::ProgramComparison;
 use crate::record::words::{WordCache, WordScanner};
 use crate::side::Side::{New, Old};
@@ -154,7 +134,7 @@ impl ResultComparer<'_> {
         }));
         let procedures: Vec<ChangedProcedure<'_>> = self
             .driver
-            .map(&work, |(file, pairs)| procedures::changed_procedures(file, pairs, runs_unchanged))
+            .map(&work, |(file, pairs)| selection::changed_procedures(file, pairs, runs_unchanged))
             .into_iter()
             .flatten()
             .collect();
@@ -256,7 +236,7 @@ impl ResultComparer<'_> {
         let share = |steps: u64, count: usize| EDITED_STEPS.min(steps / count.max(1) as u64);
         let first = Budget { steps: share(*steps, indices.len()), bytes: PARALLEL_RUN_BYTES };
         let assumptions = self.assumptions;
-        let run = |&index: &usize| (index, verdict::judge(&procedures[index], assumptions, first));
+        let run = |&index: &usize| (index, judge(&procedures[index], assumptions, first));
         let error = self.driver.for_each(indices, run, |(index, result)| {
             progress(ResultProgress::Finished);
             result.map_or_else(ControlFlow::Break, |result| {
@@ -272,9 +252,9 @@ impl ResultComparer<'_> {
         let cut_short = Vec::from_iter(indices.iter().filter(|index| results[index].shortage.is_some()));
         progress(ResultProgress::Planned(cut_short.len()));
         for (position, &index) in cut_short.iter().copied().enumerate() {
-            let second = Budget { steps: share(*steps, cut_short.len() - position), bytes: runner::MAX_RUN_BYTES };
+            let second = Budget { steps: share(*steps, cut_short.len() - position), bytes: runs::MAX_RUN_BYTES };
             if second.steps >= 2 * first.steps || results[&index].shortage == Some(Resource::Memory) {
-                let result = self.driver.install(|| verdict::judge(&procedures[index], assumptions, second))?;
+                let result = self.driver.install(|| judge(&procedures[index], assumptions, second))?;
                 *steps = steps.saturating_sub(result.steps);
                 results.insert(index, result);
             }

@@ -1,0 +1,346 @@
+//! Gives code the same text in both versions if it means the same.
+//!
+//! In this *canonical* text, a name is that by which both versions know the entity, followed by a hash of its
+//! declaration. Subscripts are in the order of the old dimensions, and actual arguments are named after their dummy
+//! arguments. A reference that may mean something else although it looks the same gets a *mark* of its version.
+
+use std::hash::{BuildHasher, Hash};
+
+use camfort_diagnostics::Location;
+use camfort_interpreter::Axis;
+use camfort_interpreter::program::{Entity, File};
+use camfort_semantics::names::{ExpressionContext, SymbolKind};
+use camfort_source::Span;
+use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
+use camfort_syntax::print::Substitution;
+use camfort_syntax::*;
+use rustc_hash::FxBuildHasher;
+
+use super::layouts::ChangedLayout;
+use super::meaning::Meanings;
+use super::signature::{Fate, Signature};
+use crate::side::Side::{New, Old};
+use crate::snapshot::affine::{SymbolicSubscript, sum_of};
+use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};
+
+/// The intrinsic functions whose specific names may also choose the kind of the result.
+const CONVERSIONS: [&str; 5] = ["cmplx", "dble", "int", "nint", "real"];
+
+/// The writer of the canonical text in the scope of one statement.
+#[derive(Clone, Copy)]
+pub(crate) struct Canonical<'c, 'm> {
+    pub(crate) meanings: &'c Meanings<'m>,
+    pub(crate) file: &'m File,
+    pub(crate) id: StatementId,
+    /// The number of declarations through which the statement was reached.
+    pub(crate) depth: usize,
+}
+
+impl Substitution for Canonical<'_, '_> {
+    fn names(&self) -> &NameTable {
+        &self.file.tree.names
+    }
+
+    fn reference(&self, reference: &Reference) -> String {
+        let Some(id) = self.file.names.symbol_at(self.id, reference.parts[0].name.name) else {
+            return self.written(&reference.parts);
+        };
+        let entity = Entity { file: self.file, id };
+        if let Some((function, _)) = self.context().intrinsic(reference) {
+            return self.intrinsic(function, &reference.parts[0]);
+        }
+        self.moved_call(entity, reference).or_else(|| self.moved_variable(entity, reference)).unwrap_or_else(|| {
+            let names =
+                reference.parts.iter().skip(usize::from(!is_shared(entity))).map(|part| self.file.text(part.name.name));
+            let declarations = (self.entity(entity, true), self.overloads(entity, reference), self.redeclared(names));
+            with_hash(self.written(&reference.parts), declarations)
+        })
+    }
+
+    fn literal(&self, literal: &Literal) -> String {
+        let text = self.file.text(literal.text);
+        let bytes = self.context().literal_type(literal).and_then(|type_| type_.kind.bytes());
+        match text.split_once('_').filter(|_| matches!(literal.kind, LiteralKind::Integer(_) | LiteralKind::Real)) {
+            Some((number, _)) if bytes.is_some() => with_hash(number.to_owned(), bytes),
+            parts => with_hash(text.to_owned(), (bytes, self.redeclared(parts.map(|(_, kind)| kind)))),
+        }
+    }
+
+    fn label(&self, label: u32) -> u32 {
+        self.meanings.label(label)
+    }
+}
+
+fn with_hash(text: String, value: impl Hash) -> String {
+    format!("{text}#{:x}", FxBuildHasher.hash_one(value))
+}
+
+fn is_shared(entity: Entity<'_>) -> bool {
+    entity.symbol().use_associated || entity.symbol().in_common
+}
+
+impl<'m> Canonical<'_, 'm> {
+    pub(crate) fn context(&self) -> ExpressionContext<'m> {
+        ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.id }
+    }
+
+    pub(crate) fn expression(&self, expression: &Expression) -> String {
+        <dyn Substitution>::expression_text(self, expression)
+    }
+
+    pub(crate) fn mark(&self, is_needed: bool) -> &'static str {
+        if is_needed { self.meanings.side.name() } else { "" }
+    }
+
+    /// Returns the mark if a module entity or a component with one of these names has another declaration.
+    fn redeclared<'n>(&self, names: impl IntoIterator<Item = &'n str>) -> &'static str {
+        self.mark(names.into_iter().any(|name| self.meanings.pair.surroundings.redeclared_names.contains(name)))
+    }
+
+    /// Hashes what decides which procedures a reference and the operators around it call.
+    fn overloads(&self, entity: Entity<'_>, reference: &Reference) -> u64 {
+        let has_other_arguments =
+            |name: &str| self.meanings.pair.surroundings.correspondence.callers.contains_key(name);
+        if let SymbolKind::Generic { specifics, .. } = &entity.symbol().kind {
+            return FxBuildHasher.hash_one(self.mark(specifics.iter().any(|name| has_other_arguments(name))));
+        } else if entity.symbol().type_.is_none_or(|type_| type_.derived().is_none()) {
+            return 0;
+        }
+        let bytes = self.context().declared_type(reference).and_then(|type_| type_.bytes());
+        let bound = self.file.names.binding_of(&self.file.tree, self.id, reference).map(|binding| binding.procedure);
+        let mark = self.mark(bound.flatten().is_some_and(|(_, name)| has_other_arguments(name)));
+        FxBuildHasher.hash_one((&self.meanings.operators, bound, bytes, mark))
+    }
+
+    fn argument(&self, argument: &Argument) -> String {
+        let keyword = argument.keyword.map_or("", |keyword| self.file.text(keyword.name));
+        format!("{keyword}={}", <dyn Substitution>::argument_text(self, argument))
+    }
+
+    fn lists<'l>(&self, lists: impl Iterator<Item = &'l ArgumentList>) -> String {
+        let list = |list: &ArgumentList| {
+            format!("({})", Vec::from_iter(list.items.iter().map(|item| self.argument(item))).join(","))
+        };
+        lists.map(list).collect()
+    }
+
+    /// Returns some parts of a reference with the names that they have in this version.
+    fn written(&self, parts: &[Part]) -> String {
+        let part = |part: &Part| {
+            format!("{}{}{}", self.file.text(part.name.name), part.lists.len(), self.lists(part.all_lists()))
+        };
+        Vec::from_iter(parts.iter().map(part)).join("%")
+    }
+
+    fn intrinsic(&self, function: &Intrinsic, call: &Part) -> String {
+        let name = if CONVERSIONS.contains(&function.name) { self.file.text(call.name.name) } else { function.name };
+        let known_count = self.meanings.reordered_values.get();
+        let arguments = self.lists(call.all_lists());
+        // A sum of the same elements in another order is rounded differently.
+        let may_depend_on_order = function.shape != ResultShape::Elemental && !function.is_inquiry();
+        format!(
+            "{name}!{arguments}{}",
+            self.mark(may_depend_on_order && self.meanings.reordered_values.get() > known_count)
+        )
+    }
+
+    /// Returns the text of a reference to a procedure that has another name, place or list of arguments.
+    fn moved_call(&self, entity: Entity<'m>, reference: &Reference) -> Option<String> {
+        let (Meanings { pair, side, .. }, [call]) = (self.meanings, &reference.parts[..]) else { return None };
+        let is_procedure = matches!(
+            entity.symbol().kind,
+            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
+        );
+        let name = self.file.names.origin(&self.file.tree, entity.id).map_or(entity.name(), |origin| origin.name);
+        if !is_procedure || entity.symbol().is_dummy || !pair.surroundings.moved_procedures.contains(name) {
+            return None;
+        }
+        let callee = pair.programs[*side].procedure(self.file, self.file.names.scope_of(self.id), entity.name())?;
+        let other = pair.counterpart(*side, callee, None)?;
+        let units = if *side == Old { [callee, other] } else { [other, callee] };
+        let signature = Signature::new(pair, units);
+        self.meanings.has_moves.set(true);
+        let result =
+            entity.symbol().type_.map(|type_| (type_.bytes(), type_.length, self.mark(signature.has_other_result())));
+        Some(with_hash(format!("{}({})", units[Old].path(), self.actual_arguments(&signature, call)), result))
+    }
+
+    /// Names each actual argument after its dummy argument, and omits those that make no difference.
+    fn actual_arguments(&self, signature: &Signature<'_>, call: &Part) -> String {
+        let (side, mut texts) = (self.meanings.side, Vec::new());
+        let (dummies, fates) = (&signature.dummies[side], &signature.fates[side]);
+        let Some(list) = call.lists.first() else { return self.mark(signature.is_changed()).to_owned() };
+        let mut is_missing =
+            Vec::from_iter(dummies.iter().map(|dummy| !dummy.is_some_and(|dummy| dummy.symbol().is_optional)));
+        for (index, argument) in list.items.iter().enumerate() {
+            let names = dummies.iter().map(|dummy| dummy.map_or("*", |dummy| dummy.name()));
+            let position = argument.dummy_index(index, names, &self.file.tree.names);
+            let Some(position) = position.filter(|&position| position < dummies.len()) else {
+                texts.push(format!("{}{}", self.argument(argument), self.mark(true)));
+                continue;
+            };
+            is_missing[position] = false;
+            let is_plain =
+                |expression: &Expression| self.context().type_of(expression).is_some() && !self.may_call(expression);
+            let name = match fates[position] {
+                Fate::Unused
+                    if argument
+                        .expression()
+                        .is_some_and(|actual| is_plain(actual) || forms::as_name(actual).is_some()) =>
+                {
+                    continue;
+                }
+                Fate::Replaced(pair)
+                    if self.is_variable(argument, &pair.identity)
+                        && pair.places[side.other()].lifetime == Some(Lifetime::Global) =>
+                {
+                    continue;
+                }
+                Fate::Paired(old) if side == New => old.to_string(),
+                Fate::Paired(_) => position.to_string(),
+                _ => format!("{}{}", signature.identity(side, dummies[position]), self.mark(true)),
+            };
+            texts.push(format!("{name}={}", <dyn Substitution>::argument_text(self, argument)));
+        }
+        let is_needed = |position: usize| {
+            is_missing[position] || matches!(fates[position], Fate::Replaced(_)) && list.items.len() <= position
+        };
+        texts.sort_unstable();
+        texts.join(",") + self.mark((0..dummies.len()).any(is_needed))
+    }
+
+    fn may_call(&self, expression: &Expression) -> bool {
+        let mut may_call = false;
+        visit::walk_subexpressions(expression, &mut |operand| {
+            may_call |= forms::as_reference(operand).is_some_and(|reference| {
+                self.designator(reference).is_none_or(|found| found.steps.len() < reference.parts.len())
+            });
+        });
+        may_call
+    }
+
+    fn designator(&self, reference: &Reference) -> Option<Designator> {
+        let id = self.file.names.symbol_at(self.id, reference.parts[0].name.name)?;
+        Designator::new(self.context(), id, Entity { file: self.file, id }.qualified_name(), &reference.parts[1..])
+    }
+
+    /// Returns whether an actual argument is the whole variable that both versions know by this name.
+    fn is_variable(&self, argument: &Argument, identity: &str) -> bool {
+        let reference =
+            argument.reference().filter(|reference| reference.parts.iter().all(|part| part.lists.is_empty()));
+        // The runs of the callee must guess bounds that are not declared.
+        let has_known_bounds = |reference: &&Reference| {
+            self.file
+                .names
+                .part_shapes(&self.file.tree, self.id, reference)
+                .into_iter()
+                .flatten()
+                .all(|shape| shape.is_explicit)
+        };
+        reference.filter(has_known_bounds).and_then(|reference| self.designator(reference)).is_some_and(|designator| {
+            let shared = self.meanings.pair.surroundings.correspondence.identify(
+                self.meanings.side,
+                &self.meanings.path,
+                &designator,
+            );
+            shared.map_or_else(|| path_of(&designator.steps), |name| name.text) == identity
+        })
+    }
+
+    /// Returns the layout of each step of a designator whose layout has changed.
+    fn layouts(&self, entity: Entity<'m>, designator: &Designator) -> Vec<Option<&'m ChangedLayout>> {
+        let Meanings { pair, side, .. } = *self.meanings;
+        let program = &pair.programs[side];
+        let layout = |(position, step): (usize, &Step)| {
+            pair.surroundings.layouts.get(side, &step.name, || match position {
+                0 => Some(program.home(entity).file),
+                _ => Some(program.derived_type(self.file, self.file.names.scope_of(self.id), step.owner())?.file),
+            })
+        };
+        designator.steps.iter().enumerate().map(layout).collect()
+    }
+
+    /// Returns the text of a reference to a variable that has another name, place or layout.
+    fn moved_variable(&self, entity: Entity<'m>, reference: &Reference) -> Option<String> {
+        let Meanings { pair, side, ref path, .. } = *self.meanings;
+        let (correspondence, has_layouts) = (&pair.surroundings.correspondence, !pair.surroundings.layouts.is_empty());
+        let designator =
+            (has_layouts || !correspondence.variables.is_empty()).then(|| self.designator(reference))??;
+        let (shared, layouts) = (correspondence.identify(side, path, &designator), self.layouts(entity, &designator));
+        if shared.is_none() && layouts.iter().all(Option::is_none) {
+            return None;
+        }
+        self.meanings.has_moves.set(true);
+        let (steps, (parts, rest)) = (&designator.steps, reference.parts.split_at(designator.steps.len()));
+        let (name, paired) = shared.map_or_else(|| (text_of(steps), 0..0), |name| (name.text, name.paired));
+        let variable = match paired.contains(&0) {
+            true if designator.lifetime != Lifetime::Constant => None,
+            _ => Some(self.entity(entity, layouts[0].is_none())),
+        };
+        let moved = (variable.is_none() || paired.end > 1)
+            .then(|| self.moved_declaration(entity, reference, &paired, &layouts));
+        let unpaired_steps =
+            (usize::from(!is_shared(entity))..steps.len()).filter(|position| !paired.contains(position));
+        let mark = self.redeclared(unpaired_steps.map(|position| steps[position].own_name()));
+        let (mut subscripts, mut other_lists) = (Vec::new(), String::new());
+        for ((part, step), layout) in parts.iter().zip(steps).zip(&layouts) {
+            let span = Span::new(parts[0].name.span.start, part.end());
+            let list = part.lists.first().filter(|_| step.rank > 0);
+            subscripts.extend(self.subscripts(list, step.rank.into(), *layout, span));
+            other_lists += &self.lists(part.all_lists().skip(list.iter().count()));
+        }
+        let is_object = designator.last().is_derived;
+        let overloads = is_object.then(|| self.overloads(entity, reference));
+        let text = format!("{name}({}){other_lists}%{}", subscripts.join(","), self.written(rest));
+        Some(with_hash(text, (variable, moved, mark, overloads)))
+    }
+
+    /// Returns whether a subscript is a section over a whole dimension, or over its old constant bounds.
+    fn spans(&self, subscript: &Argument, old_bounds: Option<&SymbolicSubscript>) -> bool {
+        let ArgumentValue::Section(Section { lower, upper, stride: None }) = &subscript.value else { return false };
+        let old_bounds = old_bounds.and_then(|bounds| Some([bounds.lower(), bounds.upper()?.clone()]));
+        [lower, upper].into_iter().enumerate().all(|(end, bound)| {
+            bound.as_deref().is_none_or(|bound| {
+                let is_old = old_bounds.as_ref().is_some_and(|old| old[end] == sum_of(bound, self.names()));
+                is_old && self.context().integer_constant(bound).is_some()
+            })
+        })
+    }
+
+    /// Returns the subscripts of one part of a reference, which ends a `span`, in the order of the old dimensions.
+    fn subscripts(
+        &self,
+        list: Option<&ArgumentList>,
+        rank: usize,
+        layout: Option<&ChangedLayout>,
+        span: Span,
+    ) -> Vec<String> {
+        let mut texts = list.map_or_else(
+            || vec!["*".to_owned(); rank],
+            |list| list.items.iter().map(|item| self.argument(item)).collect(),
+        );
+        let Some(layout @ ChangedLayout { change, .. }) = layout else { return texts };
+        let axes = layout.layout(self.meanings.side).axes;
+        if list.is_none_or(|list| {
+            list.items.iter().any(|item| item.expression().is_none_or(|subscript| self.context().is_array(subscript)))
+        }) {
+            self.meanings.reordered_values.update(|count| count + 1);
+        }
+        for (old, &Axis { position, .. }) in
+            axes.iter().enumerate().filter(|_| change.is_resized() || change.rank() > change.old_rank)
+        {
+            if list
+                .and_then(|list| list.items.get(position))
+                .is_some_and(|item| self.spans(item, layout.old_bounds.get(old)))
+            {
+                texts[position] = "*".to_owned();
+            }
+        }
+        let location = Location::from_span(&self.file.tree.source.texts, span);
+        let is_up_to_date =
+            self.meanings.side == Old || self.meanings.pair.surroundings.layouts.is_up_to_date(&location);
+        let ordered = axes.iter().filter_map(|axis| texts.get(axis.position).cloned());
+        let is_kept = layout.keeps_indices && is_up_to_date && texts.len() == rank;
+        if is_kept { ordered.collect() } else { [texts, vec![self.mark(true).to_owned()]].concat() }
+    }
+}

@@ -1,0 +1,357 @@
+//! Finds the operands of a changed statement that must be tested.
+//!
+//! An operand is identified by its meaning and by its use, such as "subtracted" or "argument 2 of `f`". It has changed
+//! unless the other version's changed statements have it just as often. Testing an operand also tests the expressions
+//! around it, so only the innermost changed operands are listed, with the changed conditions and signs around them.
+//! The bound of a loop has not changed either if the other version has it in the section that the loop replaces.
+
+use std::hash::{BuildHasher, Hash};
+
+use camfort_interpreter::probe::{ExpressionId, OperandRole, Probe};
+use camfort_semantics::names::{ExpressionContext, PartClass, SymbolKind};
+use camfort_source::Span;
+use camfort_syntax::visit::{walk_references, walk_subexpressions};
+use camfort_syntax::*;
+use rustc_hash::{FxBuildHasher, FxHashMap};
+
+use super::meaning::Meanings;
+
+/// The arguments of intrinsic functions that only select a type.
+const TYPE_ARGUMENTS: [&str; 2] = ["kind", "mold"];
+
+/// An operand in which the two versions differ.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct ChangedOperand {
+    pub(crate) id: ExpressionId,
+    pub(crate) span: Span,
+    pub(crate) probe: Probe,
+    /// Whether this is a comparison that differs from the other version's only if its operands are equal.
+    pub(crate) differs_at_tie: bool,
+}
+
+/// The number of times that each operand occurs in the changed statements of one version.
+#[derive(Default)]
+pub(crate) struct OperandCounts(FxHashMap<u64, usize>);
+
+impl OperandCounts {
+    pub(crate) fn new(meanings: &Meanings<'_>, statements: &[StatementId]) -> Self {
+        let mut counts: FxHashMap<u64, usize> = FxHashMap::default();
+        for &id in statements {
+            let statement = Operands { meanings, id };
+            let mut pending = statement.roots(&meanings.unit.file.tree.statements[id].kind);
+            counts.extend(statement.section_keys().into_iter().map(|key| (key, 1)));
+            while let Some(node) = pending.pop() {
+                let comparison = statement.comparison_keys(node.expression).map(|[key, _]| key);
+                comparison.into_iter().chain([node.key]).for_each(|key| *counts.entry(key).or_default() += 1);
+                pending.extend(statement.children(&node));
+            }
+        }
+        OperandCounts(counts)
+    }
+
+    fn exceeds(&self, other: &OperandCounts, key: u64) -> bool {
+        self.0.get(&key) > other.0.get(&key)
+    }
+}
+
+/// Returns the operands to test in a changed statement, given the operands of its version and of the other one.
+pub(crate) fn changed_operands(
+    meanings: &Meanings<'_>,
+    id: StatementId,
+    counts: [&OperandCounts; 2],
+) -> Vec<ChangedOperand> {
+    let statement = Operands { meanings, id };
+    let kind = &meanings.unit.file.tree.statements[id].kind;
+    let mut operands = Vec::new();
+    for root in statement.roots(kind) {
+        // The condition of a construct may be the same, and control other statements.
+        let controls_block = root.role == OperandRole::Clause && matches!(kind, construct_part!());
+        let replaces_section = || statement.ranges_of(&root).iter().any(|key| counts[1].0.contains_key(key));
+        if controls_block || counts[0].exceeds(counts[1], root.key) && !replaces_section() {
+            statement.add_changed(&root, counts, &mut operands);
+        }
+    }
+    operands
+}
+
+/// Returns whether an expression consists of constants and intrinsic functions.
+pub(crate) fn is_constant(context: ExpressionContext<'_>, expression: &Expression) -> bool {
+    let names = context.resolved;
+    let mut is_constant = true;
+    walk_subexpressions(expression, &mut |operand| {
+        if let ExpressionKind::Reference(reference) = &operand.kind {
+            let symbol = names.symbol_at(context.statement, reference.parts[0].name.name).map(|id| names.symbol(id));
+            is_constant &=
+                symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic));
+        }
+    });
+    is_constant
+}
+
+/// An expression with its use.
+struct Node<'t> {
+    expression: &'t Expression,
+    /// The hash of the expression's meaning and use.
+    key: u64,
+    role: OperandRole,
+}
+
+/// The operands of one statement.
+struct Operands<'o, 't> {
+    meanings: &'o Meanings<'t>,
+    id: StatementId,
+}
+
+impl<'t> Operands<'_, 't> {
+    fn context(&self) -> ExpressionContext<'t> {
+        let file = self.meanings.unit.file;
+        ExpressionContext { tree: &file.tree, resolved: &file.names, statement: self.id }
+    }
+
+    /// Adds the innermost changed operands of a changed node. Adds the node if it has none, or is not a plain value.
+    fn add_changed(
+        &self,
+        node: &Node<'t>,
+        counts @ [this, other]: [&OperandCounts; 2],
+        list: &mut Vec<ChangedOperand>,
+    ) {
+        let known_count = list.len();
+        for child in self.children(node).iter().filter(|child| this.exceeds(other, child.key)) {
+            self.add_changed(child, counts, list);
+        }
+        if (list.len() == known_count || node.role != OperandRole::Value) && !self.is_huge(node.expression) {
+            let keys = self.comparison_keys(node.expression);
+            list.push(ChangedOperand {
+                id: node.expression.into(),
+                span: node.expression.span,
+                probe: Probe { role: node.role, is_constant: is_constant(self.context(), node.expression) },
+                differs_at_tie: keys.is_some_and(|[key, twin]| this.exceeds(other, key) && other.exceeds(this, twin)),
+            });
+        }
+    }
+
+    fn node(&self, usage: impl Hash, mut expression: &'t Expression, role: OperandRole) -> Node<'t> {
+        while let ExpressionKind::Parenthesised(inner) = &expression.kind {
+            expression = inner;
+        }
+        let is_test = |operator: BinaryOperator| operator.is_logical() || operator.is_relational();
+        let is_condition = matches!(&expression.kind, ExpressionKind::Binary(chain) if is_test(chain.rest[0].0))
+            || matches!(expression.kind, ExpressionKind::Unary(UnaryOperator::Not, _));
+        let role = match role {
+            _ if is_condition => OperandRole::Clause,
+            OperandRole::Signed if is_constant(self.context(), expression) => OperandRole::Value,
+            OperandRole::Reference if !matches!(expression.kind, ExpressionKind::Reference(_)) => OperandRole::Value,
+            _ => role,
+        };
+        Node { expression, key: FxBuildHasher.hash_one((usage, self.meanings.expression(self.id, expression))), role }
+    }
+
+    /// Returns the outermost operands of a statement.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement is tested only as a whole")]
+    fn roots(&self, kind: &'t StatementKind) -> Vec<Node<'t>> {
+        use {OperandRole as Role, StatementKind as Kind};
+        let one = |usage: &str, expression, role| vec![self.node(usage, expression, role)];
+        let mask = |header: &'t ConcurrentHeader| header.mask.iter().map(|mask| self.node("if", mask, Role::Clause));
+        let mut roots = match kind {
+            Kind::Assignment { value, .. } => one("=", value, Role::Value),
+            Kind::PointerAssignment { value, .. } => one("=>", value, Role::Reference),
+            Kind::If { condition, .. }
+            | Kind::IfThen(condition)
+            | Kind::ElseIf(condition, _)
+            | Kind::Where { mask: condition, .. }
+            | Kind::WhereConstruct(condition)
+            | Kind::ElseWhere(Some(condition), _) => one("if", condition, Role::Clause),
+            Kind::Do { control: DoControl::While(condition), .. } => one("while", condition, Role::Clause),
+            Kind::Do { control: DoControl::Concurrent(header), .. }
+            | Kind::Forall { header, .. }
+            | Kind::ForallConstruct(header) => mask(header).collect(),
+            Kind::SelectCase(selector) => one("select", selector, Role::Value),
+            Kind::ComputedGoTo(_, selector) | Kind::ArithmeticIf(selector, _) => one("select", selector, Role::Value),
+            Kind::Case { ranges, .. } => {
+                let values = ranges.iter().flat_map(|range| match range {
+                    CaseRange::Value(value) => [Some(value), None],
+                    CaseRange::Range(lower, upper) => [lower.as_ref(), upper.as_ref()],
+                });
+                values.flatten().map(|value| self.node("case", value, Role::Value)).collect()
+            }
+            Kind::Call { procedure } => self.arguments(procedure),
+            Kind::InputOutput(statement) => self.items(&statement.items, Role::Reference),
+            _ => kind.selectors().map(|selector| self.node("=>", selector, Role::Reference)).collect(),
+        };
+
+        for (variable, first, last, step) in kind.loop_controls() {
+            let name = self.meanings.unit.file.text(variable.name);
+            let constant_step = step.and_then(|step| self.context().integer_constant(step));
+            let (least, greatest) =
+                if constant_step.is_some_and(i64::is_negative) { (last, first) } else { (first, last) };
+            let stride = constant_step.map_or(1, i64::saturating_abs);
+            let bounds = [(least, 1), (greatest, -1)];
+            roots.extend(
+                bounds.map(|(bound, inwards)| self.node((name, inwards), bound, Role::Bound(inwards * stride))),
+            );
+            let role = constant_step.map_or(Role::Value, |step| Role::Bound(step.signum()));
+            roots.extend(step.map(|step| self.node(name, step, role)));
+        }
+        roots.extend(kind.action().iter().flat_map(|action| self.roots(&action.kind)));
+        roots
+    }
+
+    /// Returns the operands of an expression. Constants, bounds and array elements are tested only as a whole.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is tested only as a whole")]
+    fn children(&self, node: &Node<'t>) -> Vec<Node<'t>> {
+        use OperandRole::{Bound, Clause, Value};
+        match &node.expression.kind {
+            _ if matches!(node.role, Bound(_)) || is_constant(self.context(), node.expression) => Vec::new(),
+            ExpressionKind::Unary(UnaryOperator::Not, operand) => vec![self.node(".not.", operand, Clause)],
+            ExpressionKind::Unary(operator, operand) => {
+                vec![self.node(std::mem::discriminant(operator), operand, Value)]
+            }
+            // Few wrong operands are ever equal, so the two cases of the whole test cover its operands.
+            ExpressionKind::Binary(chain)
+                if matches!(chain.rest[0].0, BinaryOperator::Equal | BinaryOperator::NotEqual) =>
+            {
+                Vec::new()
+            }
+            ExpressionKind::Binary(chain) => {
+                // The first term of a sum is added, as the first factor of a product multiplies.
+                let first = match chain.rest[0].0 {
+                    BinaryOperator::Subtract => BinaryOperator::Add,
+                    BinaryOperator::Divide => BinaryOperator::Multiply,
+                    operator => operator,
+                };
+                let is_ordered =
+                    !matches!(first, BinaryOperator::Add | BinaryOperator::Multiply) && !first.is_logical();
+                let role = if first.is_logical() { Clause } else { Value };
+                let operators = [first].into_iter().chain(chain.rest.iter().map(|(operator, _)| *operator));
+                let operands = operators.zip(chain.operands()).enumerate().map(|(position, (operator, operand))| {
+                    self.node((std::mem::discriminant(&operator), is_ordered.then_some(position)), operand, role)
+                });
+                operands.collect()
+            }
+            ExpressionKind::Reference(reference) => self.function_arguments(reference),
+            ExpressionKind::ArrayConstructor { values, .. } => self.items(values, Value),
+            ExpressionKind::Conditional(choices, otherwise) => {
+                let branches = choices.iter().flat_map(|(test, value)| [("if", test, Clause), ("then", value, Value)]);
+                branches
+                    .chain([("else", &**otherwise, Value)])
+                    .map(|(usage, operand, role)| self.node(usage, operand, role))
+                    .collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn items(&self, items: &'t [Expression], role: OperandRole) -> Vec<Node<'t>> {
+        let values = items.iter().enumerate().filter(|(_, item)| !matches!(item.kind, ExpressionKind::ImpliedDo(_)));
+        values.map(|(position, item)| self.node(("item", position), item, role)).collect()
+    }
+
+    fn function_arguments(&self, reference: &'t Reference) -> Vec<Node<'t>> {
+        let context = self.context();
+        let Some((function, list)) = context.intrinsic(reference) else {
+            let classes = context.resolved.classify(context.tree, self.id, reference);
+            let is_call = matches!(
+                classes.last(),
+                Some(PartClass::Function | PartClass::StatementFunction | PartClass::StructureConstructor)
+            );
+            return if is_call { self.arguments(reference) } else { Vec::new() };
+        };
+        let node = |(position, argument): (usize, &'t Argument)| {
+            let keyword = argument.keyword.map(|keyword| context.tree.names.text(keyword.name));
+            let dummy = keyword.or(function.arguments.get(position).map(|dummy| dummy.name)).unwrap_or_default();
+            let (dummy, role) = match (function.name, dummy) {
+                _ if function.is_inquiry() || TYPE_ARGUMENTS.contains(&dummy) => return None,
+                // `max(a, b)` equals `max(b, a)`, so the position is not part of the use.
+                ("max" | "min", _) => ("", OperandRole::Value),
+                // `abs(x)` equals `x` unless a run has a negative `x`.
+                ("abs", _) | ("sign", "b") => (dummy, OperandRole::Signed),
+                (_, "mask") => (dummy, OperandRole::Clause),
+                _ => (dummy, OperandRole::Value),
+            };
+            Some(self.node((function.name, dummy), argument.expression()?, role))
+        };
+        list.items.iter().enumerate().filter_map(node).collect()
+    }
+
+    fn arguments(&self, call: &'t Reference) -> Vec<Node<'t>> {
+        let file = self.meanings.unit.file;
+        let callee = call.parts.last().map(|part| file.text(part.name.name));
+        let node = |(position, argument): (usize, &'t Argument)| {
+            let dummy = argument.keyword.map(|keyword| file.text(keyword.name)).ok_or(position);
+            let expression = argument.expression()?;
+            let is_wrapped = matches!(expression.kind, ExpressionKind::PercentFunction(..));
+            (!is_wrapped).then(|| self.node((callee, dummy), expression, OperandRole::Reference))
+        };
+        call.arguments().enumerate().filter_map(node).collect()
+    }
+
+    /// Returns a key for each array, dimension and bound of the statement's sections.
+    fn section_keys(&self) -> Vec<u64> {
+        let mut keys = Vec::new();
+        self.visit_subscripts(self.id, &mut |dimension, subscript| {
+            let ArgumentValue::Section(Section { lower, upper, stride: None }) = &subscript.value else { return };
+            for (bound, inwards) in [(lower, 1), (upper, -1)] {
+                keys.extend(bound.as_deref().map(|bound| self.range_key(dimension, bound, inwards)));
+            }
+        });
+        keys
+    }
+
+    /// Returns the keys of the sections that a bound of the statement's loop could replace: those of the dimensions in
+    /// which the loop's variable is a subscript.
+    fn ranges_of(&self, bound: &Node<'t>) -> Vec<u64> {
+        let file = self.meanings.unit.file;
+        let mut keys = Vec::new();
+        let controls = file.tree.statements[self.id].kind.loop_controls();
+        let is_bound = |expression: &Expression| std::ptr::eq(expression, bound.expression);
+        let control =
+            controls.iter().find(|(_, first, last, step)| step.is_none() && (is_bound(first) || is_bound(last)));
+        let (OperandRole::Bound(inwards), Some((variable, ..))) = (bound.role, control) else { return keys };
+        for &id in self.meanings.unit.statements().iter().filter(|&id| file.extent(self.id).contains(id)) {
+            self.visit_subscripts(id, &mut |dimension, subscript| {
+                let name = subscript.reference().and_then(Reference::as_name);
+                if name.is_some_and(|name| name.name == variable.name) {
+                    keys.push(self.range_key(dimension, bound.expression, inwards));
+                }
+            });
+        }
+        keys
+    }
+
+    fn range_key(&self, dimension: (&str, usize), bound: &Expression, inwards: i64) -> u64 {
+        FxBuildHasher.hash_one((dimension, inwards, self.meanings.expression(self.id, bound)))
+    }
+
+    /// Visits the subscripts in a statement, each with the name of its array and its position.
+    fn visit_subscripts(&self, id: StatementId, visit: &mut dyn FnMut((&str, usize), &Argument)) {
+        let tree = self.context().tree;
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
+            let array = reference.parts.last().map_or("", |part| tree.names.text(part.name.name));
+            reference.arguments().enumerate().for_each(|(position, subscript)| visit((array, position), subscript));
+        });
+    }
+
+    /// Returns whether an expression is HUGE or its negative. That starts a search for an extremum, and is meant to
+    /// have no effect.
+    fn is_huge(&self, expression: &Expression) -> bool {
+        let ExpressionKind::Reference(reference) = &expression.kind else {
+            return matches!(&expression.kind, ExpressionKind::Unary(_, operand) if self.is_huge(operand));
+        };
+        self.context().intrinsic(reference).is_some_and(|(function, _)| function.name == "huge")
+    }
+
+    /// Returns the hash of a test such as `a > b`, and that of `a >= b`, or the reverse.
+    fn comparison_keys(&self, expression: &Expression) -> Option<[u64; 2]> {
+        let ExpressionKind::Binary(chain) = &expression.kind else { return None };
+        let operator = chain.rest[0].0;
+        let right = &chain.rest[0].1;
+        let operands = match operator {
+            BinaryOperator::Greater | BinaryOperator::GreaterEqual => [&chain.first, right],
+            BinaryOperator::Less | BinaryOperator::LessEqual => [right, &chain.first],
+            _ => return None,
+        };
+        let operands = operands.map(|operand| self.meanings.expression(self.id, operand));
+        let is_strict = matches!(operator, BinaryOperator::Greater | BinaryOperator::Less);
+        Some([is_strict, !is_strict].map(|is_strict| FxBuildHasher.hash_one((is_strict, operands))))
+    }
+}

@@ -1,0 +1,466 @@
+//! Finds the statements that changed.
+
+use std::cmp::Reverse;
+use std::mem::discriminant;
+use std::ops::{Range, RangeInclusive};
+use std::sync::Arc;
+
+use camfort_interpreter::program::{Entity, File, ProgramUnit};
+use camfort_syntax::print::{Style, statement_text};
+
+use camfort_semantics::names::SymbolKind;
+
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::*;
+use rustc_hash::FxHashSet;
+use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices};
+
+use super::meaning::Meanings;
+use super::operands::{ChangedOperand, OperandCounts, changed_operands};
+use super::signature::Signature;
+use super::versions::{ProgramPair, with_internal_procedures};
+use crate::side::Side::{self, New, Old};
+
+/// The maximum number of statements that are tested because one moved statement has crossed them.
+const MAX_CROSSED: usize = 4;
+/// The number of statements in which the other version of a changed one is looked for.
+const MAX_PARTNERS: usize = 60;
+/// The percentage of their words that two statements must share to be taken for versions of each other.
+const MIN_RESEMBLANCE: usize = 30;
+
+/// A statement that was edited, moved, added or removed.
+#[derive(Clone, Debug)]
+pub(crate) struct ChangedStatement {
+    pub(crate) id: StatementId,
+    /// The statement at the same place in the other version, if the two differ only in their values and conditions.
+    pub(crate) counterpart: Option<StatementId>,
+    /// The statement of the other version that this one is a copy of, or that it replaces and resembles most.
+    pub(crate) partner: Option<StatementId>,
+    /// The statement of the other version that is now at this one's place, or follows that place.
+    pub(crate) place: Option<StatementId>,
+    pub(crate) operands: Vec<ChangedOperand>,
+    /// The statements that have changed their order with this one, and that jump or share a variable with it.
+    pub(crate) crossed: Vec<StatementId>,
+    /// Whether the other version has a statement with the same meaning at another place.
+    pub(crate) has_copy: bool,
+}
+
+impl ChangedStatement {
+    /// Describes some statements of a unit, given the operands of its changed statements and of the other version's.
+    pub(crate) fn all(
+        meanings: &Meanings<'_>,
+        ids: &[StatementId],
+        counts: [&OperandCounts; 2],
+    ) -> Vec<ChangedStatement> {
+        let describe = |&id: &StatementId| {
+            let operands = changed_operands(meanings, id, counts);
+            ChangedStatement {
+                id,
+                counterpart: None,
+                partner: None,
+                place: None,
+                operands,
+                crossed: Vec::new(),
+                has_copy: false,
+            }
+        };
+        ids.iter().map(describe).collect()
+    }
+}
+
+/// The differences between two versions of one unit, without its internal procedures.
+#[derive(Debug)]
+pub(crate) struct UnitChanges {
+    /// The changed statements of each version, in order.
+    pub(crate) statements: [Arc<[ChangedStatement]>; 2],
+    /// The statements that both versions have, in order.
+    matches: Vec<[StatementId; 2]>,
+    /// Whether the arguments differ so much that the versions cannot run on the same inputs.
+    pub(crate) has_new_arguments: bool,
+    /// Whether calls of the two versions can be compared only by executing them, because their arguments differ.
+    pub(crate) has_other_arguments: bool,
+    /// Whether the unit, or something that it refers to, has another name, place or layout.
+    pub(crate) has_moves: bool,
+}
+
+impl UnitChanges {
+    pub(crate) fn new<'p>(pair: &'p ProgramPair<'p>, units: [ProgramUnit<'p>; 2]) -> Self {
+        let [old, mut new] = [Old, New].map(|side| Meanings::new(units[side], side, pair));
+        new.take_labels(&old);
+        let meanings = [old, new];
+        let diff = StatementDiff::new(&meanings);
+
+        let ids = [Old, New].map(|side| {
+            let changed = diff.changed_positions(side).map(|(position, _)| diff.ids[side][position]);
+            let mut ids = Vec::from_iter(changed.filter_map(|id| responsible_statement(units[side], id)));
+            ids.extend(diff.regrouping_headers(&meanings, side));
+            ids.sort_unstable();
+            ids.dedup();
+            ids
+        });
+        let counts = [Old, New].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
+        let statements = [Old, New]
+            .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[side.other()]]));
+
+        let signature = Signature::new(pair, units);
+        let layouts = || {
+            signature.dummies[New].iter().flatten().filter(|&&dummy| pair.surroundings.layouts.of(New, dummy).is_some())
+        };
+        // The callee may give such an array its bounds.
+        let has_other_arguments =
+            signature.is_changed() || layouts().any(|dummy| dummy.symbol().is_allocatable || dummy.symbol().is_pointer);
+        let has_other_name = meanings[Old].path != meanings[New].path;
+        UnitChanges {
+            statements: statements.map(Arc::from),
+            matches: diff.matches,
+            has_new_arguments: signature.mismatch().is_some(),
+            has_other_arguments,
+            has_moves: has_other_arguments
+                || has_other_name
+                || layouts().next().is_some()
+                || meanings[New].has_moves.get(),
+        }
+    }
+
+    /// Returns the other version of a statement of `side` that has not changed.
+    pub(crate) fn twin(&self, side: Side, id: StatementId) -> Option<StatementId> {
+        twin(&self.matches, side, id)
+    }
+
+    /// Returns the changed statements of `side` in a range.
+    pub(crate) fn within(&self, side: Side, range: RangeInclusive<StatementId>) -> impl Iterator<Item = StatementId> {
+        self.statements[side].iter().map(|changed| changed.id).filter(move |id| range.contains(id))
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        !self.has_new_arguments && !self.has_other_arguments && self.statements.iter().all(|changed| changed.is_empty())
+    }
+}
+
+/// The alignment of the statements of two versions of a unit.
+struct StatementDiff {
+    /// The statements that make up the control flow of each version, and the hashes of their meanings.
+    ids: [Vec<StatementId>; 2],
+    hashes: [Vec<u64>; 2],
+    /// The ranges of positions in each version that replace each other.
+    hunks: Vec<[Range<usize>; 2]>,
+    matches: Vec<[StatementId; 2]>,
+}
+
+impl StatementDiff {
+    fn new(meanings: &[Meanings<'_>; 2]) -> Self {
+        let ids = meanings.each_ref().map(|meanings| control_statements(meanings.unit));
+        let hashes = [Old, New].map(|side| Vec::from_iter(ids[side].iter().map(|&id| meanings[side].statement(id))));
+        let operations = capture_diff_slices(Algorithm::Myers, &hashes[Old], &hashes[New]);
+        let changes = operations.iter().filter(|operation| operation.tag() != DiffTag::Equal);
+        let hunks = changes.map(|change: &DiffOp| [change.old_range(), change.new_range()]).collect();
+        let equal = operations.iter().filter(|operation| operation.tag() == DiffTag::Equal);
+        let positions = equal.flat_map(|operation| operation.old_range().zip(operation.new_range()));
+        let matches = positions.map(|(old, new)| [ids[Old][old], ids[New][new]]).collect();
+        StatementDiff { ids, hashes, hunks, matches }
+    }
+
+    fn changed_positions(&self, side: Side) -> impl Iterator<Item = (usize, &[Range<usize>; 2])> {
+        self.hunks.iter().flat_map(move |hunk| hunk[side].clone().map(move |position| (position, hunk)))
+    }
+
+    /// Returns the unchanged conditions of one version that control other statements than in the other: those before
+    /// an ELSE that is added or removed, and those of a branch that a statement has left or entered.
+    fn regrouping_headers(&self, meanings: &[Meanings<'_>; 2], side: Side) -> Vec<StatementId> {
+        let [tree, other_tree] = [side, side.other()].map(|version| &*meanings[version].unit.file.tree);
+        let mut headers = Vec::new();
+        for (position, hunk) in self.changed_positions(side) {
+            let id = self.ids[side][position];
+            if self.counterpart(meanings, side, position, hunk).is_some() {
+                continue;
+            }
+            let copies = Vec::from_iter(self.copies(side, position).map(|(copy, _)| copy));
+
+            for construct in tree
+                .constructs_around(id)
+                .filter(|construct| construct.kind == ConstructKind::If && construct.last != id)
+            {
+                let Some(branch) = construct.branch_header(id) else { continue };
+                let keeps = |&copy: &StatementId| {
+                    let mut branches = other_tree.constructs_around(copy).filter_map(|outer| outer.branch_header(copy));
+                    twin(&self.matches, side, branch).is_none_or(|twin| branches.any(|header| header == twin))
+                };
+                let has_moved = matches!(
+                    tree.statements[id].kind.executed_statement(),
+                    StatementKind::Assignment { .. } | StatementKind::Call { .. }
+                ) && !copies.is_empty()
+                    && !copies.iter().any(keeps);
+                if branch == id || has_moved {
+                    let is_test = |header: &&StatementId| {
+                        **header <= branch && !matches!(tree.statements[**header].kind, StatementKind::Else(_))
+                    };
+                    headers.extend(construct.headers.iter().rfind(|header| is_test(header) && **header != id));
+                }
+            }
+        }
+        headers
+    }
+
+    /// Describes the statements `ids` of one version, which are responsible for its changed positions.
+    fn changed_statements(
+        &self,
+        meanings: &[Meanings<'_>; 2],
+        side: Side,
+        ids: &[StatementId],
+        counts: [&OperandCounts; 2],
+    ) -> Vec<ChangedStatement> {
+        let unit = meanings[side].unit;
+        let mut statements = ChangedStatement::all(&meanings[side], ids, counts);
+        let mut displaced = Vec::new();
+        for (position, hunk) in self.changed_positions(side) {
+            let id = self.ids[side][position];
+            let Some(index) =
+                responsible_statement(unit, id).and_then(|responsible| ids.binary_search(&responsible).ok())
+            else {
+                continue;
+            };
+            statements[index].place = Some(self.place(meanings[side.other()].unit, side.other(), hunk));
+            if ids[index] == id {
+                statements[index].partner = self.partner(meanings, side, position, hunk);
+                statements[index].counterpart = self.counterpart(meanings, side, position, hunk);
+                statements[index].crossed = self.crossed(unit, side, position);
+                statements[index].has_copy = self.copies(side, position).next().is_some();
+            } else {
+                displaced.push(index);
+            }
+        }
+
+        for statement in statements.iter_mut().filter(|changed| changed.partner.is_none()) {
+            statement.partner = twin(&self.matches, side, statement.id);
+        }
+        // A statement is not in its old place if its END or a label before it has moved.
+        displaced.into_iter().for_each(|index| statements[index].counterpart = None);
+        statements
+    }
+
+    /// Returns the other version's changed statements that equal the one at a position, each with its hunk.
+    fn copies(&self, side: Side, position: usize) -> impl Iterator<Item = (StatementId, &[Range<usize>; 2])> {
+        self.changed_positions(side.other())
+            .filter(move |&(other, _)| self.hashes[side.other()][other] == self.hashes[side][position])
+            .map(move |(other, hunk)| (self.ids[side.other()][other], hunk))
+    }
+
+    /// See [`ChangedStatement::counterpart`].
+    fn counterpart(
+        &self,
+        meanings: &[Meanings<'_>; 2],
+        side: Side,
+        position: usize,
+        hunk: &[Range<usize>; 2],
+    ) -> Option<StatementId> {
+        let ids = |side: Side| &self.ids[side][hunk[side].clone()];
+        let frames = |side: Side| ids(side).iter().map(move |&id| meanings[side].frame(id));
+        frames(Old).eq(frames(New)).then(|| ids(side.other())[position - hunk[side].start])
+    }
+
+    /// See [`ChangedStatement::partner`].
+    fn partner(
+        &self,
+        meanings: &[Meanings<'_>; 2],
+        side: Side,
+        position: usize,
+        hunk: &[Range<usize>; 2],
+    ) -> Option<StatementId> {
+        if let Some(counterpart) = self.counterpart(meanings, side, position, hunk) {
+            return Some(counterpart);
+        }
+        if let Some((copy, _)) = self.copies(side, position).next() {
+            return Some(copy);
+        }
+
+        let replaced = &self.ids[side.other()][hunk[side.other()].clone()];
+        if replaced.len() == 1 && hunk[side].len() == 1 {
+            return Some(replaced[0]);
+        }
+        let statement = (meanings[side].unit.file, self.ids[side][position]);
+        most_similar(statement, meanings[side.other()].unit.file, replaced.iter().take(MAX_PARTNERS).copied())
+    }
+
+    /// Returns the first statement of a hunk in one version. If it has none, returns a CONTINUE at its place, or else
+    /// the next statement.
+    fn place(&self, unit: ProgramUnit<'_>, side: Side, hunk: &[Range<usize>; 2]) -> StatementId {
+        let tree = &unit.file.tree;
+        let start = hunk[side].start;
+        let next = self.ids[side]
+            .get(start)
+            .copied()
+            .unwrap_or(tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last));
+        let is_filler = |id: &StatementId| {
+            matches!(tree.statements[*id].kind, StatementKind::Continue)
+                && (start == 0 || self.ids[side][start - 1] < *id)
+        };
+        next.index()
+            .checked_sub(1)
+            .map(StatementId::new)
+            .filter(|id| hunk[side].is_empty() && is_filler(id))
+            .unwrap_or(next)
+    }
+
+    /// See [`ChangedStatement::crossed`].
+    fn crossed(&self, unit: ProgramUnit<'_>, side: Side, position: usize) -> Vec<StatementId> {
+        let file = unit.file;
+        let id = self.ids[side][position];
+        let Some(place) =
+            self.copies(side, position).map(|(_, hunk)| hunk[side].start).min_by_key(|start| start.abs_diff(position))
+        else {
+            return Vec::new();
+        };
+        let is_simple = |id: StatementId| {
+            file.is_executable(id)
+                && !matches!(file.tree.statements[id].kind, construct_part!() | StatementKind::Do { .. })
+        };
+        if !is_simple(id) {
+            return Vec::new();
+        }
+
+        let mut between = Vec::from_iter((position.min(place)..position.max(place)).filter(|&other| other != position));
+        between.sort_by_key(|other| other.abs_diff(position));
+        let others = between.into_iter().map(|other| self.ids[side][other]).filter(|&other| is_simple(other));
+        others
+            .filter(|&other| !are_alternatives(&file.tree, [id, other]) && conflicts(file, [id, other]))
+            .take(MAX_CROSSED)
+            .collect()
+    }
+}
+
+/// Returns the other version of a statement of `side`, given the pairs of unchanged statements in their order.
+fn twin(matches: &[[StatementId; 2]], side: Side, id: StatementId) -> Option<StatementId> {
+    Some(matches[matches.binary_search_by_key(&id, |ids| ids[side]).ok()?][side.other()])
+}
+
+/// Returns whether two statements are in different branches of one construct.
+fn are_alternatives(tree: &Tree, [first, second]: [StatementId; 2]) -> bool {
+    let mut shared =
+        tree.constructs_around(first).filter(|construct| (construct.headers[0]..=construct.last).contains(&second));
+    shared.any(|construct| construct.branch_header(first) != construct.branch_header(second))
+}
+
+/// Returns whether the order of two statements may matter: one jumps, or may change a variable that the other uses.
+fn conflicts(file: &File, ids: [StatementId; 2]) -> bool {
+    let [first, second] = ids.map(|id| {
+        let mut accesses = Vec::new();
+        walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+            let names = Vec::from_iter(reference.parts.iter().map(|part| part.name.name));
+            accesses.push((names, access.requires_variable() || access == Access::Argument));
+        });
+        accesses
+    });
+    // `g` overlaps `g%dx`, but `g%dx` does not overlap `g%dy`.
+    let overlap = |one: &[Name], other: &[Name]| one.iter().zip(other).all(|(one, other)| one == other);
+    ids.iter().any(|&id| is_jump(file, id))
+        || first.iter().any(|one| second.iter().any(|other| (one.1 || other.1) && overlap(&one.0, &other.0)))
+}
+
+/// Returns whether control may continue elsewhere than at the next statement.
+pub(crate) fn is_jump(file: &File, id: StatementId) -> bool {
+    let kind = file.tree.statements[id].kind.executed_statement();
+    matches!(kind, jump!() | StatementKind::Return(_) | StatementKind::Stop { .. })
+}
+
+/// Returns the statement that must run to test a changed one: the header for a moved END, and the next executable
+/// statement for a moved label.
+fn responsible_statement(unit: ProgramUnit<'_>, id: StatementId) -> Option<StatementId> {
+    let file = unit.file;
+    match file.tree.constructs_around(id).next() {
+        _ if file.is_executable(id) => Some(id),
+        Some(construct) if construct.last == id => Some(construct.headers[0]),
+        _ => unit
+            .statements()
+            .iter()
+            .copied()
+            .find(|&next| next > id && file.is_executable(next))
+            .or_else(|| unit.statements().iter().copied().rfind(|&previous| file.is_executable(previous))),
+    }
+}
+
+/// Returns the statements that make up the control flow of a unit.
+pub(crate) fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
+    let file = unit.file;
+    let tree = &unit.file.tree;
+    let is_relevant = |&id: &StatementId| {
+        let ends_construct = tree
+            .constructs_around(id)
+            .next()
+            .is_some_and(|construct| construct.last == id && file.is_executable(construct.headers[0]));
+        let statement = &tree.statements[id];
+        file.is_executable(id) && file.lock_routine(id).is_none()
+            || ends_construct
+            || statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_))
+    };
+    unit.statements().iter().copied().filter(is_relevant).collect()
+}
+
+/// Returns the names, keywords and numbers in some statements, in lower case.
+pub(crate) fn statement_words(file: &File, ids: impl IntoIterator<Item = StatementId>) -> FxHashSet<String> {
+    let mut words = FxHashSet::default();
+    for id in ids {
+        let text = statement_text(&file.tree.statements[id].kind, &file.tree.names, Style::Fortran).to_lowercase();
+        words.extend(camfort_source::words(text.as_bytes()).map(|word| String::from_utf8_lossy(word).into_owned()));
+    }
+    words
+}
+
+/// Returns the first of some statements of another file that resembles a statement most. It must be of the same kind,
+/// and share at least [`MIN_RESEMBLANCE`] of the words.
+pub(crate) fn most_similar(
+    (file, id): (&File, StatementId),
+    other_file: &File,
+    others: impl Iterator<Item = StatementId>,
+) -> Option<StatementId> {
+    let kind = |file: &File, id: StatementId| discriminant(file.tree.statements[id].kind.executed_statement());
+    let words = statement_words(file, [id]);
+    let with_resemblance = |other: StatementId| {
+        let other_words = statement_words(other_file, [other]);
+        (100 * words.intersection(&other_words).count() / words.union(&other_words).count().max(1), other)
+    };
+    let candidates = others.filter(|&other| kind(other_file, other) == kind(file, id)).map(with_resemblance);
+    let (resemblance, closest) = candidates.min_by_key(|&(resemblance, _)| Reverse(resemblance))?;
+    (resemblance >= MIN_RESEMBLANCE).then_some(closest)
+}
+
+/// Returns the names that a procedure and its internal procedures call, or may call.
+pub(crate) fn called_names(procedure: ProgramUnit<'_>) -> FxHashSet<&str> {
+    let statements = running_units(procedure).into_iter().flat_map(ProgramUnit::statements);
+    statements.flat_map(|&id| callees_at(procedure.file, id)).collect()
+}
+
+/// Returns the names that a statement calls, or may call.
+pub(crate) fn callees_at(file: &File, id: StatementId) -> Vec<&str> {
+    let mut names = Vec::new();
+    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+        let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
+        let bound = file.names.binding_of(&file.tree, id, reference).and_then(|binding| binding.procedure);
+        names.extend(bound.map(|(_, name)| name));
+        match &file.names.symbol(symbol).kind {
+            SymbolKind::Generic { specifics, .. } => names.extend(specifics.iter().map(String::as_str)),
+            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
+                if access != Access::Declared =>
+            {
+                let origin = file.names.origin(&file.tree, symbol);
+                names.push(origin.map_or(Entity { file, id: symbol }.name(), |origin| origin.name));
+            }
+            _ => {}
+        }
+    });
+    names
+}
+
+/// Returns a procedure followed by the internal procedures that it names, directly or through others.
+pub(crate) fn running_units(procedure: ProgramUnit<'_>) -> Vec<ProgramUnit<'_>> {
+    let mut units = vec![procedure];
+    let mut unnamed = Vec::from_iter(with_internal_procedures(procedure).skip(1));
+    let mut next = 0;
+    while let Some(unit) = units.get(next)
+        && !unnamed.is_empty()
+    {
+        let words = statement_words(unit.file, unit.statements().iter().copied());
+        units.extend(unnamed.extract_if(.., |inner| words.contains(inner.name())));
+        next += 1;
+    }
+    units
+}

@@ -1,0 +1,307 @@
+//! Tracks which changed statements the runs have tested, and finds the decisions that keep the others from counting.
+//!
+//! Each version has a [`Coverage`], with a `goal` for each changed statement that is not dead. A *gap* is the reason
+//! why a goal does not count yet, and a *lead* is the run that came closest to it. This step only observes runs.
+
+pub(super) mod goal;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use camfort_interpreter::Execution;
+use camfort_interpreter::execution::Decision;
+use camfort_interpreter::inputs::{InputId, Inputs, Scenario};
+use camfort_interpreter::probe::Probes;
+use camfort_interpreter::program::{File, Program, ProgramUnit, Site};
+use camfort_interpreter::trace::Trace;
+use camfort_semantics::names::SymbolId;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::*;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::goal::{Check, Gap, Goal, Lead, Target};
+use super::changes::liveness::Liveness;
+use super::changes::statements::is_jump;
+use super::changes::variant::Variant;
+use super::changes::versions::with_internal_procedures;
+use crate::side::Side::{self, New};
+
+/// The number of nodes before a condition that are searched for inputs that can change it.
+const CONDITION_SEARCH: usize = 200;
+
+/// The state of the changed statements of one version.
+#[derive(Default)]
+pub(crate) struct Coverage {
+    pub(crate) goals: BTreeMap<Site, Goal>,
+    /// The statements and operands of the goals.
+    pub(crate) probes: Probes,
+    /// The magnitudes of the constant steps of the changed loops.
+    pub(crate) strides: BTreeSet<i64>,
+}
+
+impl Coverage {
+    /// Adds a goal for each changed statement of a unit of `side` that can affect a result.
+    pub(crate) fn add_unit(&mut self, variant: &Variant<'_>, side: Side, unit: ProgramUnit<'_>) {
+        let file = unit.file;
+        let statements = variant.changed_statements(side, unit);
+        if statements.is_empty() {
+            return;
+        }
+        let liveness = Liveness::new(&variant.pair.programs[side], unit);
+        let other_unit = variant.counterpart(side, unit);
+        let other = variant.units[side.other()];
+        let other_texts = FxHashSet::from_iter(
+            with_internal_procedures(other).flat_map(ProgramUnit::statements).map(|&id| other.file.source_text(id)),
+        );
+
+        for statement in statements.iter() {
+            let id = statement.id;
+            self.probes.statements.insert(file.site(id));
+            let is_added = side == New && statement.counterpart.is_none() && statement.crossed.is_empty();
+            if liveness.is_dead(id)
+                || is_added && liveness.is_initialisation(id)
+                || variant.allocates_one_sided_variables(side, unit, id)
+            {
+                continue;
+            }
+
+            self.probes.operands.extend(statement.operands.iter().map(|operand| (operand.id, operand.probe)));
+            let steps = file.tree.statements[id].kind.loop_controls().into_iter().filter_map(|control| control.3);
+            let steps = steps.filter_map(|step| file.names.integer_constant(&file.tree, id, step));
+            self.strides.extend(steps.map(i64::saturating_abs));
+
+            let goal = self.goals.entry(file.site(id)).or_default();
+            goal.counterpart = other_unit.zip(statement.counterpart).map(|(unit, id)| unit.file.site(id));
+            goal.is_moved = statement.has_copy || other_texts.contains(file.source_text(id));
+            goal.untested_readers = readers(unit, id);
+            // The runs of the procedures that use such a variable test its allocation.
+            if !variant.prepares_one_sided_variables(side, unit, id) {
+                goal.add_checks(file, statement);
+            }
+
+            for &crossed in statement.crossed.iter().filter(|&&crossed| !liveness.is_dead(crossed)) {
+                // The order shows only if both statements act, which a jump prevents.
+                let companion = if is_jump(file, id) || is_jump(file, crossed) { None } else { Some(id) };
+                let goal = self.goals.entry(file.site(crossed)).or_insert_with(Goal::moved);
+                goal.checks.push(Check::new(Target::Statement(companion)));
+            }
+        }
+    }
+
+    /// Returns the statements that do not count yet.
+    pub(crate) fn gaps(&self, program: &Program<'_>) -> Vec<(Site, Gap)> {
+        let gap = |site: Site, goal: &Goal| goal.gap(&program.file(site.file)?.tree.statements[site.statement].kind);
+        self.goals.iter().filter_map(|(&site, goal)| Some((site, gap(site, goal)?))).collect()
+    }
+
+    /// Records which statements a valid run executed, and the inputs that decided their conditions. `influential`
+    /// are the statements on which its outputs depend.
+    pub(crate) fn observe(
+        &mut self,
+        run: &Execution,
+        inputs: &Inputs,
+        scenario: &Scenario,
+        influential: &FxHashSet<Site>,
+    ) {
+        for (&site, goal) in self.goals.iter_mut().filter(|(site, _)| run.executed.contains_key(site)) {
+            goal.observe(run, site);
+            let clauses = goal.checks.iter().filter_map(|check| clause_decision(check, run));
+            let decisions = Vec::from_iter(run.decisions.get(&site).copied().into_iter().chain(clauses));
+            for decision in decisions.into_iter().filter(|decision| decision.is_variable() && !goal.is_moved) {
+                goal.has_condition = true;
+                goal.boundary = goal.boundary.or(decision.boundary.filter(|&(input, _)| inputs.is_switch(input)));
+                let mut switches = deciding_inputs(run, inputs, decision.trace);
+                switches.retain(|&input| inputs.is_switch(input) && !goal.switches.contains(&input));
+                goal.switches.extend(switches.into_iter().take(2));
+            }
+            if influential.contains(&site) {
+                goal.first_success.get_or_insert_with(|| scenario.clone());
+            }
+        }
+    }
+
+    /// Notes how close a run came to each open goal, even if the run was not valid.
+    pub(crate) fn follow(
+        &mut self,
+        program: &Program<'_>,
+        execution: &Execution,
+        inputs: &Inputs,
+        scenario: &Scenario,
+    ) {
+        for (site, gap) in self.open_goals(program) {
+            let (Some(file), Some(goal)) = (program.file(site.file), self.goals.get_mut(&site)) else { continue };
+            let has_run = execution.executed.contains_key(&site);
+            let Some((obstacle, Decision { trace, boundary, .. })) =
+                decision_in_the_way(goal, gap, (file, site), execution)
+            else {
+                continue;
+            };
+            goal.is_unreachable = Some(
+                goal.is_unreachable != Some(false) && !has_run && trace == Trace::NONE && execution.halt.is_none(),
+            );
+
+            // A run has come closer if a later statement stopped it.
+            let obstacle = if has_run { obstacle.max(site.statement) } else { obstacle };
+            if goal.lead.as_ref().is_none_or(|lead| lead.obstacle <= obstacle) {
+                if goal.lead.as_ref().is_none_or(|lead| lead.obstacle < obstacle) {
+                    goal.attempts = 0;
+                }
+                goal.lead = Some(Lead {
+                    obstacle,
+                    scenario: scenario.clone(),
+                    inputs: deciding_inputs(execution, inputs, trace),
+                    is_fixed: !has_run
+                        && trace != Trace::NONE
+                        && execution.traces.comes_from_constants(trace, CONDITION_SEARCH)
+                        && !matches!(file.tree.statements[obstacle].kind, StatementKind::Do { .. }),
+                    boundary,
+                });
+            }
+        }
+    }
+
+    /// Like [`Coverage::gaps`], but includes the statements that have been unreachable so far.
+    fn open_goals(&self, program: &Program<'_>) -> Vec<(Site, Gap)> {
+        let unreached = self.goals.iter().filter(|(_, goal)| !goal.has_run && goal.is_unreachable == Some(true));
+        unreached.map(|(&site, _)| (site, Gap::NeverRan)).chain(self.gaps(program)).collect()
+    }
+}
+
+/// Returns the statement whose decision kept a run from closing a gap of a goal, and that decision.
+pub(crate) fn decision_in_the_way(
+    goal: &Goal,
+    gap: Gap,
+    (file, site): (&File, Site),
+    run: &Execution,
+) -> Option<(StatementId, Decision)> {
+    let obstacle = match gap {
+        _ if !run.executed.contains_key(&site) => obstacle(file, site.statement, run)?,
+        // The run must have failed later.
+        Gap::NeverRan => run.last_decision.filter(|(last, _)| last.file == site.file)?.0.statement,
+        Gap::NoInfluence(_) => {
+            let hindrance = goal.idle_companion(run, site).or(goal.untested_readers.first().copied());
+            hindrance.and_then(|id| obstacle_to_action(file, id, run)).unwrap_or(site.statement)
+        }
+        Gap::NeverWas(..) | Gap::Tie(_) | Gap::DynamicType | Gap::OtherValues => site.statement,
+    };
+
+    // In `if (a .and. b)`, the untested clause says more than the whole condition.
+    if obstacle == site.statement
+        && let Some(clause) = goal.open_check().and_then(|check| clause_decision(check, run))
+    {
+        return Some((obstacle, clause));
+    }
+    Some((obstacle, run.decisions.get(&file.site(obstacle)).copied().unwrap_or_default()))
+}
+
+/// Returns the outcomes in a run of the clause that a check concerns, unless they are constant.
+fn clause_decision(check: &Check, run: &Execution) -> Option<Decision> {
+    let Target::Operand(operand, _) = check.target else { return None };
+    Some(run.operands.get(&operand.id)?.cases).filter(Decision::is_variable)
+}
+
+/// Returns the decision that kept a run from reaching a statement, or from executing its action.
+fn obstacle_to_action(file: &File, id: StatementId, execution: &Execution) -> Option<StatementId> {
+    if execution.decisions.contains_key(&file.site(id)) { Some(id) } else { obstacle(file, id, execution) }
+}
+
+/// Returns the inputs on which a condition depends, the nearest first. Sizes are included only if there is nothing
+/// else.
+pub(crate) fn deciding_inputs(execution: &Execution, inputs: &Inputs, condition: Trace) -> Vec<InputId> {
+    let nearest = execution.traces.nearest_inputs(condition, CONDITION_SEARCH).into_iter();
+    let mut ids = Vec::from_iter(nearest.filter_map(|input| execution.inputs[input as usize].id));
+    if ids.first().is_some_and(|&first| !inputs.is_size(first)) {
+        ids.retain(|&id| !inputs.is_size(id));
+    }
+    ids.truncate(4);
+    ids
+}
+
+/// Returns the decision that kept a run from reaching a statement.
+pub(crate) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> Option<StatementId> {
+    let tree = &file.tree;
+    let has_run = |id: StatementId| execution.executed.contains_key(&file.site(id));
+    let is_decided = |id: &StatementId| execution.decisions.contains_key(&file.site(*id));
+    for construct in
+        tree.constructs_around(id).filter(|construct| construct.headers[0] < id && has_run(construct.headers[0]))
+    {
+        let header = construct.branch_header(id)?;
+        if has_run(header + 1) && header != id {
+            break;
+        }
+        // Either its own condition was false, or an earlier branch was taken.
+        if let Some(decided) =
+            construct.headers.iter().copied().rfind(|earlier| *earlier <= header && is_decided(earlier))
+        {
+            return Some(decided);
+        }
+    }
+
+    // No construct around the statement was in the way, so the run jumped or ended, as by `if (n < 1) return`.
+    let latest = file.statements[tree.unit_of[id]?]
+        .iter()
+        .copied()
+        .rfind(|&earlier| earlier < id && has_run(earlier) && file.is_executable(earlier))?;
+    let headers = tree
+        .constructs_around(latest)
+        .flat_map(|construct| construct.headers.iter().copied().rev().filter(|&header| header <= latest));
+    let last_decision =
+        execution.last_decision.filter(|(last, _)| last.file == file.id).map(|(last, _)| last.statement);
+    [latest].into_iter().chain(headers).find(is_decided).or(last_decision)
+}
+
+/// Returns the statements that may use a value that a statement, or the construct that it heads, assigns.
+fn readers(unit: ProgramUnit<'_>, id: StatementId) -> Vec<StatementId> {
+    let file = unit.file;
+    let tree = &unit.file.tree;
+    let family = with_internal_procedures(unit.host_procedure().unwrap_or(unit)).flat_map(ProgramUnit::statements);
+    let table: FxHashMap<StatementId, _> = family
+        .filter(|&&statement| file.is_executable(statement))
+        .map(|&statement| (statement, read_and_written(file, statement)))
+        .collect();
+    let headed_construct = tree.constructs_around(id).next().filter(|construct| construct.headers.contains(&id));
+    let writers = id..=headed_construct.map_or(id, |construct| construct.branch_end(id));
+    let mut variables = FxHashSet::from_iter(
+        table.iter().filter(|(statement, _)| writers.contains(*statement)).flat_map(|(_, [_, written])| written),
+    );
+
+    let mut readers = FxHashSet::default();
+    loop {
+        let is_reader = |(statement, [read, _]): &(&StatementId, &[Vec<SymbolId>; 2])| {
+            !readers.contains(*statement) && read.iter().any(|symbol| variables.contains(symbol))
+        };
+        let further = Vec::from_iter(table.iter().filter(is_reader));
+        if further.is_empty() {
+            let mut readers = Vec::from_iter(readers);
+            readers.sort_unstable();
+            return readers;
+        }
+        for (&reader, [_, written]) in further {
+            readers.insert(reader);
+            // A value that is copied to another temporary matters only if that does.
+            variables.extend(written.iter().filter(|&&symbol| {
+                let symbol = file.names.symbol(symbol);
+                !symbol.is_dummy
+                    && !symbol.use_associated
+                    && !symbol.in_common
+                    && matches!(tree.statements[reader].kind.executed_statement(), StatementKind::Assignment { .. })
+            }));
+        }
+    }
+}
+
+/// Returns the variables that a statement may read, and the variables that it may write.
+fn read_and_written(file: &File, id: StatementId) -> [Vec<SymbolId>; 2] {
+    use Access::{Allocated, Argument, Assigned, Input, Output, PointerAssigned, Read, Selector};
+    let mut read = Vec::new();
+    let mut written = Vec::new();
+    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
+        let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
+        if matches!(access, Read | Output | Argument | Selector) {
+            read.push(symbol);
+        }
+        if matches!(access, Assigned | PointerAssigned | Allocated | Argument | Input) {
+            written.push(symbol);
+        }
+    });
+    [read, written]
+}

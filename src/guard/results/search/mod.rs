@@ -1,0 +1,433 @@
+//! Chooses the runs of one procedure in one configuration.
+//!
+//! A few runs have random switches. Further ones are steered: each repeats the run that came closest to a changed
+//! statement, with one of the inputs in its way changed. The runs that tested most are then repeated with other kinds
+//! of reals, with forced comparisons, with each axis long, and under unusual conditions.
+//!
+//! Entry point: [`Search::run`]; result: the findings and the [gaps](Search::gaps). `modes` lists the kinds of reals,
+//! `pursuit` repairs inputs, `outcome` records a scenario's result, and `slips` finds out which goals it has tested.
+
+mod modes;
+mod outcome;
+mod pursuit;
+mod slips;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Note};
+use camfort_interpreter::execution::Budget;
+use camfort_interpreter::inputs::{Assumption, Comparisons, InputId, Inputs, Reals, Scenario, Stress};
+use camfort_interpreter::program::Site;
+use camfort_source::limits;
+use rustc_hash::FxHashSet;
+
+use self::modes::{CONFIRMING_MODES, FORCED_MODE, MODES, with_mode};
+use super::cause::Cause;
+use super::changes::variant::Variant;
+use super::coverage::goal::{Gap, Goal};
+use super::evidence::{Evidence, Report};
+use super::obstacle::Obstacle;
+use super::runs::Runner;
+use super::runs::differences::{compare_runs, fault, have_other_scalars};
+use crate::rules;
+use crate::side::Side::{self, New, Old};
+
+const RANDOM_RUNS: u64 = MODES.len() as u64;
+const MAX_STEERED_RUNS: usize = 120;
+/// The number of steered runs after which a statement is given up, unless they came closer to it.
+const MAX_ATTEMPTS: u32 = 24;
+/// The number of runs that are repeated with other reals, and the number of axes that get a long run, or one with
+/// their true size.
+const REPEATED_RUNS: usize = 3;
+const MAX_LONG_RUNS: usize = 12;
+/// The number of axes that get a run in which they are empty.
+const MAX_EMPTY_RUNS: usize = 3;
+/// The number of runs in which callees change switches, if a statement has moved. In any one of them, the new values
+/// may keep that statement from running.
+const RUNS_FOR_MOVED_CALLS: usize = 16;
+/// The greatest length that two axes have at once.
+const MAX_PAIRED_LENGTH: i64 = 70;
+const MAX_BOUNDARIES: usize = 6;
+const MAX_FINDINGS: usize = 5;
+/// The numbers of runs with a credible difference, and with any difference, after which the search ends.
+const MAX_REFUTING_RUNS: usize = 6;
+const MAX_DIFFERING_RUNS: usize = 30;
+/// The number of further steps after which the search ends, once statements that were only edited in place have all
+/// been tested and have always computed the same values.
+const MAX_CONFIRMING_STEPS: u64 = 2_000_000;
+/// The number of runs of a procedure in which nothing changed.
+const UNCHANGED_RUNS: u64 = 4;
+
+/// The runs of one procedure in one configuration, with the findings so far.
+pub(crate) struct Search<'p> {
+    pub(crate) runner: Runner<'p>,
+    /// The valid scenarios, each with the number of changed statements that it executed.
+    scenarios: Vec<(usize, Scenario)>,
+    /// The numbers of runs with a credible difference of values, and with any difference.
+    refuting_runs: usize,
+    pub(crate) differing_runs: usize,
+    /// The forced scenarios whose differences no ordinary inputs have confirmed, each with the edit that it blames.
+    unconfirmed: Vec<(Site, Scenario)>,
+    /// The number of steps at which the search [had enough evidence](Search::has_enough_evidence), if it has.
+    steps_at_evidence: Option<u64>,
+    /// The named sizes that were reduced.
+    constants: BTreeMap<InputId, Rc<str>>,
+    /// The clauses that describe the shortcuts of the first run that took any.
+    pub(crate) shortcuts: Vec<String>,
+    pub(crate) findings: Vec<(Evidence, Finding)>,
+    /// The notes of the findings that quote the old version of a marked statement.
+    pub(crate) quotations: Vec<Note>,
+    /// The first fault of the new version that a relation between two sizes avoids.
+    precondition: Option<Report>,
+}
+
+impl<'p> Search<'p> {
+    pub(crate) fn new(variant: Variant<'p>, assumptions: &'p [Assumption], budget: Budget) -> Self {
+        Search {
+            runner: Runner::new(variant, assumptions, budget),
+            scenarios: Vec::new(),
+            refuting_runs: 0,
+            differing_runs: 0,
+            unconfirmed: Vec::new(),
+            steps_at_evidence: None,
+            constants: BTreeMap::new(),
+            shortcuts: Vec::new(),
+            findings: Vec::new(),
+            quotations: Vec::new(),
+            precondition: None,
+        }
+    }
+
+    /// Returns the changed statements of one version that do not count.
+    pub(crate) fn gaps(&self, side: Side) -> Vec<(Site, Gap)> {
+        let mut gaps = self.runner.coverage[side].gaps(self.runner.program(side));
+        if let Some(site) = self.only_deviation(side) {
+            gaps.retain(|&(other, _)| other != site);
+            gaps.insert(0, (site, Gap::OtherValues));
+        }
+        gaps
+    }
+
+    /// Returns the statement that has computed other values than before, if all else is the same in both versions.
+    fn only_deviation(&self, side: Side) -> Option<Site> {
+        let coverage = &self.runner.coverage;
+        let mut others = coverage[side].goals.iter().filter(|(_, goal)| !goal.is_in_step());
+        let (&site, goal) = others.next()?;
+        let is_alone =
+            others.next().is_none() && coverage[side.other()].goals.values().all(|other| other.counterpart.is_some());
+        (is_alone && goal.has_deviated).then_some(site)
+    }
+
+    /// Makes the few runs that show whether an unchanged procedure differs from itself.
+    pub(crate) fn run_unchanged(&mut self) {
+        for index in 0..UNCHANGED_RUNS {
+            let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
+            self.test(scenario);
+        }
+    }
+
+    /// Makes all runs of a changed procedure.
+    pub(crate) fn run(&mut self) {
+        for index in 0..RANDOM_RUNS {
+            let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
+            if index < 2 || !self.is_exhausted() {
+                self.test(scenario);
+            }
+        }
+
+        for index in 0..MAX_STEERED_RUNS {
+            let Some(scenario) = self.steered(index) else { break };
+            if self.is_exhausted() {
+                break;
+            }
+            self.test(scenario);
+        }
+
+        let mut best = self.scenarios.clone();
+        best.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
+        for (rank, (_, scenario)) in best.iter().take(REPEATED_RUNS).enumerate() {
+            for mode in (0..MODES.len()).filter(|mode| rank == 0 || mode % 2 == rank % 2) {
+                if rank == 0 || !self.is_exhausted() {
+                    let scenario = self.in_mode(scenario, mode);
+                    self.test(scenario);
+                }
+            }
+        }
+
+        self.test_boundaries();
+        self.test_ties();
+        if let Some((_, scenario)) = best.first() {
+            self.test_long_axes(scenario);
+            for scenario in self.with_true_sizes(scenario) {
+                self.test_optional(scenario);
+            }
+            self.test_stresses(scenario);
+        }
+        self.confirm_forced_runs();
+        self.add_precondition();
+
+        if !self.has_enough_evidence() {
+            return;
+        }
+        // With enough evidence, the end of the budget is a shortcut and not an obstacle.
+        let shortage = self.runner.shortage.take();
+        if shortage.is_some() || self.is_confirmed() {
+            self.shortcuts.push(format!("the search ended after {}", counted(self.runner.run_count, "long run")));
+        }
+    }
+
+    /// Looks for ordinary inputs that show the differences of the forced runs.
+    fn confirm_forced_runs(&mut self) {
+        let unconfirmed = std::mem::take(&mut self.unconfirmed);
+        for (mode, (site, forced)) in CONFIRMING_MODES.into_iter().zip(unconfirmed.iter().cycle()) {
+            if self.has_difference() || self.runner.has_given_up() {
+                return;
+            }
+            let mut scenario = self.in_mode(forced, mode);
+            self.runner.pursue(New, *site, &mut scenario);
+            self.differing_runs = self.differing_runs.min(MAX_DIFFERING_RUNS - 1);
+            self.test(scenario);
+        }
+    }
+
+    /// Returns a variation of a scenario for each reduced size, in which that size has its true value.
+    fn with_true_sizes(&self, scenario: &Scenario) -> Vec<Scenario> {
+        let sizes = self.constants.keys().filter_map(|&id| Some((id, self.runner.inputs.true_value(id)?)));
+        let vary = |(id, value)| {
+            let mut scenario = Scenario { reals: Reals::Positive, comparisons: Comparisons::True, ..scenario.clone() };
+            scenario.pinned.insert(id, value);
+            scenario
+        };
+        sizes.take(MAX_LONG_RUNS).map(vary).collect()
+    }
+
+    /// Tests a scenario whose runs may be too long, which is then no obstacle.
+    fn test_optional(&mut self, mut scenario: Scenario) {
+        if self.is_settled() || self.is_confirmed() {
+            return;
+        }
+        let is_possible = self.runner.optional_runs(&mut scenario).is_some();
+        if is_possible {
+            self.test(scenario);
+        }
+    }
+
+    /// Repeats a run in which a changed condition mattered, with other values of its switches. These include the value
+    /// at which a comparison changes its outcome, and its two neighbours.
+    fn test_boundaries(&mut self) {
+        let goals = self
+            .runner
+            .coverage
+            .iter()
+            .rev()
+            .flat_map(|coverage| coverage.goals.values())
+            .filter(|goal| !goal.switches.is_empty());
+        let conditions =
+            goals.filter_map(|goal| Some((goal.first_success.clone()?, goal.switches.clone(), goal.boundary)));
+        let mut conditions = Vec::from_iter(conditions);
+        let mut seen = FxHashSet::default();
+        conditions.retain(|(_, switches, boundary)| seen.insert((switches.clone(), *boundary)));
+
+        for (success, switches, boundary) in conditions.into_iter().take(MAX_BOUNDARIES) {
+            for offset in [-1, 0, 1, -1, 1] {
+                let mut scenario = self.in_mode(&success, 0);
+                for &input in &switches {
+                    if self.runner.random().is_multiple_of(2) {
+                        self.runner.change(&mut scenario, input);
+                    }
+                }
+                scenario.pinned.extend(boundary.map(|(input, value)| (input, value.saturating_add(offset))));
+                if !self.is_exhausted() {
+                    self.test(scenario);
+                }
+            }
+        }
+    }
+
+    /// Repeats a run in which a changed condition on numbers mattered, with inputs that may make its operands equal.
+    fn test_ties(&mut self) {
+        let goals =
+            self.runner.coverage[New].goals.values().filter(|goal| goal.has_condition && goal.switches.is_empty());
+        for success in Vec::from_iter(goals.filter_map(|goal| goal.first_success.clone()).take(REPEATED_RUNS)) {
+            for reals in [Reals::Ties, Reals::NearConstants, Reals::NearConstants].repeat(3) {
+                if !self.is_exhausted() {
+                    let scenario = Scenario { reals, ..self.in_mode(&success, 0) };
+                    self.test(scenario);
+                }
+            }
+        }
+    }
+
+    /// Gives each axis one long run, and runs with each kind of remainder if a changed loop has a stride. If the code
+    /// may have tiles, pairs of the first axes get a long run too.
+    fn test_long_axes(&mut self, scenario: &Scenario) {
+        let axes = self.runner.inputs.long_axes();
+        let mut runs = Vec::from_iter(axes.iter().take(MAX_LONG_RUNS).map(|&axis| vec![axis]));
+        // An unrolled loop such as `do i = 1, n, 4` takes another path for each remainder of `n`.
+        let strides = self.runner.coverage[Old].strides.union(&self.runner.coverage[New].strides);
+        for length in BTreeSet::from_iter(strides.copied().flat_map(Inputs::lengths_around)) {
+            runs.extend(axes.iter().take(MAX_LONG_RUNS).map(|&(axis, _)| vec![(axis, length)]));
+        }
+        let pairs = [(0, 1), (0, 2), (1, 2)]
+            .into_iter()
+            .filter_map(|(first, second)| Some(vec![*axes.get(first)?, *axes.get(second)?]));
+        if self.runner.inputs.has_tiles() && !self.is_exhausted() {
+            runs.extend(pairs.filter(|pair| pair[0].1 <= MAX_PAIRED_LENGTH));
+        }
+
+        self.runner.coverage.iter_mut().flat_map(|coverage| coverage.goals.values_mut()).for_each(Goal::retry_bounds);
+        for long_axes in runs {
+            let mut scenario = self.in_mode(scenario, 0);
+            scenario.pinned.extend(long_axes);
+            self.test(scenario);
+        }
+    }
+
+    /// Repeats a run under conditions that the program may never meet. A difference then proves nothing either way.
+    fn test_stresses(&mut self, scenario: &Scenario) {
+        let mut goals = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values());
+        let count = if goals.any(|goal| goal.is_moved) { RUNS_FOR_MOVED_CALLS } else { 1 };
+        let changed_by_calls =
+            std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
+
+        for stress in self.runner.inputs.stresses(MAX_EMPTY_RUNS).into_iter().chain(changed_by_calls) {
+            if self.is_settled() || self.is_confirmed() {
+                return;
+            }
+            let mut scenario = Scenario { stress: Some(stress), ..self.in_mode(scenario, 0) };
+            let Some(runs) = self.runner.optional_runs(&mut scenario) else { continue };
+            let comparison = compare_runs(runs.each_ref());
+            let fails = fault(&runs[New]).is_some();
+            let (differs, condition) = match stress {
+                // Code that peels off the first level assumes that there is one, as the programs that run it do.
+                Stress::EmptyLoop(_) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
+                Stress::LargeValues => {
+                    (fails || comparison.has_exact_difference(), "integers are very large or strings are long")
+                }
+                Stress::ChangedByCalls => (
+                    fails || comparison.has_exact_difference(),
+                    "a callee that was not executed changes all that it may",
+                ),
+                Stress::Unallocated => (fails, "an assignment must allocate its target"),
+            };
+            if differs {
+                self.runner.obstacle =
+                    Some(Obstacle::new(Cause::UnusualInputs, format!("the versions differ if {condition}")));
+            }
+        }
+    }
+
+    /// Returns whether all changes are edits in place that count, and that have computed the same values in every run.
+    /// The rest of the procedure then does the same in both versions, so further runs test only these formulas.
+    fn has_enough_evidence(&self) -> bool {
+        let mut goals = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values());
+        self.runner.run_count > 0
+            && self.differing_runs == 0
+            && !self.is_settled()
+            && goals.all(|goal| {
+                goal.is_in_step()
+                    && !goal.has_condition
+                    && !goal.is_moved
+                    && goal.has_run
+                    && goal.open_check().is_none()
+            })
+            && !self.runner.coverage[New].goals.is_empty()
+    }
+
+    /// Returns whether the search has gone on for long enough since it had enough evidence.
+    fn is_confirmed(&self) -> bool {
+        self.steps_at_evidence.is_some_and(|steps| limits::exceeds!(self.runner.steps - steps, MAX_CONFIRMING_STEPS))
+    }
+
+    /// Returns whether the verdict can no longer be "same".
+    fn is_settled(&self) -> bool {
+        self.runner.obstacle.is_some() || self.has_difference()
+    }
+
+    /// Returns whether a credible run has differed by more than rounding.
+    pub(crate) fn has_difference(&self) -> bool {
+        self.findings.iter().any(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS)
+    }
+
+    /// Returns whether only the indispensable runs should still be made.
+    fn is_exhausted(&self) -> bool {
+        let differences = self.findings.iter().filter(|(_, finding)| finding.rule != &rules::ROUNDING_DIFFERS);
+        self.runner.is_spent() || self.runner.has_given_up() || differences.count() >= MAX_FINDINGS || self.is_refuted()
+    }
+
+    /// Returns whether enough runs have shown other results. Further runs are unlikely to find another cause.
+    fn is_refuted(&self) -> bool {
+        self.refuting_runs >= MAX_REFUTING_RUNS
+            || self.differing_runs >= MAX_DIFFERING_RUNS
+            || self.has_difference() && self.runner.is_spent()
+    }
+
+    /// Returns a scenario with the same sizes and switches, and new reals.
+    fn in_mode(&mut self, scenario: &Scenario, mode: usize) -> Scenario {
+        with_mode(scenario, mode, self.runner.random())
+    }
+
+    /// Returns the open goal that has had the fewest attempts, unless all have had their share.
+    fn least_tried_goal(&self) -> Option<(Side, Site)> {
+        let mut open = Vec::new();
+        for (side, coverage) in Side::enumerate(&self.runner.coverage) {
+            for (site, _) in coverage.gaps(self.runner.program(side)) {
+                let goal = &coverage.goals[&site];
+                // No input changes a fixed decision directly, so it gets fewer attempts.
+                let is_fixed = goal.lead.as_ref().is_some_and(|lead| lead.is_fixed);
+                let max_attempts = if is_fixed { MAX_ATTEMPTS / 3 } else { MAX_ATTEMPTS };
+                if goal.attempts < max_attempts {
+                    open.push((goal.attempts, (side, site)));
+                }
+            }
+        }
+        open.into_iter().min_by_key(|&(attempts, _)| attempts).map(|(_, goal)| goal)
+    }
+
+    /// Returns the steered scenario with this index, for the open goal that has had the fewest attempts.
+    fn steered(&mut self, index: usize) -> Option<Scenario> {
+        let (side, site) = self.least_tried_goal()?;
+        let random = self.runner.random();
+        let goal = &self.runner.coverage[side].goals[&site];
+
+        let lead = goal.lead.clone();
+        let attempts = goal.attempts;
+
+        // Positive reals are the least likely to make the old version fail.
+        let promising = goal.promising_mode.and_then(|mode| MODES.iter().position(|&candidate| candidate == mode));
+        let mode = [promising.unwrap_or(0), FORCED_MODE, index / 3][index % 3];
+
+        // The goals with the same obstacle share their attempts.
+        let obstacle = lead.as_ref().map(|lead| lead.obstacle);
+        for goal in self.runner.coverage[side].goals.values_mut() {
+            if goal.lead.as_ref().map(|lead| lead.obstacle) == obstacle {
+                goal.attempts += 1;
+            }
+        }
+
+        // Every third attempt repairs the inputs test by test, every fourth starts afresh, and the others change one
+        // input of the run that came closest.
+        if attempts % 3 == 2 {
+            let start = lead.map_or_else(|| Scenario { seed: random, ..Scenario::default() }, |lead| lead.scenario);
+            let mut scenario = self.in_mode(&start, 0);
+            self.runner.pursue(side, site, &mut scenario);
+            return Some(scenario);
+        }
+        let mut lead = match lead {
+            Some(lead) if attempts % 4 != 3 => lead,
+            _ => return Some(self.in_mode(&Scenario { seed: random, ..Scenario::default() }, mode)),
+        };
+        let choice = if attempts == 0 { 0 } else { random as usize };
+        if let Some((input, value)) = lead.boundary
+            && attempts < 5
+        {
+            // For `if (k > 3)`, the attempts 0, 1 and 4 try 3, 4 and 2. The attempts between them have returned above.
+            lead.scenario.pinned.insert(input, value.saturating_add([0, 1, 0, 0, -1][attempts as usize]));
+        } else if let Some(&input) = lead.inputs.get(choice % lead.inputs.len().max(1)) {
+            self.runner.change(&mut lead.scenario, input);
+        }
+        Some(self.in_mode(&lead.scenario, mode))
+    }
+}

@@ -1,0 +1,250 @@
+//! Finds the procedures that changed.
+//!
+//! Entry point: [`changed_procedures`]; result: a [`ChangedProcedure`] for each procedure that needs a verdict. A
+//! change that no run can test, such as a lost safeguard in the `directives`, already gets its obstacle here.
+
+mod directives;
+
+use std::cell::LazyCell;
+
+use camfort_interpreter::program::{Entity, File, ProgramUnit};
+use camfort_project::workspace::program::SourceFile;
+use camfort_source::{BranchModel, PrescanOptions};
+use camfort_syntax::directives::Directives;
+use camfort_syntax::{Intent, UnitKind};
+use rustc_hash::FxHashMap;
+
+use self::directives::{ParallelCode, removed_safeguard};
+use super::cause::Cause;
+use super::changes::liveness::Liveness;
+use super::changes::signature::Fate;
+use super::changes::statements::{called_names, callees_at, running_units};
+use super::changes::variant::Variant;
+use super::changes::versions::{ProgramPair, is_procedure, units};
+use super::obstacle::Obstacle;
+use super::wording::location;
+use crate::side::Side::{self, New, Old};
+
+/// A procedure that both versions have, and that changed itself or calls one in its file that did.
+pub(crate) struct ChangedProcedure<'p> {
+    /// The procedure in each configuration in which it has changed statements. If there is none, the first in which it
+    /// exists.
+    pub(crate) variants: Vec<Variant<'p>>,
+    pub(crate) has_new_arguments: bool,
+    /// A change that no run can test.
+    pub(crate) untestable_change: Option<Obstacle>,
+    /// Whether it, or something that it refers to, has another name, place or layout.
+    pub(crate) has_moves: bool,
+    pub(crate) has_changed_statements: bool,
+    /// Whether the procedure only counts as changed, to test the comparison itself.
+    pub(crate) is_unchanged: bool,
+    pub(crate) has_changed_directives: bool,
+    /// The edited procedures of the same file that this one calls directly, unless its own statements changed.
+    pub(crate) edited_callees: Vec<ProgramUnit<'p>>,
+}
+
+impl ChangedProcedure<'_> {
+    fn is_edited(&self) -> bool {
+        self.has_changed_statements || self.has_new_arguments || self.untestable_change.is_some()
+    }
+
+    /// Returns whether one of the procedure's changed statements may call another procedure.
+    pub(crate) fn has_changed_call(&self, callee: &ChangedProcedure<'_>) -> bool {
+        let is_call = |variant: &Variant<'_>| {
+            variant.changed_ids(New).any(|id| callees_at(variant.units[New].file, id).contains(&callee.unit().name()))
+        };
+        self.unit().key() != callee.unit().key() && self.variants.iter().any(is_call)
+    }
+
+    /// Returns the procedure in the new version.
+    pub(crate) fn unit(&self) -> ProgramUnit<'_> {
+        self.variants[0].units[New]
+    }
+}
+
+/// Returns the changed procedures of a file of the new version, given its configurations. With `takes_all`, every
+/// procedure counts as changed.
+pub(crate) fn changed_procedures<'p>(
+    source: &SourceFile,
+    pairs: &[&'p ProgramPair<'p>],
+    takes_all: bool,
+) -> Vec<ChangedProcedure<'p>> {
+    let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
+    let describe = |variants| find_changes(variants, &mut directives, takes_all);
+    let mut procedures = Vec::from_iter(variants_by_procedure(source, pairs).into_iter().map(describe));
+
+    let edited_units = Vec::from_iter(
+        procedures.iter().filter(|procedure| procedure.is_edited()).map(|procedure| procedure.variants[0].units[New]),
+    );
+    for caller in procedures.iter_mut().filter(|procedure| !procedure.has_changed_statements) {
+        let unit = caller.variants[0].units[New];
+        if unit.file.tree.subprogram(unit.id).is_none() {
+            continue;
+        }
+        let names = called_names(unit);
+        let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
+        let callees = edited_units.iter().filter(is_called);
+        caller.edited_callees = callees.copied().collect();
+    }
+    procedures.retain(|procedure| {
+        procedure.is_edited()
+            || procedure.has_moves
+            || procedure.has_changed_directives
+            || !procedure.edited_callees.is_empty()
+    });
+    procedures
+}
+
+/// Returns each procedure of a file that both versions have, in all configurations in which it exists.
+fn variants_by_procedure<'p>(source: &SourceFile, pairs: &[&'p ProgramPair<'p>]) -> Vec<Vec<Variant<'p>>> {
+    let is_compared = |unit: ProgramUnit<'_>| {
+        is_procedure(unit) && unit.host_procedure().is_none()
+            || unit.file.tree.units[unit.id].kind == UnitKind::BlockData
+    };
+    let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
+    for &pair in pairs {
+        let paths = pair.surroundings.paths_of(source);
+        let [old_file, new_file] = [Old, New].map(|side| pair.programs[side].file_at(paths[side]?));
+        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit)) {
+            let Some(old) = pair.counterpart(New, unit, old_file) else { continue };
+            let variant = Variant { pair, units: [old, unit] };
+            match all_variants.iter_mut().find(|variants| variants[0].units[New].path() == unit.path()) {
+                Some(variants) => variants.push(variant),
+                None => all_variants.push(vec![variant]),
+            }
+        }
+    }
+    all_variants
+}
+
+/// Finds out in which ways one procedure has changed. `directives` is a cache.
+fn find_changes<'p>(
+    mut variants: Vec<Variant<'p>>,
+    directives: &mut FxHashMap<*const File, Directives>,
+    takes_all: bool,
+) -> ChangedProcedure<'p> {
+    let mut parallel_code = |unit: ProgramUnit<'_>| {
+        ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
+    };
+    let mut untestable_change = change_outside_runs(&variants);
+    let mut has_changed_directives = false;
+    for variant @ &Variant { pair, units } in &variants {
+        untestable_change = untestable_change.or_else(|| unassigned_result(variant));
+        let code = units.map(&mut parallel_code);
+        has_changed_directives |= code[Old].differs_from(&code[New]);
+        let whole_change = || [Old, New].map(|side| ParallelCode::in_files(pair.edited_files(side)));
+        untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
+    }
+
+    let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
+    let has_moves = |variant: &Variant<'p>| {
+        running_units(variant.units[New])
+            .into_iter()
+            .any(|unit| variant.changes(New, unit).is_some_and(|changes| changes.has_moves))
+    };
+    let has_moves = variants.iter().any(has_moves);
+
+    let is_changed = |variant: &Variant<'p>| variant.changed_ids(Old).chain(variant.changed_ids(New)).next().is_some();
+    let has_changed_statements = variants.iter().any(is_changed);
+    if has_changed_statements {
+        variants.retain(is_changed)
+    } else {
+        variants.truncate(1)
+    }
+    ChangedProcedure {
+        variants,
+        has_new_arguments,
+        has_moves,
+        untestable_change,
+        has_changed_statements: has_changed_statements || takes_all,
+        is_unchanged: takes_all && !has_changed_statements,
+        has_changed_directives,
+        edited_callees: Vec::new(),
+    }
+}
+
+/// Returns the obstacle for an edit of text that no run executes: BLOCK DATA, or lines that the preprocessor removes.
+fn change_outside_runs(variants: &[Variant<'_>]) -> Option<Obstacle> {
+    let units = variants[0].units;
+    if !is_procedure(units[New]) {
+        let [old, new] =
+            units.map(|unit| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id))));
+        return (old != new).then(|| Obstacle::new(Cause::BlockData, "the initial values in COMMON may have changed"));
+    }
+    if uncompiled_lines(variants, Old) == uncompiled_lines(variants, New) {
+        return None;
+    }
+    Some(Obstacle::new(Cause::UncompiledLines, "lines changed that no preprocessor configuration compiles"))
+}
+
+/// Returns the obstacle of a scalar argument that has become INTENT(OUT), although a path does not assign it.
+fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
+    let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
+    let signature = variant.signature();
+    let pairs = signature.dummies[New].iter().zip(&signature.fates[New]).filter_map(|(&new, fate)| match *fate {
+        Fate::Paired(old) => signature.dummies[Old][old].zip(new),
+        _ => None,
+    });
+    let unit = variant.units[New];
+    let mut results =
+        pairs.filter(|&(old, new)| is_out(new) && !is_out(old)).filter_map(|(_, new)| unit.declared(new.name()));
+
+    let liveness = LazyCell::new(|| Liveness::new(&variant.pair.programs[New], unit));
+    let result = results.find(|dummy| dummy.symbol().shape.is_none() && liveness.may_stay_unassigned(dummy.id))?;
+    let obstacle = Obstacle::new(
+        Cause::UnassignedArgument,
+        format!("'{}' has become INTENT(OUT), but a path does not assign it", result.name()),
+    );
+    let help = format!("assign '{}' on every path, or declare it INTENT(INOUT)", result.name());
+    Some(obstacle.marking(result.declaration().statement.map(|id| location(result.file, id))).with_help(help))
+}
+
+/// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.
+/// Lines that no build can compile, such as those after `#if 0`, are omitted.
+fn uncompiled_lines(variants: &[Variant<'_>], side: Side) -> Vec<Vec<u8>> {
+    let unit = variants[0].units[side];
+    let tree = &unit.file.tree;
+    let text = unit.file.tree.source.texts.root();
+    let [first, last] = [tree.units[unit.id].first, tree.units[unit.id].last].map(|id| tree.statements[id].span);
+    if !tree.source.texts.is_in_root(first) || !tree.source.texts.is_in_root(last) {
+        return Vec::new();
+    }
+
+    let is_inactive = |&line: &u32| {
+        let offset = text.line_start(line);
+        variants.iter().all(|variant| {
+            variant.units[side]
+                .file
+                .tree
+                .source
+                .inactive_spans
+                .iter()
+                .any(|span| (span.start..span.end).contains(&offset))
+        })
+    };
+    let is_comment = |line: &[u8]| {
+        tree.source.form == camfort_source::SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*'))
+    };
+    let code = |line: &[u8]| {
+        Vec::from_iter(
+            line.iter()
+                .take_while(|&&byte| byte != b'!')
+                .filter(|byte| !byte.is_ascii_whitespace())
+                .map(u8::to_ascii_lowercase),
+        )
+    };
+
+    // The model gets no macros and no headers, so that only the file's own text can disable a line.
+    let model =
+        LazyCell::new(|| BranchModel::new(&text.path, &text.bytes, tree.source.form, &PrescanOptions::default()));
+    let may_run = |line: &u32| !model.disabled_lines().any(|lines| lines.contains(line));
+    let lines = (text.line_at(first.start)..text.line_at(last.start))
+        .filter(is_inactive)
+        .filter(may_run)
+        .map(|line| text.line(line));
+    lines
+        .filter(|line| !is_comment(line))
+        .map(code)
+        .filter(|line| !line.is_empty() && !line.starts_with(b"#"))
+        .collect()
+}

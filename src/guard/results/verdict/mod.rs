@@ -1,0 +1,389 @@
+//! The verdict on one procedure, from its runs in all configurations.
+//!
+//! Entry point: [`judgement::judge`]; result: a [`ProcedureResult`]. `gaps` explains the untested statements, and
+//! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
+//! of callers and callees.
+
+mod gaps;
+pub(super) mod judgement;
+mod not_compared;
+pub(super) mod unpaired;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Location, Note, paths};
+use camfort_interpreter::execution::Resource;
+use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_source::LineColumn;
+
+use rustc_hash::FxHashMap;
+use serde::Serialize;
+
+use crate::snapshot::affine::renamed_text;
+
+use super::cause::Cause;
+use super::changes::statements::called_names;
+use super::changes::variant::Variant;
+use super::obstacle::Obstacle;
+use super::selection::ChangedProcedure;
+use super::wording::{heading, listed, location, spelling};
+use crate::rules;
+use crate::side::Side::{self, New};
+
+/// The outcomes of comparing a procedure, the best first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum Verdict {
+    /// All outputs had the same bits in every run, and a slip in any change would have shown.
+    Same,
+    /// The same holds in exact arithmetic, but some bits differ.
+    SameUpToRounding,
+    /// No difference was found, but the runs were not a full test.
+    NotCompared,
+    /// A run gave other values, assigned other elements or made other calls.
+    Differs,
+}
+
+/// The result for one changed procedure.
+#[derive(Clone, Debug)]
+pub struct ProcedureResult {
+    /// The procedure with its hosts, in lower case: `module::procedure`.
+    pub procedure: String,
+    /// The whole procedure in the new version.
+    pub location: Location,
+    /// The file of the old version.
+    pub old_path: PathBuf,
+    /// The file of the new version, which differs from that of `location` if it includes the procedure.
+    pub path: PathBuf,
+    pub verdict: Verdict,
+    /// The kind of the reason, if the verdict is "not compared".
+    pub(crate) cause: Option<Cause>,
+    /// Why the procedure was not compared or was not run itself, or else which shortcuts its runs took.
+    pub reason: Option<String>,
+    /// The number of valid runs of both versions.
+    pub runs: usize,
+    /// The number of those runs that differed by more than rounding, credibly or not.
+    differing_runs: usize,
+    /// Whether the runs took a shortcut.
+    has_shortcuts: bool,
+    /// The steps that the runs took, and the resource of which they had too little.
+    pub(crate) steps: u64,
+    pub(crate) shortage: Option<Resource>,
+    pub findings: Vec<Finding>,
+    /// The notes of the findings that quote the old version of a marked statement.
+    quotations: Vec<Note>,
+    /// Whether its OpenMP or OpenACC directives changed.
+    pub has_changed_directives: bool,
+    /// The dummy arguments in lower case.
+    pub dummies: Vec<String>,
+    /// The name as the source spells it, and its location.
+    name: String,
+    heading: Location,
+    /// The paths of the callees that only this procedure's runs have tested, each with its changed statements that the
+    /// constant arguments of this procedure kept from running.
+    tested_callees: Vec<(String, Vec<Position>)>,
+    /// For each version, the paths of the callees without verdicts of their own that the runs reached.
+    pub(crate) reached: [Vec<String>; 2],
+    /// The new text of its own name and of its variables, where they have changed.
+    new_names: FxHashMap<String, String>,
+}
+
+/// The JSON record of a [`ProcedureResult`].
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct ResultRecord<'r> {
+    /// The file of the procedure's new version.
+    path: String,
+    /// The procedure's first line there.
+    line: u32,
+    /// The procedure with its hosts, in lower case: `module::procedure`.
+    procedure: &'r str,
+    verdict: Verdict,
+    /// The kind of the reason, if the verdict is `not-compared`.
+    cause: Option<Cause>,
+    /// Why the procedure was not compared or was not run itself, or else which shortcuts its runs took.
+    reason: Option<&'r str>,
+    /// The number of valid runs of both versions.
+    runs: usize,
+    /// The number of those runs that differed by more than rounding, whether or not the difference was credible.
+    #[serde(rename = "differingRuns")]
+    differing_runs: usize,
+}
+
+impl ProcedureResult {
+    fn new(procedure: &ChangedProcedure<'_>, verdict: Verdict, reason: Option<String>) -> Self {
+        let Variant { pair, units: units @ [old, new] } = procedure.variants[0];
+        let names = pair.surroundings.correspondence.unit(New, &new.path(), &new.file.tree.source.texts.root().path);
+        let names = names.into_iter().flat_map(|unit_pair| unit_pair.new_names.clone());
+        ProcedureResult {
+            has_changed_directives: procedure.has_changed_directives,
+            new_names: names.chain([(old.name().to_owned(), new.name().to_owned())]).collect(),
+            ..ProcedureResult::for_units(units, verdict, reason)
+        }
+    }
+
+    /// Creates a result without runs or findings, given the old and the new version.
+    pub(crate) fn for_units(units @ [_, unit]: [ProgramUnit<'_>; 2], verdict: Verdict, reason: Option<String>) -> Self {
+        let [old_path, path] = units.map(|unit| unit.file.tree.source.texts.root().path.clone());
+        let [first, last] =
+            [unit.file.tree.units[unit.id].first, unit.file.tree.units[unit.id].last].map(|id| location(unit.file, id));
+        ProcedureResult {
+            procedure: unit.path(),
+            old_path,
+            path,
+            location: Location { end: last.end.max(first.end), ..first },
+            verdict,
+            cause: None,
+            reason,
+            runs: 0,
+            differing_runs: 0,
+            has_shortcuts: false,
+            steps: 0,
+            shortage: None,
+            findings: Vec::new(),
+            quotations: Vec::new(),
+            has_changed_directives: false,
+            dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
+            name: spelling(unit),
+            heading: heading(unit),
+            tested_callees: Vec::new(),
+            reached: Default::default(),
+            new_names: FxHashMap::default(),
+        }
+    }
+
+    /// Returns the result for a procedure whose statements did not change, if none of its changed callees differs.
+    /// [`inherit_from_callees`] withdraws it if one is not compared.
+    pub(crate) fn without_runs(procedure: &ChangedProcedure<'_>) -> Self {
+        if let Some(obstacle) = &procedure.untestable_change {
+            return ProcedureResult::untested(procedure, obstacle.clone());
+        }
+        let reason = if procedure.has_changed_directives {
+            "only its directives changed"
+        } else if procedure.has_moves {
+            "its statements are the same, given the assumed pairs and the new layouts"
+        } else {
+            "only its callees changed, and they are the same"
+        };
+        ProcedureResult::new(procedure, Verdict::Same, Some(reason.to_owned()))
+    }
+
+    pub(crate) fn untested(procedure: &ChangedProcedure<'_>, obstacle: Obstacle) -> Self {
+        let cause = Some(obstacle.cause);
+        let (reason, finding) = obstacle.report(&procedure.variants[0]);
+        ProcedureResult {
+            cause,
+            findings: vec![finding],
+            ..ProcedureResult::new(procedure, Verdict::NotCompared, Some(reason))
+        }
+    }
+
+    /// Returns the result for a procedure whose arguments changed, given the results for all others.
+    pub(crate) fn from_callers<'r>(
+        procedure: &ChangedProcedure<'_>,
+        others: impl Iterator<Item = &'r ProcedureResult>,
+    ) -> Self {
+        let result = ProcedureResult::new(procedure, Verdict::Same, None);
+        let path = procedure.unit().path();
+        let tests = others.flat_map(|caller| caller.tested_callees.iter().map(move |test| (caller, test)));
+        let tests =
+            Vec::from_iter(tests.filter(|(_, (callee, _))| *callee == path).map(|(caller, test)| (caller, &test.1)));
+
+        let is_blamed = |finding: &Finding| {
+            result.location.encloses(&finding.location) && finding.rule != &rules::RESULTS_NOT_COMPARED
+        };
+        let blaming = tests.iter().find(|(caller, _)| caller.findings.iter().any(is_blamed));
+        let cleared = Vec::from_iter(tests.iter().filter(|(caller, _)| caller.verdict <= Verdict::SameUpToRounding));
+        // Other callers may be unchanged, and may reach the statements that these callers disable.
+        let is_tested = |statement: &Position| cleared.iter().any(|(_, disabled)| !disabled.contains(statement));
+        let clearing = cleared.first().copied().filter(|(_, disabled)| disabled.iter().all(is_tested));
+
+        let mismatch = procedure.variants.iter().find_map(|variant| variant.signature().mismatch());
+        let (change, dummy) = mismatch.unwrap_or_else(|| {
+            let name = procedure.variants[0].signature().assumed_argument().map_or("", Entity::name);
+            (format!("the argument '{name}' has another meaning"), None)
+        });
+        match (&procedure.untestable_change, blaming.filter(|test| test.0.verdict == Verdict::Differs).or(clearing)) {
+            (Some(obstacle), _) => ProcedureResult::untested(procedure, obstacle.clone()),
+            (None, Some((caller, _))) => {
+                let reason = format!("{change}, so it was run through '{}'", caller.procedure);
+                let verdict = blaming.map_or(caller.verdict, |test| test.0.verdict);
+                let cause = (verdict == Verdict::NotCompared).then_some(Cause::ChangedArguments);
+                ProcedureResult { verdict, cause, reason: Some(reason), ..result }
+            }
+            (None, None) => {
+                let callers = Vec::from_iter(tests.iter().map(|(caller, _)| format!("'{}'", caller.name)));
+                let obstacle = match callers.first() {
+                    Some(caller) => Obstacle::new(Cause::ChangedArguments, format!("{change}, so only a caller can test it, and its caller {caller} is not known to give the same results"))
+                        .with_help(format!("first resolve the findings for {caller} and for its other callees; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
+                    None => Obstacle::new(Cause::ChangedArguments, format!("{change}, so only a caller can test it, and no run of a caller reached it"))
+                        .with_help("add its callers to the paths; or test the change in another way, and then accept it with `! camfort: allow(G015)`"),
+                };
+                let declaration = dummy.and_then(|dummy| {
+                    Some(Location::from_span(&dummy.file.tree.source.texts, dummy.symbol().declaration_span?))
+                });
+                ProcedureResult::untested(
+                    procedure,
+                    obstacle.marking(declaration.filter(|found| result.location.encloses(found))),
+                )
+            }
+        }
+    }
+
+    /// Replaces the old names of the procedure and of its variables in a lower-case text by the new ones.
+    pub fn with_new_names(&self, text: &str) -> String {
+        renamed_text(text, &self.new_names)
+    }
+
+    /// Withdraws the verdict "same", because of a finding of another analysis. `reason` is a clause.
+    pub fn withdraw_clearance(&mut self, cause: Cause, reason: String) {
+        if self.verdict < Verdict::NotCompared {
+            self.verdict = Verdict::NotCompared;
+            self.cause = Some(cause);
+            self.reason = Some(reason);
+        }
+    }
+
+    /// Returns the entry for the `results` of the JSON document.
+    pub fn record(&self) -> ResultRecord<'_> {
+        let ProcedureResult { procedure, location, verdict, reason, runs, .. } = self;
+        debug_assert_eq!(self.cause.is_some(), *verdict == Verdict::NotCompared);
+        ResultRecord {
+            path: paths::text(&location.path),
+            line: location.start.line,
+            procedure,
+            verdict: *verdict,
+            cause: self.cause,
+            reason: reason.as_deref(),
+            runs: *runs,
+            differing_runs: self.differing_runs,
+        }
+    }
+}
+
+/// Gives no procedure a better verdict than its changed callees have. Its own runs may never have reached their
+/// changes. The findings stay with the callees. `results` has an entry for each of the `procedures`.
+pub(crate) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results: &mut [ProcedureResult]) {
+    let mut by_name: FxHashMap<&str, Vec<usize>> = FxHashMap::default();
+    for (index, procedure) in procedures.iter().enumerate() {
+        by_name.entry(procedure.unit().name()).or_default().push(index);
+    }
+
+    let mut calls = Vec::new();
+    for (caller, procedure) in procedures.iter().enumerate() {
+        let unit = procedure.unit();
+        let program = &procedure.variants[0].pair.programs[New];
+        let mut names = Vec::from_iter(called_names(unit).into_iter().filter(|name| by_name.contains_key(name)));
+        names.sort_unstable();
+        for name in names {
+            let body = program.procedure(unit.file, unit.scope(), name).map(ProgramUnit::key);
+            let is_callee = |&callee: &usize| body.is_none_or(|body| body == procedures[callee].unit().key());
+            calls.extend(by_name[name].iter().copied().filter(is_callee).map(|callee| (caller, callee)));
+        }
+    }
+
+    // A caller of a procedure that differs has no witness itself, so it is only "not compared".
+    let inherited = |results: &[ProcedureResult], callee: usize| results[callee].verdict.min(Verdict::NotCompared);
+    while let Some(&(caller, callee)) =
+        calls.iter().find(|&&(caller, callee)| results[caller].verdict < inherited(results, callee))
+    {
+        let state = match results[callee].verdict {
+            Verdict::Same | Verdict::SameUpToRounding => "rounds differently",
+            Verdict::NotCompared => "was not compared",
+            Verdict::Differs => "differs",
+        };
+        results[caller].reason = Some(format!("its callee '{}' {state}", results[callee].procedure));
+        results[caller].verdict = inherited(results, callee);
+        if results[caller].verdict == Verdict::NotCompared {
+            results[caller].cause = Some(Cause::Callee);
+        }
+    }
+}
+
+/// Keeps one finding for each edit, preferably that of the procedure which contains it. The other procedures that the
+/// edit affects become a remark under that finding.
+pub(crate) fn merge_causes(results: &mut [ProcedureResult]) {
+    let mut causes: BTreeMap<(PathBuf, u32), Vec<(usize, Finding)>> = BTreeMap::new();
+    for (index, result) in results.iter_mut().enumerate() {
+        for finding in result.findings.drain(..) {
+            causes
+                .entry((finding.location.path.clone(), finding.location.start.line))
+                .or_default()
+                .push((index, finding));
+        }
+    }
+
+    for mut findings in causes.into_values() {
+        let is_rounding = |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS;
+        // The user may accept rounding, which must not hide another finding.
+        findings.sort_by_key(|(index, finding)| {
+            (
+                is_rounding(finding),
+                finding.rule == &rules::RESULTS_NOT_COMPARED,
+                !results[*index].location.encloses(&finding.location),
+            )
+        });
+        let (owner, mut finding) = findings.remove(0);
+        let mut others = Vec::from_iter(
+            findings
+                .iter()
+                .filter(|(index, _)| *index != owner)
+                .map(|(index, _)| format!("'{}'", results[*index].name)),
+        );
+        others.dedup();
+        if !others.is_empty() {
+            finding.add_remark(format!("This also affects {}", listed(others)));
+        }
+        results[owner].findings.push(finding);
+    }
+}
+
+/// Moves the errors that mark a statement of a cleared procedure to the procedure that differs. That statement only
+/// passed on a wrong value.
+pub(crate) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
+    let is_cleared = |result: &&ProcedureResult| result.verdict == Verdict::Same && result.runs > 0;
+    let cleared_locations = Vec::from_iter(results.iter().filter(is_cleared).map(|result| result.location.clone()));
+    for result in results.iter_mut().filter(|result| result.verdict == Verdict::Differs) {
+        let is_acquitted = |finding: &&mut Finding| {
+            let mut others = cleared_locations.iter().filter(|cleared| !cleared.encloses(&result.location));
+            others.any(|cleared| cleared.encloses(&finding.location))
+        };
+        for finding in result.findings.iter_mut().filter(is_acquitted) {
+            finding.location = result.heading.clone();
+            finding.marks.clear();
+            finding.notes.retain(|note| !result.quotations.contains(note));
+            finding.blame(result.heading.clone(), "a callee that is the same as before gets other inputs");
+        }
+    }
+}
+
+/// A version, and the place and text of a statement in it. Configurations that expand it alike agree on this.
+type Position = (Side, PathBuf, LineColumn, Vec<u8>);
+
+/// Returns the line that sums up the verdicts.
+pub fn closing_text(results: &[ProcedureResult]) -> String {
+    let phrases = [
+        (Verdict::Same, ["gave the same results, bit for bit"; 2]),
+        (Verdict::SameUpToRounding, ["gave the same results up to rounding"; 2]),
+        (Verdict::Differs, ["differs", "differ"]),
+        (Verdict::NotCompared, ["was not compared", "were not compared"]),
+    ];
+    let parts = phrases.into_iter().filter_map(|(verdict, phrases)| {
+        let count = results.iter().filter(|result| result.verdict == verdict).count();
+        (count > 0).then(|| format!("{count} {}", phrases[usize::from(count > 1)]))
+    });
+    let shortened =
+        results.iter().filter(|result| result.has_shortcuts && result.verdict < Verdict::NotCompared).count();
+    let mut parts = Vec::from_iter(parts);
+    if shortened > 0 {
+        parts.push(format!("{shortened} took a shortcut, which `--format json` describes"));
+    }
+
+    match results.len() {
+        0 => "no procedure changed, so none was run".to_owned(),
+        count => format!("{} changed: {}", counted(count, "procedure"), parts.join("; ")),
+    }
+}
