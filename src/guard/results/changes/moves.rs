@@ -142,3 +142,17 @@ impl Moves {
         self.storages.values_mut().filter(|storage| **storage == replaced).for_each(|storage| *storage = kept);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn joining_storages_is_transitive() {
+        let mut moves = Moves::default();
+        for storages in [[1, 2], [3, 4], [5, 6], [2, 4]] {
+            moves.join(storages);
+        }
+        assert_eq!([1, 2, 3, 4, 5, 6].map(|storage| moves.storages[&storage]), [1, 1, 1, 1, 5, 5]);
+    }
+}

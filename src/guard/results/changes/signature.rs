@@ -132,8 +132,8 @@ impl<'p> Signature<'p> {
         }
     }
 
-    /// Returns the extents of an assumed shape of `side`, in terms of the other version's integer arguments. If `f(a, n)`
-    /// with `a(n)` has become `f(a)` with `a(:)`, the extent is `n`.
+    /// Returns the extents of an assumed shape of `side`, in terms of the other version's integer arguments.
+    /// If `f(a, n)` with `a(n)` has become `f(a)` with `a(:)`, the extent is `n`.
     fn symbolic_extents(&self, side: Side, position: usize) -> Vec<Option<TextualSum>> {
         let (Some(array), Fate::Paired(other)) = (self.dummies[side][position], self.fates[side][position]) else {
             return Vec::new();

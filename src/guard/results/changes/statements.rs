@@ -464,3 +464,17 @@ pub(crate) fn running_units(procedure: ProgramUnit<'_>) -> Vec<ProgramUnit<'_>> 
     }
     units
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_inserted_statement_has_no_twin_and_shifts_the_later_ones() {
+        let id = StatementId::new;
+        let matches = [[id(1), id(1)], [id(2), id(3)]];
+        assert_eq!(twin(&matches, Old, id(2)), Some(id(3)));
+        assert_eq!(twin(&matches, New, id(3)), Some(id(2)));
+        assert_eq!(twin(&matches, New, id(2)), None);
+    }
+}

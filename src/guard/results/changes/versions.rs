@@ -300,3 +300,14 @@ pub(crate) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
 pub(crate) fn with_internal_procedures(unit: ProgramUnit<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
     units(unit.file).filter(move |other| other.id == unit.id || unit.file.tree.units[other.id].parent == Some(unit.id))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_names_in_conditions_are_tested_macros() {
+        let text = b"#define size 4\n#ifdef mpi\nif (debug) stop\n  #  elif defined(gpu) && level > 2\n#endif\n";
+        assert_eq!(tested_macros(text), ["mpi", "gpu", "level"]);
+    }
+}

@@ -302,3 +302,47 @@ impl Goal {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use camfort_interpreter::program::FileId;
+
+    use super::*;
+
+    /// Returns the goal of a statement that has acted, and whose omission has this score.
+    fn goal_with(score: Score) -> Goal {
+        let check = Check { score, ..Check::new(Target::Statement(None)) };
+        Goal { checks: vec![check], has_run: true, has_acted: true, ..Goal::default() }
+    }
+
+    fn gap(goal: &Goal) -> Option<Gap> {
+        goal.gap(&StatementKind::Continue)
+    }
+
+    #[test]
+    fn a_slip_of_half_weight_must_show_twice() {
+        let half = Score { outputs: Weight::Half as u32, ..Score::default() };
+        let mut goal = goal_with(half);
+        assert_eq!(gap(&goal), Some(Gap::NoInfluence(None)));
+        goal.checks[0].score += half;
+        assert_eq!(gap(&goal), None);
+    }
+
+    #[test]
+    fn a_digest_counts_only_while_it_agrees_with_a_counterpart() {
+        let mut goal = goal_with(Score { digest: ENOUGH, ..Score::default() });
+        assert_eq!(gap(&goal), Some(Gap::NoInfluence(None)));
+        goal.counterpart = Some(Site { file: FileId::new(0), statement: StatementId::new(0) });
+        assert_eq!(gap(&goal), None);
+        goal.has_deviated = true;
+        assert_eq!(gap(&goal), Some(Gap::NoInfluence(None)));
+    }
+
+    #[test]
+    fn a_statement_must_act_unless_constants_disable_it() {
+        assert_eq!(gap(&Goal::default()), Some(Gap::NeverRan));
+        assert_eq!(gap(&Goal { is_unreachable: Some(true), ..Goal::default() }), None);
+        assert_eq!(gap(&Goal { has_run: true, is_variable: true, ..Goal::default() }), Some(Gap::NeverWas(None, true)));
+        assert_eq!(gap(&Goal { has_run: true, ..Goal::default() }), None);
+    }
+}

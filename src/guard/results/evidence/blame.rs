@@ -494,3 +494,26 @@ fn suspicion(
         _ => Suspicion::Edited,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn blanks_are_not_the_first_difference() {
+        assert_eq!(first_difference("a = b + c", "a=b-c"), 6);
+        assert_eq!(first_difference("a=b-c", "a = b + c"), 3);
+    }
+
+    #[test]
+    fn a_long_statement_is_cut_around_its_edit() {
+        let padding = "é".repeat(MAX_EXCERPT);
+        let text = format!("{padding}+{padding}");
+        assert_eq!(shortened(&padding, 0), padding);
+        assert_eq!(shortened(&text, 0), format!("{padding}…"));
+        assert_eq!(shortened(&text, 2 * MAX_EXCERPT), format!("…{padding}"));
+
+        let middle = shortened(&text, MAX_EXCERPT);
+        assert!(middle.starts_with('…') && middle.contains('+') && middle.ends_with('…'), "{middle}");
+    }
+}

@@ -291,3 +291,34 @@ fn changed_context(old: &Call, new: &Call) -> Option<Obstacle> {
         format!("check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`");
     Some(Obstacle::new(Cause::SideEffects, reason).with_help(help).about(name).at(New, new.site))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn doubt(runs: [Execution; 2]) -> Option<Cause> {
+        compare_runs(runs.each_ref()).doubt.map(|doubt| doubt.cause)
+    }
+
+    #[test]
+    fn a_shortened_loop_must_keep_its_full_length() {
+        let run = |length| {
+            let mut run = Execution::default();
+            run.full_lengths.push(length);
+            run
+        };
+        assert_eq!(doubt([1000, 1000].map(run)), None);
+        assert_eq!(doubt([1000, 999].map(run)), Some(Cause::Shortcut));
+    }
+
+    #[test]
+    fn an_edited_table_is_doubtful_even_if_no_output_differs() {
+        let run = |hash| {
+            let mut run = Execution::default();
+            run.tables.push(("weights".into(), 10, hash));
+            run
+        };
+        assert_eq!(doubt([1, 1].map(run)), None);
+        assert_eq!(doubt([1, 2].map(run)), Some(Cause::HiddenDifference));
+    }
+}

@@ -202,3 +202,15 @@ pub(crate) fn skip(variant: &Variant<'_>, versions: &mut [OtherVersion<'_>; 2], 
     versions[New].shortcuts.skipped.insert(new);
     versions[Old].shortcuts.skipped.insert(old)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_large_constants_far_from_an_edited_number_shrink() {
+        assert!(!Shortcuts::default().may_shrink(192));
+        let shortcuts = Shortcuts { kept_values: Some(vec![191]), ..Shortcuts::default() };
+        assert_eq!([16, 17, 192, 199, 200].map(|value| shortcuts.may_shrink(value)), [false, true, false, false, true]);
+    }
+}

@@ -34,3 +34,24 @@ pub(super) fn with_mode(scenario: &Scenario, mode: usize, real_seed: u64) -> Sce
         ..scenario.clone()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_runs_that_confirm_a_forced_run_repeat_it_without_forcing() {
+        let forced = with_mode(&Scenario { seed: 7, ..Scenario::default() }, FORCED_MODE, 1);
+        assert_eq!(forced.comparisons, Comparisons::Forced);
+        for mode in CONFIRMING_MODES {
+            let scenario = with_mode(&forced, mode, 2);
+            assert_eq!((scenario.seed, scenario.comparisons), (7, Comparisons::True));
+        }
+    }
+
+    #[test]
+    fn each_cycle_of_modes_reverses_concurrent_loops_once() {
+        let reverses = |&mode: &usize| with_mode(&Scenario::default(), mode, 0).reverses_concurrent_loops;
+        assert_eq!(Vec::from_iter((0..2 * MODES.len()).filter(reverses)), [MODES.len() - 1, 2 * MODES.len() - 1]);
+    }
+}

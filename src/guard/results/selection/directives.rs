@@ -218,3 +218,36 @@ pub(crate) fn removed_safeguard(
     let help = "compare the results of a parallel build, and then accept this with `! camfort: allow(G015)`";
     Some(obstacle.marking(mark).with_help(help))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns two versions with these counts of one safeguard. A version with the count 0 has no directive.
+    fn versions(safeguard: &Safeguard, counts: [i64; 2]) -> [ParallelCode; 2] {
+        counts.map(|count| ParallelCode {
+            texts: vec![Default::default(); count.unsigned_abs() as usize],
+            safeguards: BTreeMap::from([(safeguard.clone(), count)]),
+            locations: BTreeMap::new(),
+        })
+    }
+
+    fn is_removed(safeguard: &Safeguard, in_procedure: [i64; 2], in_all_files: [i64; 2]) -> bool {
+        removed_safeguard(&versions(safeguard, in_procedure), || versions(safeguard, in_all_files)).is_some()
+    }
+
+    #[test]
+    fn a_barrier_may_be_added_or_move_to_another_procedure_but_not_vanish() {
+        let barrier = Safeguard::Synchronisation("barrier".to_owned(), String::new());
+        assert!(!is_removed(&barrier, [1, 2], [1, 2]));
+        assert!(!is_removed(&barrier, [2, 1], [2, 2]));
+        assert!(is_removed(&barrier, [2, 1], [2, 1]));
+    }
+
+    #[test]
+    fn nowait_removes_a_wait_only_from_code_that_was_parallel() {
+        let nowait = Safeguard::ImpliedWait("nowait");
+        assert!(!is_removed(&nowait, [0, -1], [0, -1]));
+        assert!(is_removed(&nowait, [-1, -2], [-1, -2]));
+    }
+}

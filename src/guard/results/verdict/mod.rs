@@ -215,13 +215,7 @@ impl ProcedureResult {
                 ProcedureResult { verdict, cause, reason: Some(reason), ..result }
             }
             (None, None) => {
-                let callers = Vec::from_iter(tests.iter().map(|(caller, _)| format!("'{}'", caller.name)));
-                let obstacle = match callers.first() {
-                    Some(caller) => Obstacle::new(Cause::ChangedArguments, format!("{change}, so only a caller can test it, and its caller {caller} is not known to give the same results"))
-                        .with_help(format!("first resolve the findings for {caller} and for its other callees; or test the change in another way, and then accept it with `! camfort: allow(G015)`")),
-                    None => Obstacle::new(Cause::ChangedArguments, format!("{change}, so only a caller can test it, and no run of a caller reached it"))
-                        .with_help("add its callers to the paths; or test the change in another way, and then accept it with `! camfort: allow(G015)`"),
-                };
+                let obstacle = untested_by_callers(&change, tests.first().map(|&(caller, _)| caller));
                 let declaration = dummy.and_then(|dummy| {
                     Some(Location::from_span(&dummy.file.tree.source.texts, dummy.symbol().declaration_span?))
                 });
@@ -262,6 +256,20 @@ impl ProcedureResult {
             differing_runs: self.differing_runs,
         }
     }
+}
+
+/// Returns the obstacle for a `change` of arguments, given the first caller whose runs reached the procedure.
+fn untested_by_callers(change: &str, caller: Option<&ProcedureResult>) -> Obstacle {
+    let (failure, advice) = match caller {
+        Some(ProcedureResult { name, .. }) => (
+            format!("its caller '{name}' is not known to give the same results"),
+            format!("first resolve the findings for '{name}' and for its other callees"),
+        ),
+        None => ("no run of a caller reached it".to_owned(), "add its callers to the paths".to_owned()),
+    };
+    let reason = format!("{change}, so only a caller can test it, and {failure}");
+    let help = format!("{advice}; or test the change in another way, and then accept it with `! camfort: allow(G015)`");
+    Obstacle::new(Cause::ChangedArguments, reason).with_help(help)
 }
 
 /// Gives no procedure a better verdict than its changed callees have. Its own runs may never have reached their
@@ -385,5 +393,84 @@ pub fn closing_text(results: &[ProcedureResult]) -> String {
     match results.len() {
         0 => "no procedure changed, so none was run".to_owned(),
         count => format!("{} changed: {}", counted(count, "procedure"), parts.join("; ")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lines(first: u32, last: u32) -> Location {
+        Location {
+            path: "model.f90".into(),
+            start: LineColumn { line: first, column: 1 },
+            end: LineColumn { line: last, column: 9 },
+        }
+    }
+
+    /// Returns the result of one run of a procedure with ten lines.
+    fn result(name: &str, first_line: u32, verdict: Verdict, findings: Vec<Finding>) -> ProcedureResult {
+        ProcedureResult {
+            procedure: name.to_owned(),
+            location: lines(first_line, first_line + 9),
+            old_path: PathBuf::new(),
+            path: PathBuf::new(),
+            verdict,
+            cause: None,
+            reason: None,
+            runs: 1,
+            differing_runs: 0,
+            has_shortcuts: false,
+            steps: 0,
+            shortage: None,
+            findings,
+            quotations: Vec::new(),
+            has_changed_directives: false,
+            dummies: Vec::new(),
+            name: name.to_owned(),
+            heading: lines(first_line, first_line),
+            tested_callees: Vec::new(),
+            reached: Default::default(),
+            new_names: FxHashMap::default(),
+        }
+    }
+
+    fn difference_in(line: u32) -> Vec<Finding> {
+        vec![Finding::new(&rules::RESULTS_DIFFER, lines(line, line), String::new())]
+    }
+
+    #[test]
+    fn an_edit_is_reported_once_for_the_procedure_that_contains_it() {
+        let mut results = [
+            result("caller", 1, Verdict::Differs, difference_in(15)),
+            result("callee", 11, Verdict::Differs, difference_in(15)),
+        ];
+        merge_causes(&mut results);
+        assert_eq!(results.each_ref().map(|result| result.findings.len()), [0, 1]);
+        assert_eq!(results[1].findings[0].notes, [Note::Remark("This also affects 'caller'".to_owned())]);
+    }
+
+    #[test]
+    fn a_finding_leaves_a_cleared_callee_and_loses_its_quotation() {
+        let [quotation, inputs] = ["quotation", "inputs"].map(|text| Note::Remark(text.to_owned()));
+        let mut caller = result("caller", 1, Verdict::Differs, difference_in(15));
+        caller.findings[0].notes = vec![quotation.clone(), inputs.clone()];
+        caller.quotations.push(quotation);
+
+        let mut results = [caller, result("callee", 11, Verdict::Same, Vec::new())];
+        acquit_cleared_procedures(&mut results);
+        assert_eq!(results[0].findings[0].location, lines(1, 1));
+        assert_eq!(results[0].findings[0].notes, [inputs]);
+    }
+
+    #[test]
+    fn withdrawing_a_clearance_does_not_hide_a_difference() {
+        let after_withdrawal = |verdict| {
+            let mut result = result("step", 1, verdict, Vec::new());
+            result.withdraw_clearance(Cause::OtherFinding, String::new());
+            (result.verdict, result.cause)
+        };
+        assert_eq!(after_withdrawal(Verdict::SameUpToRounding), (Verdict::NotCompared, Some(Cause::OtherFinding)));
+        assert_eq!(after_withdrawal(Verdict::Differs), (Verdict::Differs, None));
     }
 }
