@@ -8,6 +8,7 @@ use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
 use super::array_report::UseClass;
 use super::subscripts::{UsePair, UseVerdict};
 use crate::align::dimensions::Growth;
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus};
 use crate::snapshot::{ArrayUse, UseKind};
 
@@ -45,8 +46,8 @@ impl AxisChange {
 
     /// Returns whether two extents were equal, and now certainly differ.
     fn contradicts(&self, other: &AxisChange) -> bool {
-        let distance = |version: usize| self.extents[version].as_ref()?.distance_from(other.extents[version].as_ref()?);
-        distance(0) == Some(0) && distance(1).is_some_and(|distance| distance != 0)
+        let distance = |side: Side| self.extents[side].as_ref()?.distance_from(other.extents[side].as_ref()?);
+        distance(Old) == Some(0) && distance(New).is_some_and(|distance| distance != 0)
     }
 }
 
@@ -61,11 +62,11 @@ impl ShapeChange {
     pub(super) fn new(pair: UsePair<'_>) -> Self {
         let UsePair { old, new, layout, .. } = pair;
         let old_dimensions: Vec<usize> = (0..layout.old_rank).filter(|&dimension| old.spans(dimension)).collect();
-        let extent = |array_use: &ArrayUse, version: usize, dimension: usize| {
+        let extent = |array_use: &ArrayUse, side: Side, dimension: usize| {
             let subscripts = if pair.is_bounds() { None } else { array_use.subscripts.as_ref() };
             let subscript = subscripts.map_or(Some(&SymbolicSubscript::WHOLE), |subscripts| subscripts.get(dimension));
             let SymbolicSubscript::Section(first, last, None) = subscript? else { return None };
-            let bounds = || pair.bounds?[version].get(dimension).filter(|bounds| bounds.upper().is_some());
+            let bounds = || pair.bounds?[side].get(dimension).filter(|bounds| bounds.upper().is_some());
             let last = last.as_ref().or_else(|| bounds()?.upper())?;
             let first = first.clone().or_else(|| Some(bounds()?.lower()))?;
             Some(minus(last, &first))
@@ -84,7 +85,7 @@ impl ShapeChange {
                 old_position: old_dimensions.iter().position(|&spanned| Some(spanned) == old_dimension),
                 growth,
                 shift: if is_whole { change.shift.clone() } else { TextualSum::default() },
-                extents: [old_dimension.and_then(|dimension| extent(old, 0, dimension)), extent(new, 1, dimension)],
+                extents: [old_dimension.and_then(|dimension| extent(old, Old, dimension)), extent(new, New, dimension)],
             }
         };
         let axes = (0..layout.rank()).filter(|&dimension| new.spans(dimension)).map(axis).collect();

@@ -9,6 +9,7 @@ use super::BoundsPair;
 use super::array_report::UseClass;
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled, renamed_sum};
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
@@ -265,11 +266,11 @@ impl<'s> UsePair<'s> {
             return (expected == new).then(Growth::default);
         };
 
-        let ends = |version: usize, dimension: usize| {
-            let bounds = self.bounds?[version].get(dimension)?;
+        let ends = |side: Side, dimension: usize| {
+            let bounds = self.bounds?[side].get(dimension)?;
             Some([bounds.lower(), bounds.upper()?.clone()])
         };
-        let (old_ends, new_ends) = (ends(0, self.layout.old_dimensions[dimension]?), ends(1, dimension));
+        let (old_ends, new_ends) = (ends(Old, self.layout.old_dimensions[dimension]?), ends(New, dimension));
         // An omitted end is the bound of the array, so `a(:)` grows with the array.
         let gain = |end: usize, old: &Option<TextualSum>, new: &Option<TextualSum>| {
             if old.is_none() && new.is_none() {

@@ -103,13 +103,13 @@ impl Step {
     }
 
     /// Returns the name without its owner.
-    pub(crate) fn own_name(&self) -> &str {
+    pub(crate) fn unqualified_name(&self) -> &str {
         unqualified_name(&self.name)
     }
 
     /// Returns the name of the unit, the `/block/` or the type that has the variable or component.
     pub(crate) fn owner(&self) -> &str {
-        self.name[..self.name.len() - self.own_name().len()].trim_end_matches([':', '%'])
+        self.name[..self.name.len() - self.unqualified_name().len()].trim_end_matches([':', '%'])
     }
 }
 
@@ -161,11 +161,11 @@ impl Designator {
 
 /// Joins some steps: `module::variable%component`, or `type%component%component` if the first is a component.
 pub(crate) fn path_of(steps: &[Step]) -> String {
-    let rest = steps.iter().skip(1).map(Step::own_name);
+    let rest = steps.iter().skip(1).map(Step::unqualified_name);
     Vec::from_iter(steps.first().map(|step| step.name.as_str()).into_iter().chain(rest)).join("%")
 }
 
 /// Joins the steps as a statement writes them: `variable%component`.
 pub(crate) fn text_of(steps: &[Step]) -> String {
-    Vec::from_iter(steps.iter().map(Step::own_name)).join("%")
+    Vec::from_iter(steps.iter().map(Step::unqualified_name)).join("%")
 }

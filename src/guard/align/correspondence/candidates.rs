@@ -65,7 +65,7 @@ struct UnitVersions<'s> {
 impl UnitVersions<'_> {
     /// Returns whether one version mentions a place of the other, or a part of it.
     fn has_mention(&self, side: Side, place: &Place) -> bool {
-        let is_same = |(step, other): (&Step, &Step)| step.own_name() == other.own_name();
+        let is_same = |(step, other): (&Step, &Step)| step.unqualified_name() == other.unqualified_name();
         self.mentions[side].iter().any(|mention| {
             let is_same_variable = mention.steps[0].name == place.steps[0].name
                 || mention.lifetime == Lifetime::Dummy && place.lifetime == Some(Lifetime::Dummy);
@@ -118,7 +118,7 @@ impl<'d, 's> Candidates<'d, 's> {
             runs.filter(|(old, new)| old.len() == new.len()).flat_map(|(old, new)| old.iter().zip(new))
         {
             let find = |side: Side, name: &str| {
-                versions.units[side].variables.iter().find(|variable| variable.last().own_name() == name)
+                versions.units[side].variables.iter().find(|variable| variable.last().unqualified_name() == name)
             };
             if let (Some(old_dummy), Some(new_dummy)) = (find(Old, before), find(New, after))
                 && (before == after || !new.contains(before) && !old.contains(after))
@@ -143,7 +143,8 @@ impl<'d, 's> Candidates<'d, 's> {
 
     /// Aligns the statements by their shapes and by the names that both versions have, and compares their operands.
     fn add_votes(&mut self, versions: &UnitVersions<'s>) {
-        let name = |designator: &'s Designator| designator.extent.is_none().then(|| designator.last().own_name());
+        let name =
+            |designator: &'s Designator| designator.extent.is_none().then(|| designator.last().unqualified_name());
         let names = versions.units.map(|unit| FxHashSet::from_iter(unit.mentions.iter().filter_map(name)));
         let [old, new] = [Old, New].map(|side| {
             let unit = versions.units[side];
@@ -259,7 +260,9 @@ impl<'d, 's> Candidates<'d, 's> {
         let mut variables = unit_variables
             .chain(self.declarations.globals[side.other()].iter().copied())
             .map(|variable| &variable.steps[0]);
-        let Some(namesake) = variables.find(|step| step.own_name() == place.steps[0].own_name()) else { return true };
+        let Some(namesake) = variables.find(|step| step.unqualified_name() == place.steps[0].unqualified_name()) else {
+            return true;
+        };
         let mut moved = place.clone();
         moved.steps[0].name.clone_from(&namesake.name);
         self.declarations.is_one_sided(side, &moved)
@@ -297,7 +300,7 @@ impl<'d, 's> Candidates<'d, 's> {
             _ if is_gone && is_added => Some(None),
             // This unit has `use grid` in place of `common /grid/ dx`, but another still uses the block.
             (Some(Global), Some(Global)) if is_added && blocks[Old].is_some() && is_replaced(Old) => {
-                if old.last().own_name() == new.last().own_name() {
+                if old.last().unqualified_name() == new.last().unqualified_name() {
                     self.half_moved.insert(places.clone());
                 }
                 None
@@ -311,18 +314,20 @@ impl<'d, 's> Candidates<'d, 's> {
 fn namesakes<'s>(designators: [impl Iterator<Item = &'s Designator>; 2]) -> Vec<[&'s Designator; 2]> {
     let [old, new] = designators.map(BTreeSet::from_iter);
     let mut by_name: FxHashMap<&str, Vec<&Designator>> = FxHashMap::default();
-    new.iter().for_each(|&designator| by_name.entry(designator.last().own_name()).or_default().push(designator));
+    new.iter()
+        .for_each(|&designator| by_name.entry(designator.last().unqualified_name()).or_default().push(designator));
     let pairs = old
         .iter()
-        .flat_map(|&old| by_name.get(old.last().own_name()).into_iter().flatten().map(move |&new| [old, new]));
+        .flat_map(|&old| by_name.get(old.last().unqualified_name()).into_iter().flatten().map(move |&new| [old, new]));
     pairs.filter(|pair| !new.contains(pair[Old]) || !old.contains(pair[New])).collect()
 }
 
 /// Returns the parts in which two designators differ: the variables, if only their owners differ, and the steps between
 /// the common beginning and the common end.
 fn differing_places(designators @ [old, new]: [&Designator; 2]) -> Vec<[Place; 2]> {
-    let is_alike =
-        |old: &Step, new: &Step| (old.own_name(), old.rank, &old.type_) == (new.own_name(), new.rank, &new.type_);
+    let is_alike = |old: &Step, new: &Step| {
+        (old.unqualified_name(), old.rank, &old.type_) == (new.unqualified_name(), new.rank, &new.type_)
+    };
     let start = old.steps.iter().zip(&new.steps).take_while(|(old, new)| is_alike(old, new)).count();
     let mut rests = designators.map(|designator| &designator.steps[start..]);
     while let [[.., old_parent, old], [.., new_parent, new]] = rests

@@ -39,7 +39,8 @@ impl<'s> Declarations<'s> {
         let others = &self.steps[side.other()];
         let mut other_type = None;
         for (position, step) in place.steps.iter().enumerate() {
-            let name = other_type.map_or_else(|| step.name.clone(), |type_| format!("{type_}%{}", step.own_name()));
+            let name =
+                other_type.map_or_else(|| step.name.clone(), |type_| format!("{type_}%{}", step.unqualified_name()));
             let Some(other) = others.get(name.as_str()) else {
                 // The definition of another type may be in an unchanged file, or may inherit the component.
                 let is_declared = self.steps[side].contains_key(step.name.as_str());

@@ -191,7 +191,7 @@ impl Correspondence {
                     start = end;
                 }
                 None => {
-                    names.push(steps[start].own_name());
+                    names.push(steps[start].unqualified_name());
                     start += 1;
                 }
             }
@@ -208,7 +208,8 @@ impl Correspondence {
     pub(crate) fn withdraw(&mut self, position: usize, reason: &str) {
         let pair = &mut self.variables[position];
         pair.is_equivalent = false;
-        self.doubts.extend(pair.places.iter().map(|place| (place.last().own_name().to_owned(), reason.to_owned())));
+        self.doubts
+            .extend(pair.places.iter().map(|place| (place.last().unqualified_name().to_owned(), reason.to_owned())));
     }
 
     fn find_reordered_types(&self, [old, new]: [&UnitOutline; 2]) -> Vec<String> {
@@ -228,7 +229,7 @@ impl Correspondence {
         let rename = |designator: &Designator| {
             let [variable] = &designator.steps[..] else { return None };
             let new = text_of(&self.pair(Old, &unit.path, &variable.name)?.places[New].steps);
-            (new != variable.own_name()).then(|| (variable.own_name().to_owned(), new))
+            (new != variable.unqualified_name()).then(|| (variable.unqualified_name().to_owned(), new))
         };
         unit.mentions.iter().chain(&unit.variables).filter_map(rename).collect()
     }

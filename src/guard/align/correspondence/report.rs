@@ -77,7 +77,7 @@ impl Correspondence {
                 (true, [false, true]) => format!("'{}' is now the argument '{new}'", places[Old].path()),
                 (true, [true, false]) => format!("the argument '{old}' is now '{}'", places[New].path()),
                 (true, _) => {
-                    moves.entry(owners).or_default().push(places[New].last().own_name());
+                    moves.entry(owners).or_default().push(places[New].last().unqualified_name());
                     continue;
                 }
                 (false, _) => format!("'{old}' is now '{new}'"),
@@ -110,8 +110,8 @@ fn written(place: &Place) -> String {
         return text_of(&place.steps);
     }
     let parts = place.steps.iter().map(|step| match step.rank {
-        0 => step.own_name().to_owned(),
-        rank => format!("{}({})", step.own_name(), vec![":"; rank.into()].join(",")),
+        0 => step.unqualified_name().to_owned(),
+        rank => format!("{}({})", step.unqualified_name(), vec![":"; rank.into()].join(",")),
     });
     Vec::from_iter(parts).join("%")
 }

@@ -170,8 +170,9 @@ impl<'s> Pairing<'s> {
 fn features(unit: &UnitOutline) -> FxHashMap<u64, usize> {
     let mut counts = FxHashMap::from_iter([(FxBuildHasher.hash_one(&unit.dummies), 1)]);
     for statement in &unit.statements {
-        let names =
-            BTreeSet::from_iter(statement.operands.iter().map(|&operand| unit.mentions[operand].last().own_name()));
+        let names = BTreeSet::from_iter(
+            statement.operands.iter().map(|&operand| unit.mentions[operand].last().unqualified_name()),
+        );
         let subscripts = (statement.index_shape, statement.operands.len());
         for feature in [statement.shape, FxBuildHasher.hash_one(subscripts), FxBuildHasher.hash_one(names)] {
             *counts.entry(feature).or_default() += 1;

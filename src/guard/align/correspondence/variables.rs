@@ -52,7 +52,7 @@ impl Correspondence {
             let users_text = join_with_and(users.iter().take(3).map(|(unit, _)| format!("'{}'", unit.path)).collect());
             let doubt =
                 format!("'{}' has moved to '{}', but COMMON still has it in {users_text}", names[Old], names[New]);
-            self.doubts.insert(member.last().own_name().to_owned(), doubt);
+            self.doubts.insert(member.last().unqualified_name().to_owned(), doubt);
             self.stale_members.extend(users.iter().map(|(unit, declaration)| StaleMember {
                 names: names.clone(),
                 unit: unit.path.clone(),
@@ -96,7 +96,7 @@ impl Correspondence {
             let doubt =
                 format!("'{name}' may have {verb} {}, and the statements do not agree on which", rivals.join(" or "));
             if rivals.len() > 1 {
-                self.doubts.insert(place.last().own_name().to_owned(), doubt);
+                self.doubts.insert(place.last().unqualified_name().to_owned(), doubt);
             }
         }
         pairs

@@ -281,7 +281,7 @@ impl<'m> Canonical<'_, 'm> {
             .then(|| self.moved_declaration(entity, reference, &paired, &layouts));
         let unpaired_steps =
             (usize::from(!is_shared(entity))..steps.len()).filter(|position| !paired.contains(position));
-        let mark = self.redeclared(unpaired_steps.map(|position| steps[position].own_name()));
+        let mark = self.redeclared(unpaired_steps.map(|position| steps[position].unqualified_name()));
         let (mut subscripts, mut other_lists) = (Vec::new(), String::new());
         for ((part, step), layout) in parts.iter().zip(steps).zip(&layouts) {
             let span = Span::new(parts[0].name.span.start, part.end());

@@ -33,7 +33,7 @@ pub(crate) fn check_initial_values(
         let [old, new] = [Old, New].map(|side| {
             let place = &pair.places[side];
             let components =
-                Vec::from_iter(place.steps[usize::from(place.lifetime.is_some())..].iter().map(Step::own_name));
+                Vec::from_iter(place.steps[usize::from(place.lifetime.is_some())..].iter().map(Step::unqualified_name));
             let names = correspondence.paths_of(side, position).map(|path| path.split('%').next().unwrap_or(path));
             // Any one unit may initialise a member of a COMMON block.
             let declarations = names.filter_map(|name| holders[side].get(name)).flatten();

@@ -239,7 +239,7 @@ impl<'p> Signature<'p> {
     pub(crate) fn variable(&self, side: Side, pair: &VariablePair) -> Option<Entity<'p>> {
         let place = Some(&pair.places[side.other()]).filter(|place| place.lifetime == Some(Lifetime::Global))?;
         let ([variable], [_]) = (&place.steps[..], &pair.places[side].steps[..]) else { return None };
-        self.pair.programs[side].module(self.units[side].file, variable.owner())?.declared(variable.own_name())
+        self.pair.programs[side].module(self.units[side].file, variable.owner())?.declared(variable.unqualified_name())
     }
 
     /// Returns the roles of one version's dummy arguments in a run.

@@ -138,7 +138,7 @@ impl<'p> Variant<'p> {
         let path = self.units[side].path();
         let procedures = correspondence.units.iter().map(|pair| pair.paths.each_ref().map(|path| plain_name(path)));
         let variables = correspondence.variables.iter().filter(|pair| pair.holds_in(side, &path));
-        let variables = variables.map(|pair| pair.places.each_ref().map(|place| place.last().own_name()));
+        let variables = variables.map(|pair| pair.places.each_ref().map(|place| place.last().unqualified_name()));
         let others = procedures
             .chain(variables)
             .filter(|names| words.contains(names[side]))

@@ -150,8 +150,12 @@ impl Surroundings {
         // An unchanged file may get such a variable through a module that exports it again.
         let is_reexported =
             |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
-        let variables =
-            self.correspondence.variables.iter().filter(is_reexported).map(|pair| pair.places[New].last().own_name());
+        let variables = self
+            .correspondence
+            .variables
+            .iter()
+            .filter(is_reexported)
+            .map(|pair| pair.places[New].last().unqualified_name());
         let procedures = self.correspondence.callers.keys().chain(&self.redeclared_names).map(String::as_str);
         self.affecting_names.extend(arrays.chain(variables).chain(procedures).map(str::to_owned));
         self.affecting_names.extend(self.correspondence.reordered_types.iter().cloned());

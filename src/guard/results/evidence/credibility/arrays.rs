@@ -43,7 +43,7 @@ impl Critic<'_> {
         let is_local_in = |side: Side, name: &str| {
             let mut moved = pairs.iter().filter(|pair| !pair.is_equivalent).map(|pair| &pair.places);
             moved.any(|places| {
-                places[side].lifetime == Some(Lifetime::Local) && places[side.other()].last().own_name() == name
+                places[side].lifetime == Some(Lifetime::Local) && places[side.other()].last().unqualified_name() == name
             })
         };
         let guessed =
