@@ -36,7 +36,10 @@ impl<'p> Machine<'p> {
     pub(super) fn transfer(&mut self, statement: &'p InputOutput) -> Result<()> {
         let specifiers = self.specifiers(statement);
         let (_, is_internal) = self.unit_of(&specifiers)?;
-        let is_output = matches!(statement.operation, IoOperation::Write | IoOperation::Print);
+        let is_output = matches!(statement.operation, IoOperation::Write | IoOperation::Print | IoOperation::Type);
+        if matches!(statement.operation, IoOperation::Encode | IoOperation::Rewrite | IoOperation::BufferOut) {
+            return self.not_modelled(statement.operation.keywords().to_uppercase());
+        }
 
         let mut observation = Observation::default();
         let mut results = Vec::new();
@@ -102,6 +105,9 @@ impl<'p> Machine<'p> {
         observation: &mut Observation,
         results: &mut Vec<(Referent<'p>, Source)>,
     ) -> Result<()> {
+        if members.is_empty() {
+            return self.not_modelled("a namelist group of another module");
+        }
         for member in members {
             let name = self.file.text(member.name.name);
             let Some(symbol) = self.file.names.symbol_at(self.statement, member.name.name) else { continue };
