@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::ensure;
-use camfort_diagnostics::{Finding, sort_findings};
+use camfort_diagnostics::{Finding, Note, sort_findings};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::check::StaleClaim;
@@ -152,7 +152,11 @@ impl Revisions {
 fn find_candidates(outcome: Option<CheckOutcome>, view: &FileView<'_>) -> Vec<Candidate> {
     let removes_all = outcome.is_none();
     let mistakes = [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE];
-    if outcome.iter().flat_map(|outcome| &outcome.findings).any(|finding| mistakes.contains(&finding.rule)) {
+    // An operator whose factor was renamed is malformed too, but its replacement is known.
+    let needs_author = |finding: &Finding| {
+        mistakes.contains(&finding.rule) && !finding.notes.iter().any(|note| matches!(note, Note::Inferred(_)))
+    };
+    if outcome.iter().flat_map(|outcome| &outcome.findings).any(needs_author) {
         // `infer` reports these at their places on the disk, and leaves the file alone.
         return Vec::new();
     }

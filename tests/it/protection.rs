@@ -71,7 +71,7 @@ fn an_operator_is_written_unless_its_name_would_be_contrived() {
         ("value + value(dim=1, at=-1) :: b", "b(i) = b(i) + b(i-1)"),
         ("(value + diff2(dim=1))*value(dim=2, at=-1) :: p", "p(i,j+1) = p(i,j) + h*(p(i-1,j) - 2*p(i,j) + p(i+1,j))"),
         ("interp(dim=1, order=2, points=-2..-1) :: a", "b(i) = 2*a(i-1) - a(i-2)"),
-        ("1/2*value + 1/2*value(dim=1, at=2) :: a", "b(i) = (a(i) + a(i+2))/2"),
+        ("readOnce, pointed(dim=1) + shifted(by=2, dim=1) :: a", "b(i) = (a(i) + a(i+2))/2"),
         ("readOnce, forward(depth=1, dim=1, nonpointed) :: a", "b(i) = a(i+1)"),
         ("readOnce, forward(depth=1, dim=1, nonpointed) :: a", "b(i) = 1 + h/a(i+1)"),
         ("readOnce, backward(depth=2, dim=1) :: a", "b(i) = -2*a(i-2) + 3*a(i-1) - a(i)"),

@@ -359,7 +359,9 @@ fn has_accidental_name(sum: &OperatorSum, groups: &[WrittenGroup]) -> bool {
     // `(a(i) + a(i+2))/2` happens to be `value + diff(at=1)`.
     let is_split_pair = matches!(groups, [group] if group.merged.weights.len() == 2)
         && sum.terms.len() > 1
-        && sum.operators().any(|operator| operator.derivative > 0 && operator.at != Rational::ZERO);
+        && sum
+            .operators()
+            .any(|operator| operator.derivative > 0 && operator.at.is_integer() && operator.at != Rational::ZERO);
     is_split_pair
         || groups.iter().any(is_differentiated_coefficient)
         || sum.terms.iter().any(is_chance_interpolation)

@@ -180,9 +180,16 @@ impl<'c> Assignments<'c> {
             return true;
         }
         let earlier_parts = computation.parts.iter().filter(|&&part| part < computation.statement);
-        let mut earlier_sums = earlier_parts.filter_map(|part| self.0.get(part)?.operator_of(&source.name));
-        let shown = schemes(sum);
-        !shown.is_empty() && !earlier_sums.any(|earlier| shown.is_subset(&schemes(earlier)))
+        let earlier_sums = earlier_parts.filter_map(|part| self.0.get(part)?.operator_of(&source.name));
+        let earlier_schemes = Vec::from_iter(earlier_sums.map(schemes));
+        let mut shown = schemes(sum);
+        if shown.iter().any(|scheme| !earlier_schemes.iter().any(|earlier| earlier.contains(scheme))) {
+            return true;
+        }
+
+        // Means such as `k_east` and `k_west` are coefficients. Their signs belong to the differences that they weigh.
+        shown.retain(|scheme| scheme.iter().any(|operator| operator.derivative > 0));
+        shown.len() > 1 && !earlier_schemes.iter().any(|earlier| shown.is_subset(earlier))
     }
 
     /// Returns whether only a root can show which neighbours of an array are read. That is so if a part cannot have a
