@@ -115,6 +115,7 @@ pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &F
         if unit.name.split("::").any(|name| changed_words.defines(name)) {
             continue;
         }
+        // Blank COMMON has no name to look for in the changed files, so it is always retained.
         unit.mentions
             .retain(|mention| mention.name.is_empty() || changed_words.contains(unqualified_name(&mention.name)));
 

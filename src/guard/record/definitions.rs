@@ -259,6 +259,7 @@ impl DefinitionRecorder<'_, '_> {
         }
         let id = file.resolved.symbol_at(self.id, name)?;
         let symbol = file.resolved.symbol(id);
+        // A doubtful name may come from a missing module, so it may be a global integer whatever its implicit type.
         if !symbol.is_doubtful && symbol.type_.is_some_and(|type_| !type_.is_integer()) {
             return None;
         }

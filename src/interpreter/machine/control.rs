@@ -285,6 +285,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             StatementKind::ComputedGoTo(labels, selector) => {
                 let selector = self.scalar(selector)?;
                 let mut chosen = None;
+                // The world learns from each comparison which value reaches that label, so none is skipped.
                 for (label, position) in labels.iter().zip(1..) {
                     let order = self.defined_order(&selector, &Data::integer(position).into())?;
                     if order == Ordering::Equal && chosen.is_none() {

@@ -57,8 +57,11 @@ impl Entity<'_> {
     /// that are in EQUIVALENCE statements have the module's name.
     pub fn storage_name(self) -> String {
         let name = self.qualified_name();
-        let module = name.rsplit_once("::").map(|(module, _)| module).filter(|_| self.symbol().is_equivalenced);
-        self.common_block().or(module).unwrap_or(&name).to_owned()
+        match (self.common_block(), name.rsplit_once("::")) {
+            (Some(block), _) => block.to_owned(),
+            (None, Some((module, _))) if self.symbol().is_equivalenced => module.to_owned(),
+            (None, _) => name,
+        }
     }
 
     /// Returns the hash of the [storage name](Entity::storage_name).

@@ -1,4 +1,5 @@
-//! Compares the weights of an array with an operator. They agree if they do in some reading.
+//! Compares the weights of an array with an operator. They agree if they do in some *reading*, which keeps each
+//! scalar or sum of the formula as a symbolic factor, or replaces it by its definition.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -241,7 +241,10 @@ fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<Interv
     let mut products = Vec::new();
     let all_right = [right.union.schemes(), &right.open_products].concat();
     for (lefts, rights) in [(&left.open_products[..], &all_right), (left.union.schemes(), &right.open_products)] {
-        for left in lefts.iter().filter(|_| !rights.is_empty()) {
+        if rights.is_empty() {
+            continue;
+        }
+        for left in lefts {
             products.extend(rights.iter().filter_map(|right| left.intersection(right)));
             if products.len() > 2 * MAX_PRODUCTS {
                 products = distinct_products(products)?;

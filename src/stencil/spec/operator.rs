@@ -182,7 +182,8 @@ impl<'a> SumParser<'a> {
         let (rest, name) = expect(designator, EXPECTED, input)?;
         let of_array = |operators| vec![Product { term: Term::new(Rational::ONE, operators), has_array: true }];
         let has_list = sign("(").parse(rest).is_ok();
-        match derivative_of(name.as_bytes()).filter(|_| has_list) {
+        let derivative = if has_list { derivative_of(name.as_bytes()) } else { None };
+        match derivative {
             Some(derivative) => {
                 let operator = Operator::new(derivative, 0, Rational::ZERO);
                 let is_shift = name.eq_ignore_ascii_case("value");
@@ -318,7 +319,10 @@ fn set_attribute<'a>(operator: &mut Operator, attribute: &str, input: Remaining<
 /// Parses a number without a sign: an integer, a fraction or a decimal.
 fn rational(input: Remaining<'_>) -> Parse<'_, Rational> {
     let (rest, value) = decimal(input)?;
-    match rest.strip_prefix(b"/").filter(|_| !input[..input.len() - rest.len()].contains(&b'.')) {
+    if input[..input.len() - rest.len()].contains(&b'.') {
+        return Ok((rest, value));
+    }
+    match rest.strip_prefix(b"/") {
         Some(rest) => number(rest, i64::MAX).map(|(rest, denominator)| (rest, value / i128::from(denominator))),
         None => Ok((rest, value)),
     }

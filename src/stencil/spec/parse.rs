@@ -286,7 +286,7 @@ impl SpecificationParser {
             return fail(start, "a region");
         }
         if peek(sign("(")).parse(rest).is_ok() {
-            let operators = ["interp", "diff"].into_iter().filter(|_| context.allows_operators);
+            let operators = if context.allows_operators { vec!["interp", "diff"] } else { Vec::new() };
             let keywords = CONSTANT_FORMS.iter().map(|form| form.keyword).chain(operators);
             return fail(start, &join_items(keywords.map(|keyword| format!("'{keyword}'")), "or"));
         }

@@ -136,6 +136,7 @@ impl Correspondence {
         let names = places.map(|place| &place.steps[0].name).filter(|name| name.starts_with('/'));
         let changed = BTreeSet::from_iter(names.map(|name| block_of(name).to_owned()));
         for side in [Old, New] {
+            // All files that mention a wanted block are recorded, so a member without users is really unused.
             let members = blocks.used_members(side).filter(|member| {
                 self.wanted_words.contains(block_of(member).trim_matches('/')) || changed.contains(block_of(member))
             });
@@ -146,6 +147,7 @@ impl Correspondence {
 
         let remaining = declarations.globals[New].iter().filter(|global| {
             let name = &global.last().name;
+            // Procedures may give one member several names. The first stands for all, so it is paired once.
             changed.contains(block_of(name)) && blocks.first_name(name) == name && !blocks.users(Old, name).is_empty()
         });
         for global in BTreeSet::from_iter(remaining.filter(|global| !blocks.users(New, &global.last().name).is_empty()))

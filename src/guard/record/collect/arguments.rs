@@ -104,6 +104,7 @@ impl<'t> UseCollector<'_, 't> {
         let is_operand = is_shift && self.consumer.kind == UseKind::Read;
         let kind = match dimension {
             _ if is_shift && !is_operand => UseKind::Argument(name, None),
+            // 0 stands for a DIM that is not a constant.
             Some(_) => UseKind::Inquiry(name, number.unwrap_or(0)),
             None if is_shift => UseKind::Inquiry(name, 1),
             None => UseKind::Argument(name, None),

@@ -102,6 +102,7 @@ impl Surroundings {
         let one_sided_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
 
         let mut surroundings = Surroundings {
+            // A macro can have been renamed only if one was lost and another gained.
             exchanged_macros: if one_sided_macros.iter().any(BTreeSet::is_empty) {
                 Default::default()
             } else {

@@ -107,6 +107,7 @@ impl Search<'_> {
                 continue;
             }
 
+            // Enough refutations end the search, so one that may come from rounding or a forced path does not count.
             self.refuting_runs +=
                 usize::from(evidence >= Evidence::Unlocated && finding.rule != &rules::ROUNDING_DIFFERS);
             if !is_known {

@@ -273,6 +273,7 @@ fn conclude<'p>(
         .max();
     findings.retain(|(evidence, finding)| finding.rule != &rules::RESULTS_DIFFER || Some(*evidence) == strongest);
     result.findings = findings.into_iter().map(|(_, finding)| finding).collect();
+    // Keep the gravest finding of each line. The codes are in that order: results, effects, rounding.
     result.findings.sort_by_key(|finding| finding.rule.code);
     let mut lines = FxHashSet::default();
     result.findings.retain(|finding| lines.insert((finding.location.path.clone(), finding.location.start.line)));

@@ -16,6 +16,7 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
     for (index, procedure) in procedures.iter().enumerate() {
         let variant = &procedure.variants[0];
         let name = procedure.unit().name();
+        // A procedure with new arguments is never run alone, so its verdict already comes from its callers.
         if results[index].verdict >= Verdict::NotCompared
             || procedure.has_new_arguments
             || !variant.signature().is_reordered()

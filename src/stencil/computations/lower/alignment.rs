@@ -111,6 +111,7 @@ impl Lowering<'_, '_> {
         let dimension = || argument("dim").filter(|dim| !is_mask(dim)).map(|dim| context.integer_constant(dim));
         let array_alignments = match function.shape {
             ResultShape::Elemental | ResultShape::Scalar | ResultShape::Bounds => alignments.clone(),
+            // `bessel_jn(n, x)` is elemental, but `bessel_jn(n1, n2, x)` returns a vector.
             ResultShape::Sequence if argument_list.items.len() == function.arguments.len() => alignments.clone(),
             ResultShape::Shifted => {
                 let shift_amount = argument("shift").and_then(|shift| context.integer_constant(shift));

@@ -423,6 +423,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
                     let statement = unit.assignment(position).unwrap_or_default();
                     let call =
                         as_reference(value).and_then(|call| unit.values.expression_context(position).intrinsic(call));
+                    // Unlike a running total, `x = merge(a(i), x, wet(i))` may keep an element of unknown age.
                     let is_arithmetic =
                         call.is_none_or(|(function, _)| function.evaluation != Some(Evaluation::Choice));
                     StatementReads { statement, is_arithmetic, ..StatementReads::default() }
