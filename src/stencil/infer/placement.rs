@@ -24,6 +24,10 @@ use crate::computations::{
     ArrayAccess, Computation, ComputationId, RelativeRead, specifiable_offsets, statements_on_line,
 };
 
+/// The most terms that a comment repeats in order to show their relative signs. It admits a Laplacian, but not a whole
+/// equation such as `dudt = advection + diffusion`.
+const MAX_REPEATED_TERMS: usize = 3;
+
 /// The places in which a computation reads one array.
 #[derive(Clone, Debug)]
 pub(super) struct ArraySource {
@@ -189,7 +193,9 @@ impl<'c> Assignments<'c> {
 
         // Means such as `k_east` and `k_west` are coefficients. Their signs belong to the differences that they weigh.
         shown.retain(|scheme| scheme.iter().any(|operator| operator.derivative > 0));
-        shown.len() > 1 && !earlier_schemes.iter().any(|earlier| shown.is_subset(earlier))
+        shown.len() > 1
+            && sum.terms.len() <= MAX_REPEATED_TERMS
+            && !earlier_schemes.iter().any(|earlier| shown.is_subset(earlier))
     }
 
     /// Returns whether only a root can show which neighbours of an array are read. That is so if a part cannot have a

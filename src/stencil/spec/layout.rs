@@ -112,8 +112,12 @@ fn wrapped(mut rest: &str, width: usize) -> Vec<String> {
 /// Returns the last position after a blank, `*` or `+` that has at most `width` characters before it, preferably not in
 /// a list of attributes or next to `::`. If there is none, returns the first such position.
 fn break_position(text: &str, width: usize) -> Option<usize> {
-    let positions =
-        || text.match_indices([' ', '*', '+']).map(|(position, _)| position + 1).filter(|&end| end < text.len());
+    let is_in_power = |end: usize| text[end..].starts_with('*') || text[..end].ends_with("**");
+    let positions = || {
+        text.match_indices([' ', '*', '+'])
+            .map(|(position, _)| position + 1)
+            .filter(|&end| end < text.len() && !is_in_power(end))
+    };
     let fitting = || positions().take_while(|&end| text[..end].trim_end().len() <= width);
     let is_awkward = |end: usize| {
         let is_in_attributes = text[..end].ends_with(", ") && text[end..].matches(['(', ')']).next() == Some(")");
@@ -142,6 +146,13 @@ mod tests {
         assert_eq!(lines(&[text], 60), expected);
         assert_eq!(lines(&["access readOnce"], 4), ["  != access &", "  != & readOnce"]);
         assert!(lines(&[text], 26).iter().all(|line| line.len() <= 26));
+    }
+
+    #[test]
+    fn a_power_is_never_broken() {
+        for width in 4..50 {
+            assert!(lines(&["stencil rdx**2*diff2(dim=1) :: a"], width).iter().any(|line| line.contains("rdx**2")));
+        }
     }
 
     #[test]
