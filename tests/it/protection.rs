@@ -130,6 +130,15 @@ fn check_requires_only_the_comments_that_infer_can_write() {
 }
 
 #[test]
+fn a_comment_in_an_inactive_branch_of_a_header_changes_no_other_verdict() {
+    let header = "      do i = 1, 8\n#ifdef A\nc= stencil pointed :: a\n      e(i) = a(i)\n#endif\n\
+                  c= stencil diff(dim=1, at=1/2) :: a\n      b(i) = a(i+1) - a(i)\n      end do\n";
+    let main = "      real a(9), b(9), e(9)\n#include \"step.h\"\n      end\n";
+    let output = Folder::with(&[("a.F", main), ("step.h", header)]).run(&["check"]).output;
+    assert!(!output.contains("configurations-differ"), "{output}");
+}
+
+#[test]
 fn outside_loops_a_comment_keeps_the_names_and_the_offsets_that_the_statement_shows() {
     for (body, expected) in [
         ("t = f(i+1,j) - f(i-1,j)", "fixed(at=j, dim=2)"),

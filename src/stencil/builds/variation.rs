@@ -216,7 +216,10 @@ impl<'v> Variations<'v> {
         };
         let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
         let may_add_read = |&&branch: &&Span| {
-            let mut assigned = assigned_names(source.texts.bytes(branch));
+            // In fixed form, `c= stencil …` is not an assignment to `c`.
+            let lines = lines_with_equals_sign(source.texts.bytes(branch));
+            let mut assigned =
+                lines.filter(|line| line_role(line, source.form) != LineRole::Annotation).flat_map(assigned_names);
             let is_subscript =
                 |scalar: String| access.reads.iter().any(|read| words(read.span).any(|word| word == scalar));
             match words(branch).any(|word| word == name) {
