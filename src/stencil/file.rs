@@ -298,10 +298,10 @@ pub struct StencilFile<'v> {
     /// The file as its configuration compiles it.
     configured_view: &'v FileView<'v>,
     /// The reading of the file to which the specifications and computations refer.
-    view: FileView<'v>,
+    pub(crate) view: FileView<'v>,
     modules: ModuleRegions<'v>,
     specifications: Specifications,
-    computations: Vec<Computation>,
+    pub(crate) computations: Vec<Computation>,
     detail: DetailedClaims,
     /// The inferred specifications, if they were requested.
     pub inference: Inference,

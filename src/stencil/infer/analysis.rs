@@ -15,7 +15,7 @@ use rustc_hash::FxHashMap;
 
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
 use super::outcome::InferOutcome;
-use super::{Annotation, CommentStyle, Inference, InferenceFilter, branches};
+use super::{Annotation, CommentStyle, DraftCache, Inference, InferenceFilter, branches, infer};
 use crate::builds::Combinations;
 use crate::check::{CheckedFile, SlipSearch, Verdict};
 use crate::computations::FileReadSummaries;
@@ -119,8 +119,17 @@ impl Analysis for Infer {
 }
 
 impl Infer {
+    /// Infers the specifications of the roots of a file. Their parts matter only for placing comments, and a chain of
+    /// them takes quadratic time.
+    pub(super) fn infer_roots(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Inference {
+        let file = self.stencils.analyse_file(view, context, AnalysisDepth::Computations);
+        let mut inference = infer(file.view.tree(), &file.computations, &self.stencils.options, &DraftCache::default());
+        inference.computations.retain(|computation| computation.is_root);
+        inference
+    }
+
     /// Infers the specifications of a file, and checks its existing ones.
-    pub(super) fn infer_and_check(
+    fn infer_and_check(
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,

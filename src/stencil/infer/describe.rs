@@ -11,7 +11,7 @@ use super::{Infer, InferOptions};
 pub fn describe_reads(view: &FileView<'_>, reads: &[(StatementId, &str)]) -> Vec<Vec<Note>> {
     let state = AnalysisState::<Infer>::new(InferOptions::default());
     // Nothing is inserted, so the other includers of a statement need not agree.
-    let (inference, _) = state.query_file(view, |infer, context| infer.infer_and_check(view, context));
+    let inference = state.query_file(view, |infer, context| infer.infer_roots(view, context));
     let notes = |&(statement, array): &(StatementId, &str)| {
         let computations = inference.computations.iter().filter(|computation| computation.statement == statement);
         computations
