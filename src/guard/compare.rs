@@ -1,6 +1,7 @@
 //! Compares the snapshots of two program versions: finds the arrays that changed and classifies their uses.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -10,14 +11,17 @@ use crate::align::disambiguate;
 use crate::align::matching;
 use crate::align::{AlignedVersions, StatementPairs};
 use crate::footprint::{self, FootprintComparison};
-use crate::layout::array_report::{ArrayReport, ComparedUse, UseClass};
+use crate::layout::agreement::ShapeComparer;
+use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::callee_allocations::{inline_allocations, report_indirect_allocations};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::edited_values::EditedValues;
 use crate::layout::halo_widths::substitute_widths;
+use crate::layout::headers::blame_headers;
 use crate::layout::loops::UnitLoops;
 use crate::layout::mentions::report_mentions;
 use crate::layout::new_dimensions::NewDimensions;
+use crate::layout::scalars::FormerScalars;
 use crate::layout::statement::ComparedStatement;
 use crate::layout::{ChangedArrays, allocations};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
@@ -73,10 +77,11 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let calls = ProceduresByName::new(&versions, &changes);
     let mut arrays: FxHashMap<String, ArrayReport> = changes.reports(new);
     let edits = EditedValues::new(&versions, &changes, &calls);
-    report_uses(&versions, &changes, &calls, &edits, &mut arrays);
+    let scalars = FormerScalars::new(&versions, &changes);
+    report_uses(&versions, &changes, &calls, &edits, &scalars, &mut arrays);
 
     report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
-    changes.report_stale_dummies(&edits, &mut arrays);
+    changes.report_stale_dummies(&mut arrays);
     report_stale_members(&correspondence.stale_members, &mut arrays);
     report_mentions(new, &changes, &mut arrays);
     report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
@@ -91,7 +96,10 @@ pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     withhold_shared_repairs(new, &mut arrays);
 
     ProgramComparison {
-        may_concern_users: !arrays.is_empty() || has_lost_global_bounds(old, new) || edits.redefines_global(new),
+        may_concern_users: !arrays.is_empty()
+            || !scalars.is_empty()
+            || has_lost_global_bounds(old, new)
+            || edits.redefines_global(new),
         wanted_words: &changes.wanted_words(&versions) | &correspondence.wanted_words,
         arrays,
         matched_units: versions.units.len(),
@@ -107,8 +115,10 @@ fn report_uses<'s>(
     changes: &ChangedArrays<'s>,
     calls: &ProceduresByName<'_, 's>,
     edits: &EditedValues<'s>,
+    scalars: &FormerScalars<'s>,
     arrays: &mut FxHashMap<String, ArrayReport>,
 ) {
+    let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
         for (declaration, reason) in calls.stale_interfaces(unit) {
             let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
@@ -119,18 +129,24 @@ fn report_uses<'s>(
             changes.is_changed(&array_use.array)
                 || calls.dummy_layout(unit, array_use).is_some_and(|layout| !layout.is_identity())
         };
-        if !unit.uses().any(is_concerned) {
+        let is_edited = pairs.as_ref().is_some_and(|(old, _)| !Arc::ptr_eq(&old.statements, &unit.statements));
+        if !is_edited && !unit.uses().any(|array_use| is_concerned(array_use) || scalars.contains(array_use)) {
             continue;
         }
 
         let loops = &UnitLoops::new(unit, pairs.as_ref(), changes);
         let new_dimensions = &NewDimensions::new(loops, changes);
         for (index, statement) in unit.statements.iter().enumerate() {
+            let compared = ComparedStatement { changes, calls, edits, shapes, unit, loops, new_dimensions, index };
             if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
-                ComparedStatement { changes, calls, edits, unit, loops, new_dimensions, index }.classify_uses(arrays);
+                compared.classify_uses(arrays);
+            } else {
+                compared.report_broken_shapes(arrays);
             }
         }
         loops.report_counter_terms(edits, arrays);
+        blame_headers(loops, changes, arrays);
+        scalars.report_bare_uses(loops, calls, arrays);
     }
 }
 
@@ -190,7 +206,7 @@ fn report_redefined_bounds(
                      are not compared",
                     unqualified_name(array)
                 );
-                let report = ComparedUse::new(UseClass::NotCompared, location, &unit.name, message);
+                let report = ComparedUse::not_compared(Doubt::Layout, location, &unit.name, message);
                 ArrayReport::entry(arrays, array).uses.push(report);
             }
         }

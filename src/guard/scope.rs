@@ -112,8 +112,16 @@ impl Scope {
         let ProjectRest::Known { has_named_cause, .. } = self.rest else { return };
         let is_named = self.is_named(snapshot);
         let is_in_named_file = |finding: &Finding| is_named(&finding.location.path);
-        let GuardOutcome { comparison, groups, footprints, comments, syntax_errors, results: _, unused_suppressions } =
-            outcome;
+        let GuardOutcome {
+            comparison,
+            groups,
+            causes: _,
+            footprints,
+            comments,
+            syntax_errors,
+            results: _,
+            unused_suppressions,
+        } = outcome;
         syntax_errors.retain(is_in_named_file);
         footprints.retain(is_in_named_file);
         unused_suppressions.retain(is_in_named_file);

@@ -16,8 +16,9 @@ pub fn trials() -> Vec<Trial> {
     let tables = [
         table("edits.txt", |case| assert_lines(case, &[], |line| line.contains(" G008 ") || line.contains(" G009 "))),
         table("copies.txt", |case| assert_lines(case, &[], |line| line.contains(" G0"))),
-        table("layouts.txt", |case| assert_lines(case, &[], is_layout_fault)),
-        table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code"], is_repair_or_fault)),
+        table("layouts.txt", |case| assert_lines(case, &["--verbose"], is_layout_fault)),
+        table("dimensions.txt", |case| assert_lines(case, &[], is_layout_fault)),
+        table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
         table("moves.txt", agrees_with_the_compiled_programs),
     ];
     let mut trials = trial_for_each(folders_in("changes"), has_the_expected_output);

@@ -227,6 +227,9 @@ impl GuardRun<'_> {
         }
 
         let closing_lines = self.closing_lines(&outcome, &recordings, results.as_deref());
+        if !output_options.verbose {
+            outcome.causes.merge(&mut outcome.groups);
+        }
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results.as_deref(), &output_settings, source, terminal)?;
         if !output_options.quiet {

@@ -104,6 +104,25 @@ impl LayoutChange {
         }
     }
 
+    /// Returns the change that puts the dimension `order[k]` in position `k`, and keeps all bounds.
+    pub(crate) fn permutation(order: Vec<Option<usize>>) -> Self {
+        let rank = order.len();
+        LayoutChange { old_dimensions: order, ..LayoutChange::identity(rank) }
+    }
+
+    /// Returns the change from old to new bounds, given the old position of each new dimension.
+    pub(crate) fn between([old, new]: [&[SymbolicSubscript]; 2], old_dimensions: Vec<Option<usize>>) -> Self {
+        let bounds = old_dimensions.iter().zip(new).map(|(old_dimension, new)| {
+            old_dimension.map(|dimension| BoundsChange::new(&old[dimension], new)).unwrap_or_default()
+        });
+        LayoutChange { bounds: bounds.collect(), old_dimensions, old_rank: old.len(), is_known: true }
+    }
+
+    /// Returns whether the same dimensions are in another order.
+    pub(crate) fn is_permuted(&self) -> bool {
+        self.moves_dimensions() && self.rank() == self.old_rank && self.added_dimensions().is_empty()
+    }
+
     pub fn rank(&self) -> usize {
         self.old_dimensions.len()
     }
@@ -208,13 +227,7 @@ pub(crate) fn deduce_layout(
             mappings.push(mapping);
         }
     }
-    let candidates = mappings.into_iter().map(|mapping| {
-        let change = |(old_dimension, new): (&Option<usize>, _)| {
-            old_dimension.map(|dimension| BoundsChange::new(&old[dimension], new)).unwrap_or_default()
-        };
-        let bounds = mapping.iter().zip(new).map(change).collect();
-        LayoutChange { bounds, old_dimensions: mapping, old_rank: old.len(), is_known: true }
-    });
+    let candidates = mappings.into_iter().map(|mapping| LayoutChange::between([old, new], mapping));
 
     // With a new halo, an extent differs only by a constant.
     let similar_extents = |layout: &LayoutChange| {
@@ -231,9 +244,10 @@ pub(crate) fn deduce_layout(
             .filter(|&&(old_dimension, new_dimension)| has_same_extent(&old[old_dimension], &new[new_dimension]))
             .count()
     };
-    // `a(n,n)` looks the same after a swap, so the uses decide where the extents do not.
+    // `a(n,n)` looks the same after a swap, so the uses decide where the extents do not. Otherwise the simplest change
+    // is the most likely.
     let best_layout = candidates.max_by_key(|layout| {
-        (similar_extents(layout), extents(layout), count_votes(layout), std::cmp::Reverse(disorder(layout)))
+        (similar_extents(layout), extents(layout), count_votes(layout), std::cmp::Reverse(complexity(layout, old)))
     });
     // The mapping by extents is always a candidate.
     let mut best_layout = best_layout.unwrap_or_else(|| LayoutChange::identity(new.len()));
@@ -246,6 +260,17 @@ pub(crate) fn deduce_layout(
     });
     best_layout.is_known &= old.len() == new.len() || is_likely || count_votes(&best_layout) > 0;
     best_layout
+}
+
+/// Orders the explanations of a change from the `old` bounds, the simplest first.
+fn complexity(layout: &LayoutChange, old: &[SymbolicSubscript]) -> impl Ord + use<> {
+    // From `(1,n)` to `(:)`, the dimension that is removed is the one with a single element.
+    let is_long = |&dimension: &usize| extent(&old[dimension]).is_none_or(|extent| !is_zero(&extent));
+    let lost_dimensions = layout.dropped_dimensions().into_iter().filter(is_long).count();
+    // From `(1:2,0:1)` to `(0:1,1:2)`, one swap is simpler than two shifts.
+    let shifts = layout.bounds.iter().filter(|change| !is_zero(&change.shift)).count();
+    let disorder @ (inversions, ..) = disorder(layout);
+    (lost_dimensions, shifts + usize::from(inversions > 0), disorder)
 }
 
 /// Measures how far a mapping is from keeping the order of the dimensions and changing only the last ones.
@@ -262,7 +287,7 @@ fn disorder(layout: &LayoutChange) -> (usize, usize, usize) {
 
 /// Returns the possible mappings between old and new dimensions, given both ranks. Every dimension of the version with
 /// the lower rank has a counterpart in the other version.
-fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
+pub(crate) fn candidate_mappings(old: usize, new: usize) -> Vec<Vec<Option<usize>>> {
     let in_any_order = old.max(new) <= MAX_PERMUTED_RANK;
     let mut mappings = Vec::new();
     complete_mappings(&mut vec![None; new], 0, old.min(new), old, in_any_order, &mut mappings);

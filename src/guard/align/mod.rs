@@ -18,7 +18,9 @@ use self::correspondence::Correspondence;
 use self::dimensions::LayoutChange;
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::plus_scaled;
-use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, subscripts_text, unqualified_name};
+use crate::snapshot::{
+    ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, plain_name, subscripts_text, unqualified_name,
+};
 
 /// For each statement in the new version of a program unit, the corresponding statement in the old version.
 pub(crate) enum StatementPairs {
@@ -40,6 +42,15 @@ impl StatementPairs {
 
 /// The new version of a program unit, its old version, and the pairs of matching statements.
 type MatchedUnit<'a, 's> = (&'s UnitSnapshot, &'s UnitSnapshot, &'a StatementPairs);
+
+/// The old and the new version of an array use.
+#[derive(Clone, Copy)]
+pub(crate) struct MatchedUse<'s> {
+    pub old: &'s ArrayUse,
+    pub new: &'s ArrayUse,
+    /// The new version of its statement.
+    pub statement: &'s StatementSnapshot,
+}
 
 /// Two versions of a program, with their corresponding units, statements and arrays matched.
 pub(super) struct AlignedVersions<'s> {
@@ -66,6 +77,17 @@ pub(crate) struct Renamings {
 impl Renamings {
     fn is_empty(&self) -> bool {
         self.units.is_empty() && self.arrays.is_empty()
+    }
+
+    /// Returns the current name of a unit, given its name in the old version.
+    pub(super) fn current_unit<'n>(&'n self, unit: &'n str) -> &'n str {
+        self.units.get(unit).map_or(unit, String::as_str)
+    }
+
+    /// Returns the old and the new version of each use that two matched statements share.
+    pub(super) fn matched_uses<'s>(&self, [old, new]: [&'s StatementSnapshot; 2]) -> Vec<[&'s ArrayUse; 2]> {
+        let pairs = matching::match_uses(old, new, &|array| self.current_name(array));
+        pairs.into_iter().map(|(old_use, new_use)| [&old.uses[old_use], &new.uses[new_use]]).collect()
     }
 
     /// Returns the current name of an array, given its name in the old version.
@@ -120,7 +142,9 @@ impl<'s> AlignedVersions<'s> {
                 let new_name = self.renamings.arrays.get(&*array_use.array)?;
                 Some((array_use.name.to_string(), unqualified_name(new_name).to_owned()))
             });
-            let names: FxHashMap<String, String> = names.collect();
+            let procedures =
+                self.renamings.units.iter().map(|(old, new)| [old, new].map(|unit| plain_name(unit).to_owned()).into());
+            let names: FxHashMap<String, String> = procedures.chain(names).collect();
 
             // If only unlike statements came or went, the order still determines the pairs of the others.
             let is_in_order =
@@ -178,7 +202,7 @@ impl<'s> AlignedVersions<'s> {
             if self.renamings.is_empty() && Arc::ptr_eq(&unit.statements, &old_unit.statements) {
                 continue;
             }
-            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |old, new| {
+            self.visit_uses((unit, old_unit, pairs), &|_| true, &mut |MatchedUse { old, new, .. }| {
                 if old.subscripts != new.subscripts {
                     moved_arrays.insert(&*new.array);
                 }
@@ -187,17 +211,14 @@ impl<'s> AlignedVersions<'s> {
         moved_arrays
     }
 
-    /// Returns the matched uses as (old, new), grouped by array. Only the arrays that `is_wanted` accepts are included,
+    /// Returns the matched uses, grouped by array. Only the arrays that `is_wanted` accepts are included,
     /// because the uses of all arrays would need too much memory.
-    pub(super) fn matched_uses(
-        &self,
-        is_wanted: &dyn Fn(&str) -> bool,
-    ) -> FxHashMap<&'s str, Vec<(&'s ArrayUse, &'s ArrayUse)>> {
+    pub(super) fn matched_uses(&self, is_wanted: &dyn Fn(&str) -> bool) -> FxHashMap<&'s str, Vec<MatchedUse<'s>>> {
         let mut uses: FxHashMap<&str, Vec<_>> = FxHashMap::default();
         for matched_unit in self.matched_units() {
-            self.visit_uses(matched_unit, is_wanted, &mut |old, new| {
+            self.visit_uses(matched_unit, is_wanted, &mut |matched @ MatchedUse { new, .. }| {
                 if is_wanted(&new.array) {
-                    uses.entry(&*new.array).or_default().push((old, new));
+                    uses.entry(&*new.array).or_default().push(matched);
                 }
             });
         }
@@ -210,22 +231,21 @@ impl<'s> AlignedVersions<'s> {
         units.filter_map(|(unit, statements)| statements.as_ref().map(|(old_unit, pairs)| (unit, *old_unit, pairs)))
     }
 
-    /// Visits the matched array uses of a unit as (old, new). Only statements whose new version uses a wanted array are
+    /// Visits the matched array uses of a unit. Only statements whose new version uses a wanted array are
     /// visited.
     fn visit_uses(
         &self,
         (unit, old_unit, pairs): MatchedUnit<'_, 's>,
         is_wanted: &dyn Fn(&str) -> bool,
-        visit: &mut dyn FnMut(&'s ArrayUse, &'s ArrayUse),
+        visit: &mut dyn FnMut(MatchedUse<'s>),
     ) {
-        for (new_index, new) in unit.statements.iter().enumerate() {
+        for (new_index, statement) in unit.statements.iter().enumerate() {
             let Some(old_index) = pairs.old_index(new_index) else { continue };
-            if !new.uses.iter().any(|array_use| is_wanted(&array_use.array)) {
+            if !statement.uses.iter().any(|array_use| is_wanted(&array_use.array)) {
                 continue;
             }
-            let old = &old_unit.statements[old_index];
-            for (old_use, new_use) in matching::match_uses(old, new, &|array| self.renamings.current_name(array)) {
-                visit(&old.uses[old_use], &new.uses[new_use]);
+            for [old, new] in self.renamings.matched_uses([&old_unit.statements[old_index], statement]) {
+                visit(MatchedUse { old, new, statement });
             }
         }
     }

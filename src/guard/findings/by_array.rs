@@ -131,6 +131,9 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
 /// Describes the change of an array.
 fn headline(array: &ArrayReport) -> String {
     let name = &array.array;
+    if let (None, Some(declaration)) = (&array.old_declaration, &array.new_declaration) {
+        return format!("'{name}' changed from a scalar to {}", subscripts_text(Some(&declaration.bounds)));
+    }
     let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
         return format!("'{name}' is declared as before");
     };
@@ -217,6 +220,7 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     let blamed_subscripts =
         array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), respell(label)));
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
+    array_use.evidence.iter().for_each(|(provenance, label)| finding.cite(provenance.location(), respell(label)));
     let class = array_use.class.name();
     let unit = speller.respell_name(&array_use.unit, &location);
     finding.add_record("use", &UseRecord { array: &array.array, unit, class });

@@ -3,6 +3,7 @@
 //! Entry point: [`compare_versions`]; result: [`GuardOutcome`].
 
 pub(crate) mod by_array;
+pub(crate) mod causes;
 #[cfg(feature = "schema")]
 pub(crate) mod document_schema;
 
@@ -14,6 +15,7 @@ use camfort_project::workspace::program::Program;
 use rustc_hash::FxHashSet;
 
 use self::by_array::{ArrayFindings, changed_footprints, findings_by_array};
+use self::causes::Causes;
 use crate::comments::CommentChecker;
 use crate::compare::{ProgramComparison, compare};
 use crate::layout::repair;
@@ -29,6 +31,8 @@ pub struct GuardOutcome {
     pub comparison: ProgramComparison,
     /// The findings about the arrays and uses, grouped by array.
     pub groups: Vec<ArrayFindings>,
+    /// The causes by which these findings can be merged.
+    pub causes: Causes,
     /// The findings about changed reads, ranges and formulas, and about new stencils that are suspect.
     pub footprints: Vec<Finding>,
     /// The findings on specification comments that are out of date, with their fixes.
@@ -65,7 +69,9 @@ pub fn compare_versions(
     let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
     syntax_errors.retain(|finding| !suppressions.suppress(finding, None));
     comment_findings.retain(|finding| !suppressions.suppress(finding, None));
-    let groups = groups.into_iter().map(|group| group.without_suppressed(suppressions)).collect();
+    let mut groups = Vec::from_iter(groups.into_iter().map(|group| group.without_suppressed(suppressions)));
+    let causes = Causes::new(&comparison.arrays, speller);
+    causes.remove_suppressed(&mut groups, suppressions);
     let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
     footprint_findings.extend(new_slips(&recordings.old.slips, &recordings.new.slips, suppressions));
     sort_findings(&mut footprint_findings);
@@ -76,6 +82,7 @@ pub fn compare_versions(
     GuardOutcome {
         comparison,
         groups,
+        causes,
         footprints: footprint_findings,
         comments: comment_findings,
         syntax_errors,

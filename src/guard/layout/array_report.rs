@@ -1,5 +1,6 @@
 //! The result of a comparison for one array and each of its uses.
 
+use camfort_diagnostics::Location;
 use rustc_hash::FxHashMap;
 
 use super::repair::UseRepair;
@@ -34,6 +35,43 @@ impl UseClass {
     }
 }
 
+/// The reasons why a use is not compared.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Doubt {
+    /// The new layout is not known.
+    Layout,
+    NewUse,
+    /// The subscripts may select other elements.
+    Subscripts,
+    /// The use may reach beyond the new bounds.
+    Reach,
+    /// The number or the order of the elements matters, as in output.
+    Elements,
+    /// An intrinsic procedure such as SUM or LBOUND may give another result.
+    Intrinsic,
+    /// The array may no longer have the shape of one that it meets.
+    Shapes,
+    /// Another array takes the bounds.
+    SharedBounds,
+    /// The dummy argument is unknown, or takes the elements as a sequence.
+    Callee,
+    /// The place may concern the array, but holds no use that can be compared.
+    Mention,
+}
+
+/// A cause that several reports may share. They then become one finding.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum Cause {
+    Doubt(Doubt),
+    /// The array with this qualified name has kept its bounds, unlike the arrays that it meets.
+    Bounds(String),
+    /// A loop has a wrong range.
+    Header {
+        location: Location,
+        message: String,
+    },
+}
+
 /// An array use with its verdict.
 #[derive(Clone, Debug)]
 pub struct ComparedUse {
@@ -45,6 +83,9 @@ pub struct ComparedUse {
     pub location: Provenance,
     /// The wrong subscripts, each with a label that gives the expected subscript.
     pub wrong_subscripts: Vec<(Provenance, String)>,
+    /// The declarations that explain the verdict, each with a label.
+    pub evidence: Vec<(Provenance, String)>,
+    pub(crate) cause: Option<Cause>,
     pub statement_location: Provenance,
     /// The repair of a stale use, if all its new subscripts are known.
     pub repair: Option<UseRepair>,
@@ -63,7 +104,16 @@ impl ComparedUse {
             wrong_subscripts: Vec::new(),
             repair: None,
             branch: None,
+            evidence: Vec::new(),
+            cause: None,
             statement_location: location.clone(),
+        }
+    }
+
+    pub(crate) fn not_compared(doubt: Doubt, location: &Provenance, unit: &str, message: String) -> Self {
+        ComparedUse {
+            cause: Some(Cause::Doubt(doubt)),
+            ..ComparedUse::new(UseClass::NotCompared, location, unit, message)
         }
     }
 }

@@ -10,13 +10,13 @@ use std::sync::Arc;
 use rustc_hash::FxHashMap;
 
 use super::allocations;
-use super::array_report::{ArrayReport, ComparedUse, UseClass};
-use super::calls::{find_callee, procedures_by_name};
+use super::array_report::{ArrayReport, ComparedUse, Doubt};
+use super::calls::{Procedures, find_callee, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in_list};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in_list, variable_of};
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
-use crate::snapshot::{ArrayUse, Provenance, Snapshot, Target, UnitSnapshot, UseKind, unqualified_name};
+use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, unqualified_name};
 
 /// The maximum number of procedures that pass an array on before one allocates it.
 const MAX_DEPTH: usize = 4;
@@ -119,12 +119,7 @@ fn find_allocations(program: &Snapshot) -> (Vec<ArgumentEdit>, Vec<IndirectAlloc
 }
 
 /// Returns whether a unit allocates an array, or passes it through at most `depth` procedures to one that does.
-fn may_allocate(
-    procedures: &FxHashMap<&str, Vec<&UnitSnapshot>>,
-    unit: &UnitSnapshot,
-    array: &str,
-    depth: usize,
-) -> bool {
+fn may_allocate(procedures: &Procedures<'_>, unit: &UnitSnapshot, array: &str, depth: usize) -> bool {
     let mut dummies = BTreeMap::new();
     for array_use in unit.uses().filter(|array_use| *array_use.array == *array) {
         match &array_use.role {
@@ -149,11 +144,10 @@ fn allocated_arrays(
     call: &ResolvedCall,
 ) -> BTreeMap<Arc<str>, BTreeSet<Option<Vec<SymbolicSubscript>>>> {
     let is_unknown = |name: &str| {
-        let base = name.split('%').next().unwrap_or(name);
-        let is_assigned = |target: &Target| matches!(target, Target::Local(local) if &**local == base);
+        let base = variable_of(name);
         callee.arrays.iter().any(|declaration| unqualified_name(&declaration.array) == base)
-            || callee.definitions.iter().any(|definition| is_assigned(&definition.target))
-            || callee.dummies.iter().any(|dummy| dummy == base) && !call.integers.contains_key(name)
+            || callee.defines(base)
+            || callee.has_dummy(base) && !call.integers.contains_key(name)
     };
 
     let value = |name: &str| -> Option<TextualSum> { call.integers.get(name).cloned() };
@@ -189,7 +183,7 @@ pub(crate) fn report_indirect_allocations(
             let procedure = &call.procedure;
             let message =
                 format!("'{procedure}' may now allocate '{name}' with another layout; its uses are not compared");
-            let report = ComparedUse::new(UseClass::NotCompared, &call.location, unit, message);
+            let report = ComparedUse::not_compared(Doubt::Layout, &call.location, unit, message);
             ArrayReport::entry(arrays, array).uses.push(report);
         }
     }

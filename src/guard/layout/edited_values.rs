@@ -18,9 +18,11 @@ use super::ChangedArrays;
 use super::calls::ProceduresByName;
 use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
+use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{names_in, names_in_list};
 use crate::snapshot::{
-    ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, unqualified_name,
+    ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, host_name,
+    unqualified_name,
 };
 
 /// A variable of the new program.
@@ -40,7 +42,7 @@ impl<'s> Variable<'s> {
     fn assigned(unit: &'s UnitSnapshot, target: &'s Target) -> Option<Self> {
         let (unit, name) = match target {
             Target::Local(name) => (unit.name.as_str(), name),
-            Target::Host(name) => (host_of(&unit.name), name),
+            Target::Host(name) => (host_name(&unit.name), name),
             Target::Global(name) => ("", name),
             Target::Argument(..) | Target::Tested(_) => return None,
         };
@@ -57,7 +59,7 @@ impl<'s> Variable<'s> {
 
     /// Returns the variables that some names may denote in a unit: its own, those of its host, and global ones.
     fn read_in(unit: &'s UnitSnapshot, names: &[&'s str]) -> impl Iterator<Item = Self> {
-        let units = [unit.name.as_str(), host_of(&unit.name), ""];
+        let units = [unit.name.as_str(), host_name(&unit.name), ""];
         let parts = names.iter().copied().flat_map(path_parts);
         parts.flat_map(move |name| units.map(|unit| Variable { unit, name, is_assigned: false }))
     }
@@ -117,10 +119,6 @@ fn is_computed(variable: &Variable<'_>) -> bool {
     variable.is_assigned && !variable.name.starts_with('$')
 }
 
-fn host_of(unit: &str) -> &str {
-    unit.rsplit_once("::").map_or("", |(host, _)| host)
-}
-
 /// Returns whether an intrinsic function converts a real number or a character to an integer.
 fn converts_to_integer(name: &str) -> bool {
     matches!(name, "int" | "nint" | "floor" | "ceiling" | "ifix" | "idint" | "idnint" | "ichar" | "iachar")
@@ -142,7 +140,7 @@ fn opaque_sources<'s>(program: &'s Snapshot, calls: &ProceduresByName<'_, 's>) -
             if let Target::Argument(procedure, _, Some(actual)) = &definition.target
                 && calls.callee(unit, procedure).is_none()
             {
-                let is_dummy = |variable: &Variable<'_>| unit.dummies.iter().any(|dummy| dummy == variable.name);
+                let is_dummy = |variable: &Variable<'_>| unit.has_dummy(variable.name);
                 unknown_arguments.extend(Variable::assigned(unit, actual).filter(|actual| !is_dummy(actual)));
             }
         }
@@ -166,6 +164,53 @@ fn defined_variable<'s>(
     Some(Variable { unit: &callee.name, name: callee.dummy_at(position)?, is_assigned: false })
 }
 
+/// A definition in a form that stays the same if a callee is renamed, or gains an argument.
+#[derive(PartialEq, Eq, Hash)]
+struct DefinitionKey<'s> {
+    defined: Defined<'s>,
+    text: &'s str,
+    is_opaque: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Defined<'s> {
+    /// A dummy argument of a known procedure, which has its current name here.
+    Dummy {
+        procedure: &'s str,
+        name: &'s str,
+    },
+    Other(&'s Target),
+}
+
+impl<'s> DefinitionKey<'s> {
+    fn new(
+        side: Side,
+        unit: &UnitSnapshot,
+        definition: &'s IntegerDefinition,
+        versions: &'s AlignedVersions<'s>,
+        calls: &ProceduresByName<'_, 's>,
+    ) -> Self {
+        let mut defined = Defined::Other(&definition.target);
+        if let Target::Argument(procedure, position, _) = &definition.target
+            && let Some(callee) = calls.callee_in(side, unit, procedure)
+            && let Some(name) = callee.dummy_at(position)
+        {
+            let procedure = if side == Old { versions.renamings.current_unit(&callee.name) } else { &callee.name };
+            defined = Defined::Dummy { procedure, name };
+        }
+        DefinitionKey { defined, text: &definition.text, is_opaque: definition.is_opaque }
+    }
+}
+
+/// Returns the dummy arguments that have changed places. After `subroutine s(i, j)` has become `subroutine s(j, i)`,
+/// the callers that are not known may pass other values.
+fn reordered_dummies<'s>([old, new]: [&'s UnitSnapshot; 2]) -> impl Iterator<Item = Variable<'s>> {
+    let old_names = old.dummies.iter().filter(|name| new.has_dummy(name));
+    let new_names = new.dummies.iter().filter(|name| old.has_dummy(name));
+    let moved_names = new_names.zip(old_names).filter(|(new_name, old_name)| new_name != old_name);
+    moved_names.map(|(name, _)| Variable { unit: &new.name, name, is_assigned: false })
+}
+
 /// The variables whose values may have been adapted to a new layout.
 #[derive(Default)]
 pub(crate) struct EditedValues<'s> {
@@ -181,7 +226,7 @@ pub(crate) struct EditedValues<'s> {
 
 impl<'s> EditedValues<'s> {
     pub(crate) fn new(
-        versions: &AlignedVersions<'s>,
+        versions: &'s AlignedVersions<'s>,
         changes: &ChangedArrays<'_>,
         calls: &ProceduresByName<'_, 's>,
     ) -> Self {
@@ -197,23 +242,32 @@ impl<'s> EditedValues<'s> {
         let mut dependents = Dependents::default();
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             let target_of = |definition| defined_variable(unit, definition, calls);
-            let old = pairs.iter().flat_map(|(old_unit, _)| &old_unit.definitions).collect::<FxHashSet<_>>();
-            let new = FxHashSet::from_iter(&unit.definitions);
-            for &definition in old.symmetric_difference(&new) {
-                edited.extend(target_of(definition));
-                if let Target::Tested(name) = &definition.target
-                    && !sizes.contains(&**name)
-                {
-                    edits.tested_variables.insert((&unit.name, name));
+            let keyed = |side: Side, version: &'s UnitSnapshot| {
+                version
+                    .definitions
+                    .iter()
+                    .map(move |definition| DefinitionKey::new(side, version, definition, versions, calls))
+            };
+            let old = FxHashSet::from_iter(pairs.iter().flat_map(|(old_unit, _)| keyed(Old, old_unit)));
+            let new = FxHashSet::from_iter(keyed(New, unit));
+            for &DefinitionKey { defined, .. } in old.symmetric_difference(&new) {
+                match defined {
+                    Defined::Dummy { procedure, name } => {
+                        edited.push(Variable { unit: procedure, name, is_assigned: false })
+                    }
+                    Defined::Other(Target::Argument(..)) => edited.push(Variable::UNKNOWN_DUMMY),
+                    Defined::Other(Target::Tested(name)) if !sizes.contains(&**name) => {
+                        edits.tested_variables.insert((&unit.name, name));
+                    }
+                    Defined::Other(target) => edited.extend(Variable::assigned(unit, target)),
                 }
             }
-            replaced.extend(old.difference(&new).filter_map(|definition| Variable::assigned(unit, &definition.target)));
-
-            // After `subroutine s(i, j)` has become `subroutine s(j, i)`, the same calls pass other values.
-            let old_dummies = pairs.as_ref().map_or(&unit.dummies, |(old_unit, _)| &old_unit.dummies);
-            for (name, _) in unit.dummies.iter().zip(old_dummies).filter(|(new, old)| new != old) {
-                edited.push(Variable { unit: &unit.name, name, is_assigned: false });
+            for key in old.difference(&new) {
+                if let Defined::Other(target) = key.defined {
+                    replaced.extend(Variable::assigned(unit, target));
+                }
             }
+            edited.extend(pairs.iter().flat_map(|(old_unit, _)| reordered_dummies([old_unit, unit])));
 
             for definition in &unit.definitions {
                 let Some(target) = target_of(definition) else { continue };
@@ -280,8 +334,12 @@ impl<'s> EditedValues<'s> {
 
     /// Returns whether the bounds of an array in a unit depend on a value that may have changed.
     pub(super) fn may_change_bounds(&self, unit: &UnitSnapshot, array: &ArrayDeclaration) -> bool {
-        let names = Vec::from_iter(names_in_list(&array.bounds));
-        self.changed_value(unit, &names, &[], &LoopChange::default()).is_some()
+        self.may_change(unit, &Vec::from_iter(names_in_list(&array.bounds)))
+    }
+
+    /// Returns whether one of some names in a unit may have another value.
+    pub(super) fn may_change(&self, unit: &UnitSnapshot, names: &[&str]) -> bool {
+        self.changed_value(unit, names, &[], &LoopChange::default()).is_some()
     }
 
     /// Describes a value among the names in an index that may have changed. The variables in `counters` count only if

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
-use super::array_report::{ArrayReport, ComparedUse, UseClass};
+use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use super::edited_values::EditedValues;
 use super::subscripts::LoopChange;
-use crate::align::StatementPairs;
+use crate::align::{Renamings, StatementPairs};
 use crate::snapshot::affine::{TextualSum, names_in_sum};
 use crate::snapshot::footprints::CounterTerm;
-use crate::snapshot::{LoopBounds, UnitSnapshot, unqualified_name};
+use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot, unqualified_name};
 
 /// The nesting of the loops in one version of a unit.
 struct LoopNest<'s> {
@@ -99,6 +99,20 @@ impl<'a, 's> UnitLoops<'a, 's> {
         Some((old.unit, pairs.old_index(index)?))
     }
 
+    /// Returns the old and the new version of the uses in a statement that have both.
+    pub(super) fn matched_uses(&self, index: usize, renamings: &Renamings) -> Vec<[&'s ArrayUse; 2]> {
+        let Some((old_unit, old_index)) = self.old_version(index) else { return Vec::new() };
+        renamings.matched_uses([&old_unit.statements[old_index], &self.unit().statements[index]])
+    }
+
+    /// Returns the loops around a statement, innermost first, each with the index of its header.
+    pub(super) fn with_headers(&self, index: usize) -> impl Iterator<Item = (usize, &'s LoopBounds)> {
+        let statements = &self.unit().statements;
+        self.new
+            .headers(index)
+            .flat_map(move |header| statements[header].loops.iter().map(move |opened| (header, opened)))
+    }
+
     /// Returns the loops around a statement, outermost first.
     pub(super) fn around(&self, index: usize) -> Vec<&'s LoopBounds> {
         self.new.enclosing_loops(index)
@@ -176,12 +190,13 @@ impl<'a, 's> UnitLoops<'a, 's> {
 
                 let variable = first_change.shift.keys().next().map_or("", String::as_str);
                 let cause = format!("the loop over '{variable}' was shifted with '{}'", unqualified_name(array));
-                let (class, message) = if is_stale {
-                    (UseClass::Stale, format!("This comparison was not updated, although {cause}"))
+                let report = if is_stale {
+                    let message = format!("This comparison was not updated, although {cause}");
+                    ComparedUse::new(UseClass::Stale, &term.location, &unit.name, message)
                 } else {
-                    (UseClass::NotCompared, format!("This may have another value now, because {cause}"))
+                    let message = format!("This may have another value now, because {cause}");
+                    ComparedUse::not_compared(Doubt::Subscripts, &term.location, &unit.name, message)
                 };
-                let report = ComparedUse::new(class, &term.location, &unit.name, message);
                 ArrayReport::entry(arrays, array).uses.push(report);
             }
         }

@@ -7,7 +7,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
-use super::array_report::{ArrayReport, ComparedUse, UseClass};
+use super::array_report::{ArrayReport, ComparedUse, Doubt};
 use crate::align::dimensions::LayoutChange;
 use crate::snapshot::{Mention, MentionKind, Snapshot, UnitSnapshot, plain_name, unqualified_name};
 
@@ -29,7 +29,7 @@ pub(crate) fn report_mentions(
         for mention in &unit.mentions {
             for changed_array in by_name.get(&*mention.name).into_iter().flatten() {
                 if let Some(message) = changed_array.doubt(mention, unit, changes) {
-                    let report = ComparedUse::new(UseClass::NotCompared, &mention.provenance, &unit.name, message);
+                    let report = ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.name, message);
                     let uses = &mut ArrayReport::entry(arrays, changed_array.array).uses;
                     if changed_array.may_lose_shift(mention, changes) {
                         let repairs = uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());

@@ -1,7 +1,7 @@
 //! Computes the replacements for stale uses and dummy arrays, which `--fix-code` applies.
 //!
-//! A replacement moves or shifts the subscripts of one reference. It therefore names the same variables as before, and
-//! selects the same values. It is withheld where the order of these values, or their place in memory, may matter.
+//! A replacement moves or shifts the subscripts of one reference. It selects the same values as before.
+//! It is withheld where the order of these values, or their place in memory, may matter.
 
 use std::path::PathBuf;
 
@@ -16,6 +16,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::array_report::ArrayReport;
 use crate::record::branches::configuration_views;
 use crate::record::spelling::Speller;
+use crate::snapshot::affine::{names_in, variable_of};
 
 const CONTAINS_MACRO: &str = "the statement contains a macro";
 
@@ -128,11 +129,41 @@ impl RepairWriter<'_, '_> {
         let is_in_place = statement.kind.shapes().into_iter().all(has_same_repair);
 
         let old = list_items(texts.bytes(shape.span), shape.span.start);
-        if old.len() != new.len() {
+        if old.len() != shape.dimensions.len() {
             return Err(CONTAINS_MACRO);
         }
+        self.check_new_names(shape, new)?;
         let insertion_offset = if is_in_place { None } else { Some(entity.name.span.end) };
         self.list(&old, new, insertion_offset)
+    }
+
+    /// Checks that a declaration can use the names that its new bounds add, such as the width of a halo.
+    fn check_new_names(&self, shape: &ArraySpec, new: &[NewSubscript]) -> Result<(), &'static str> {
+        let old_text = String::from_utf8_lossy(self.view.texts().bytes(shape.span)).to_ascii_lowercase();
+        let old_names = Vec::from_iter(names_in(&old_text).map(variable_of));
+        let names = new.iter().filter_map(|bounds| bounds.text.as_deref()).flat_map(names_in).map(variable_of);
+        for name in names.filter(|name| name.starts_with(char::is_alphabetic) && !old_names.contains(name)) {
+            let mut table = self.view.tree().names.clone();
+            let interned = table.intern(name);
+            if self.view.names().is_absent(self.id, interned, &table) {
+                return Err("the procedure has no access to the width of the halo");
+            }
+            // Some compilers accept that order, and a program may already rely on it.
+            if self.is_declared_later(name) && !old_names.iter().any(|name| self.is_declared_later(name)) {
+                return Err("the width of the halo is declared after the array");
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether a later statement of the unit gives a name its type.
+    fn is_declared_later(&self, name: &str) -> bool {
+        let tree = self.view.tree();
+        let later = tree.statements.iter_enumerated().skip(self.id.index() + 1);
+        later.take_while(|&(id, _)| tree.unit_of[id] == tree.unit_of[self.id]).any(|(_, statement)| {
+            let StatementKind::TypeDeclaration(declaration) = &statement.kind else { return false };
+            declaration.entities.iter().any(|entity| tree.names.text(entity.name.name) == name)
+        })
     }
 
     /// Returns the replacement for the items `old` of a list, and keeps the text between them. If there is an `offset`,

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::array_report::UseClass;
+use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UseMessage, UsePair, UseVerdict};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
@@ -32,11 +32,10 @@ impl ConvertedUse {
         match verdict.class {
             UseClass::UpToDate => self.range_verdict.unwrap_or(verdict),
             UseClass::NotCompared => verdict,
-            _ if self.is_uncertain => UseVerdict::not_compared(format!(
-                "'{}' may select other elements than '{}' did",
-                original.new.text(),
-                original.old.text()
-            )),
+            _ if self.is_uncertain => UseVerdict::not_compared(
+                Doubt::Subscripts,
+                format!("'{}' may select other elements than '{}' did", original.new.text(), original.old.text()),
+            ),
             _ => {
                 // The message quotes the old use as it was written, and not in its converted form.
                 let mut message = verdict.message;
@@ -140,7 +139,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
         } else if axis.stride != guide_axis.stride {
             let message = format!("'{}' replaces a section with another stride", pair.new.text());
             converted.is_uncertain = true;
-            converted.range_verdict = Some(UseVerdict::not_compared(message));
+            converted.range_verdict = Some(UseVerdict::not_compared(Doubt::Subscripts, message));
         }
     }
     (converted.old.spanned_dimensions != pair.old.spanned_dimensions).then_some(converted)
@@ -163,7 +162,7 @@ fn range_verdict(
         format!("The loop around '{}' may cover other elements than '{}' did", pair.new.text(), pair.old.text());
     Some(UseVerdict {
         wrong_subscripts: vec![(axis.new_dimension, String::new())],
-        ..UseVerdict::not_compared(message)
+        ..UseVerdict::not_compared(Doubt::Subscripts, message)
     })
 }
 

@@ -5,49 +5,33 @@
 
 use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
 
-use super::array_report::UseClass;
+use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UsePair, UseVerdict};
-use crate::align::dimensions::Growth;
-use crate::side::Side::{self, New, Old};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus};
+use crate::align::dimensions::{BoundsChange, Growth, LayoutChange};
+use crate::snapshot::affine::{TextualSum, is_zero};
 use crate::snapshot::{ArrayUse, UseKind};
 
 /// The change in one dimension of an array value.
+#[derive(Clone)]
 pub(super) struct AxisChange {
     /// The position of the dimension in the old value, or `None` if it is new.
-    old_position: Option<usize>,
+    pub old_position: Option<usize>,
     /// The elements that the dimension gained, or `None` if that is unknown.
     pub growth: Option<Growth>,
     /// The increase of the lower bound of a whole array. A section always starts at 1.
     pub shift: TextualSum,
-    /// The old and the new extent less 1, where they are known.
-    extents: [Option<TextualSum>; 2],
+    /// The change of the array's bounds in this dimension.
+    pub bounds: BoundsChange,
 }
 
 impl AxisChange {
-    /// Returns the numbers of elements that the dimension has gained at each end, if these are known constants.
-    pub(super) fn constant_growth(&self) -> Option<[i64; 2]> {
-        let [below, above] = self.growth.as_ref()?;
-        Some([below.as_constant()?, above.as_constant()?])
-    }
-
     fn is_resized(&self) -> bool {
         self.growth != Some(Growth::default())
     }
 
-    /// Returns whether the same elements of two operands are still combined, and their extents still agree.
-    fn conforms_to(&self, other: &AxisChange) -> bool {
-        let has_same_extent = self.extents[1].is_some() && self.extents[1] == other.extents[1];
-        let growths = self.growth.as_ref().zip(other.growth.as_ref());
-        growths.is_some_and(|([below, above], [other_below, other_above])| {
-            below == other_below && (above == other_above || has_same_extent)
-        })
-    }
-
-    /// Returns whether two extents were equal, and now certainly differ.
-    fn contradicts(&self, other: &AxisChange) -> bool {
-        let distance = |side: Side| self.extents[side].as_ref()?.distance_from(other.extents[side].as_ref()?);
-        distance(Old) == Some(0) && distance(New).is_some_and(|distance| distance != 0)
+    /// Returns whether two dimensions are known to have gained or lost the same elements.
+    pub(super) fn grows_like(&self, other: &AxisChange) -> bool {
+        self.growth.is_some() && self.growth == other.growth
     }
 }
 
@@ -62,16 +46,6 @@ impl ShapeChange {
     pub(super) fn new(pair: UsePair<'_>) -> Self {
         let UsePair { old, new, layout, .. } = pair;
         let old_dimensions: Vec<usize> = (0..layout.old_rank).filter(|&dimension| old.spans(dimension)).collect();
-        let extent = |array_use: &ArrayUse, side: Side, dimension: usize| {
-            let subscripts = if pair.is_bounds() { None } else { array_use.subscripts.as_ref() };
-            let subscript = subscripts.map_or(Some(&SymbolicSubscript::WHOLE), |subscripts| subscripts.get(dimension));
-            let SymbolicSubscript::Section(first, last, None) = subscript? else { return None };
-            let bounds = || pair.bounds?[side].get(dimension).filter(|bounds| bounds.upper().is_some());
-            let last = last.as_ref().or_else(|| bounds()?.upper())?;
-            let first = first.clone().or_else(|| Some(bounds()?.lower()))?;
-            Some(minus(last, &first))
-        };
-
         let axis = |dimension: usize| {
             let old_dimension = layout.old_dimensions[dimension];
             let change = &layout.bounds[dimension];
@@ -85,11 +59,47 @@ impl ShapeChange {
                 old_position: old_dimensions.iter().position(|&spanned| Some(spanned) == old_dimension),
                 growth,
                 shift: if is_whole { change.shift.clone() } else { TextualSum::default() },
-                extents: [old_dimension.and_then(|dimension| extent(old, Old, dimension)), extent(new, New, dimension)],
+                bounds: change.clone(),
             }
         };
         let axes = (0..layout.rank()).filter(|&dimension| new.spans(dimension)).map(axis).collect();
         ShapeChange { axes, old_rank: old_dimensions.len() }
+    }
+
+    /// Returns the change of a whole array with some layout.
+    pub(super) fn of_array(layout: &LayoutChange) -> Self {
+        let axes = layout.old_dimensions.iter().zip(&layout.bounds).map(|(&old_position, change)| AxisChange {
+            old_position,
+            growth: Some(change.growth.clone()),
+            shift: change.shift.clone(),
+            bounds: change.clone(),
+        });
+        ShapeChange { axes: axes.collect(), old_rank: layout.old_rank }
+    }
+
+    /// Returns the layout of an array that takes the shape of this value, and gives each element its old indices.
+    pub(super) fn layout(&self) -> Option<LayoutChange> {
+        let bounds =
+            self.axes.iter().map(|axis| Some(BoundsChange { growth: axis.growth.clone()?, ..BoundsChange::default() }));
+        Some(LayoutChange {
+            old_dimensions: self.old_positions().collect(),
+            bounds: bounds.collect::<Option<_>>()?,
+            old_rank: self.old_rank,
+            is_known: true,
+        })
+    }
+
+    /// Returns the layout of an array that takes the bounds of this whole array, as in `p => a`.
+    pub(super) fn layout_with_bounds(&self) -> Option<LayoutChange> {
+        let mut layout = self.layout()?;
+        layout.bounds.iter_mut().zip(&self.axes).for_each(|(change, axis)| change.shift = axis.shift.clone());
+        Some(layout)
+    }
+
+    /// Returns the layout of an array that numbers the elements of this value from 1, as in `p => a(:)`. A new halo
+    /// would both shift and resize it, which is not a layout.
+    pub(super) fn layout_from_one(&self) -> Option<LayoutChange> {
+        self.layout().filter(|layout| layout.bounds.iter().all(|change| is_zero(&change.growth[0])))
     }
 
     /// Returns the old position of each dimension.
@@ -102,9 +112,9 @@ impl ShapeChange {
         self.is_resized() || !self.old_positions().eq((0..self.old_rank).map(Some))
     }
 
-    /// Returns whether the old dimensions are all as before, and in their old order.
-    pub(super) fn has_only_new_axes(&self) -> bool {
-        !self.is_resized() && self.old_positions().flatten().eq(0..self.old_rank)
+    /// Returns whether the dimensions that remain are as before, and in their old order.
+    pub(super) fn keeps_remaining_axes(&self) -> bool {
+        !self.is_resized() && self.old_positions().flatten().is_sorted()
     }
 
     pub(super) fn is_shifted(&self) -> bool {
@@ -128,25 +138,6 @@ impl ShapeChange {
             && self.axes.len() == self.old_rank
     }
 
-    /// Checks that this use and another operand still conform. For example, `a = b` no longer conforms if only the
-    /// dimensions of `a` were swapped.
-    pub(super) fn conformity(&self, other: &ShapeChange, uses: [&ArrayUse; 2]) -> Option<UseVerdict> {
-        let axes = || self.axes.iter().zip(&other.axes);
-        let shares_bounds = uses[0].operands.shares_bounds;
-        let (class, fault) = if !self.old_positions().eq(other.old_positions()) {
-            (UseClass::Stale, "are combined element by element, but their dimensions no longer correspond")
-        } else if !shares_bounds && axes().any(|(axis, other)| axis.contradicts(other)) {
-            (UseClass::Stale, "are combined element by element, but their extents no longer match")
-        } else if !axes().all(|(axis, other)| axis.conforms_to(other)) {
-            (UseClass::NotCompared, "are combined element by element, but were not resized in the same way")
-        } else if shares_bounds && axes().any(|(axis, other)| axis.shift != other.shift) {
-            (UseClass::NotCompared, "may share their bounds, but only one of them is shifted")
-        } else {
-            return None;
-        };
-        Some(UseVerdict::new(class, format!("'{}' and '{}' {fault}", uses[0].text(), uses[1].text())))
-    }
-
     /// Checks a use against its consumer. Returns `None` for the argument of a procedure that is not intrinsic.
     /// `opens_loop` says whether the use is in the header of a loop.
     pub(super) fn consumer_verdict(&self, old: &ArrayUse, new: &ArrayUse, opens_loop: bool) -> Option<UseVerdict> {
@@ -168,7 +159,8 @@ impl ShapeChange {
                 return Some(UseVerdict::up_to_date());
             }
             _ if self.is_changed() && new.operands.has_unknown_shape && new.role != UseKind::Reshape => {
-                format!("'{text}' is combined with a value that may still have the old shape")
+                let message = format!("'{text}' is combined with a value that may still have the old shape");
+                return Some(UseVerdict::not_compared(Doubt::Shapes, message));
             }
             UseKind::Inquiry(name, dimension) => return Some(self.dimension_verdict(old, new, name, *dimension)),
             UseKind::Argument(name, _) => {
@@ -183,7 +175,7 @@ impl ShapeChange {
                 return Some(UseVerdict::up_to_date());
             }
         };
-        Some(UseVerdict::not_compared(message))
+        Some(UseVerdict::not_compared(Doubt::Elements, message))
     }
 
     /// Returns whether an intrinsic procedure without DIM gives the same result, or one that fits the new array.
@@ -247,5 +239,8 @@ fn intrinsic_verdict(is_accepted: bool, array_use: &ArrayUse, name: &str) -> Use
     }
     let text = array_use.text();
     let name = name.to_uppercase();
-    UseVerdict::not_compared(format!("'{text}' is passed to {name}, which may depend on the old layout"))
+    UseVerdict::not_compared(
+        Doubt::Intrinsic,
+        format!("'{text}' is passed to {name}, which may depend on the old layout"),
+    )
 }

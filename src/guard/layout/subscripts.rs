@@ -6,13 +6,13 @@ use camfort_diagnostics::counts::counted;
 use rustc_hash::FxHashMap;
 
 use super::BoundsPair;
-use super::array_report::UseClass;
+use super::array_report::{Cause, Doubt, UseClass};
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::side::Side::{self, New, Old};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled, renamed_sum};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum};
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
-use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
+use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind};
 
 /// The explanation of a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,7 +38,7 @@ impl UseMessage {
 }
 
 /// The verdict on one use of an array.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct UseVerdict {
     pub class: UseClass,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
@@ -47,16 +47,26 @@ pub(super) struct UseVerdict {
     pub wrong_subscripts: Vec<(usize, String)>,
     /// The subscripts that a stale use needs, if all of them are known.
     pub repair: Option<Vec<NewSubscript>>,
+    pub cause: Option<Cause>,
+    /// If the use no longer has the extents of an array that it meets, the bounds of both with their labels.
+    pub disagreement: Option<Vec<(Provenance, String)>>,
 }
 
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
     pub(super) fn new(class: UseClass, message: String) -> Self {
-        UseVerdict { class, message: UseMessage::Text(message), wrong_subscripts: Vec::new(), repair: None }
+        UseVerdict {
+            class,
+            message: UseMessage::Text(message),
+            wrong_subscripts: Vec::new(),
+            repair: None,
+            cause: None,
+            disagreement: None,
+        }
     }
 
-    pub(super) fn not_compared(message: String) -> Self {
-        UseVerdict::new(UseClass::NotCompared, message)
+    pub(super) fn not_compared(doubt: Doubt, message: String) -> Self {
+        UseVerdict { cause: Some(Cause::Doubt(doubt)), ..UseVerdict::new(UseClass::NotCompared, message) }
     }
 
     pub(super) fn up_to_date() -> Self {
@@ -166,7 +176,7 @@ impl LoopChange {
 
 /// Returns whether the bounds of a loop refer to a dimension of an array, as `size(a, 2)` does.
 fn names_dimension(loop_bounds: &LoopBounds) -> bool {
-    loop_bounds.bounds.names().any(|name| matches!(name, "size" | "lbound" | "ubound"))
+    loop_bounds.bounds.names().any(is_inquiry)
 }
 
 /// The old and new version of an array use, with the change to the array's dimensions.
@@ -201,17 +211,16 @@ impl<'s> UsePair<'s> {
             return UseVerdict::new(if is_old { UseClass::Stale } else { UseClass::UnexplainedChange }, message);
         }
         if !layout.is_known {
-            return UseVerdict::not_compared(format!(
-                "The old dimensions of '{}' cannot be matched to the new ones",
-                new.name
-            ));
+            return UseVerdict::not_compared(
+                Doubt::Layout,
+                format!("The old dimensions of '{}' cannot be matched to the new ones", new.name),
+            );
         }
         if old_subscripts.len() != layout.old_rank {
-            return UseVerdict::not_compared(format!(
-                "'{}' had {} before",
-                new.name,
-                counted(old_subscripts.len(), "subscript")
-            ));
+            return UseVerdict::not_compared(
+                Doubt::Subscripts,
+                format!("'{}' had {} before", new.name, counted(old_subscripts.len(), "subscript")),
+            );
         }
 
         if self.is_bounds() && self.bounds.is_some_and(|[_, new_bounds]| *new_subscripts == *new_bounds) {
@@ -219,17 +228,17 @@ impl<'s> UsePair<'s> {
         }
         let verdict = self.compare(&old_subscripts, &new_subscripts);
         if verdict.class != UseClass::UpToDate && new.subscripts.is_none() {
-            return UseVerdict::not_compared(format!(
-                "'{}' is now used as a whole array, but had subscripts before",
-                new.name
-            ));
+            return UseVerdict::not_compared(
+                Doubt::Subscripts,
+                format!("'{}' is now used as a whole array, but had subscripts before", new.name),
+            );
         }
         verdict
     }
 
     /// Returns whether the list after the name holds bounds or extents, and not subscripts.
     pub(super) fn is_bounds(self) -> bool {
-        matches!(self.old.role, UseKind::Allocate | UseKind::Reshape)
+        self.old.has_bounds()
     }
 
     fn old_subscripts(self) -> Cow<'s, [SymbolicSubscript]> {
@@ -330,7 +339,7 @@ impl<'s> UsePair<'s> {
             || differing_dimensions.iter().all(is_unshifted);
 
         let text = self.new.text();
-        // The variable in a shift may have another name or value here.
+        // The variable in a shift may have another name or value here, so an edited subscript may be right.
         let has_unknown_shift = |&dimension: &usize| self.layout.bounds[dimension].shift.as_constant().is_none();
         let may_be_equal = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Index(new)) => {
@@ -346,7 +355,7 @@ impl<'s> UsePair<'s> {
         let (class, message) = if differing_dimensions.iter().all(may_be_equal) {
             let message = format!("'{text}' may differ from '{expected_text}', which the new layout requires");
             (UseClass::NotCompared, UseMessage::Text(message))
-        } else if differing_dimensions.iter().any(has_unknown_shift) {
+        } else if !is_old && differing_dimensions.iter().any(has_unknown_shift) {
             let message = format!("The indices of '{text}' shift by a variable, which may require '{expected_text}'");
             (UseClass::NotCompared, UseMessage::Text(message))
         } else if is_old {
@@ -361,7 +370,8 @@ impl<'s> UsePair<'s> {
         let wrong_subscripts = differing_dimensions.into_iter().map(label).collect();
         let repair =
             if class == UseClass::Stale { self.repair(new_subscripts, &expected, is_in_old_order) } else { None };
-        UseVerdict { class, message, wrong_subscripts, repair }
+        let cause = (class == UseClass::NotCompared).then_some(Cause::Doubt(Doubt::Subscripts));
+        UseVerdict { class, message, wrong_subscripts, repair, cause, disagreement: None }
     }
 
     /// Derives each expected subscript from a present one, by moving or shifting it.

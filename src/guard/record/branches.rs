@@ -27,6 +27,9 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
             (Arc::clone(&mention.name), mention.provenance.start)
         });
         extend_with_new(&mut unit.definitions, new.definitions, Clone::clone);
+        for (name, value) in new.constants {
+            unit.constants.entry(name).or_insert(value);
+        }
         unit.statements = Arc::new(interleaved(&unit.statements, &new.statements));
         unit.not_understood = unit.not_understood.max(new.not_understood);
     }

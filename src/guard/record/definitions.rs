@@ -11,7 +11,7 @@ use camfort_syntax::*;
 
 use super::collect::{argument_position, callee_name};
 use super::units::FileRecorder;
-use crate::snapshot::affine::text_of;
+use crate::snapshot::affine::{sum_of, text_of};
 use crate::snapshot::{IntegerDefinition, LoopBounds, Target, plain_name};
 
 /// Returns the definitions in a statement, given its loops and the spans of its subscripts.
@@ -32,11 +32,17 @@ pub(super) fn integer_definitions(
     match &statement.kind {
         StatementKind::TypeDeclaration(declaration) => {
             for entity in declaration.entities.iter().filter(|entity| entity.initial.is_some()) {
-                recorder.define(entity.name.name, entity.span);
+                let target = recorder.variable(entity.name.name);
+                match entity.initial.as_deref() {
+                    Some(Initializer::Value(value)) => recorder.add_value(target, entity.span, value),
+                    _ => recorder.add_span(target, entity.span),
+                }
             }
         }
         StatementKind::Parameter(constants) => {
-            constants.iter().for_each(|(name, value)| recorder.define(name.name, value.span))
+            for (name, value) in constants {
+                recorder.add_value(recorder.variable(name.name), value.span, value);
+            }
         }
         StatementKind::Enumerator(constants) => {
             constants.iter().for_each(|(name, _)| recorder.define(name.name, statement.span))
@@ -105,6 +111,7 @@ impl DefinitionRecorder<'_, '_> {
         self.definitions.extend(target.map(|target| IntegerDefinition {
             target,
             text: self.file.texts.intern(text()),
+            value: None,
             is_opaque: false,
         }));
     }
@@ -112,7 +119,7 @@ impl DefinitionRecorder<'_, '_> {
     /// Records that a variable gets a value whose origin is unknown.
     fn add_opaque(&mut self, target: Option<Target>) {
         let text = self.file.texts.intern("");
-        self.definitions.extend(target.map(|target| IntegerDefinition { target, text, is_opaque: true }));
+        self.definitions.extend(target.map(|target| IntegerDefinition { target, text, value: None, is_opaque: true }));
     }
 
     /// Records that the components of a structure get values whose origin is unknown.
@@ -176,6 +183,24 @@ impl DefinitionRecorder<'_, '_> {
         });
     }
 
+    /// Records that the text in a span gives a variable the value of an expression.
+    fn add_value(&mut self, target: Option<Target>, span: Span, value: &Expression) {
+        let position = self.definitions.len();
+        let name = as_reference(value).and_then(Reference::as_name);
+        let file = self.file;
+        match name {
+            // Most arguments are names, whose text is at hand.
+            Some(name) if name.span == span => self.add(target, || file.text(name.name).to_owned()),
+            _ => self.add_span(target, span),
+        }
+
+        // The subscripts in `n = m(i,j)` may change with a layout, which is no edit of the definition.
+        let has_subscripts = self.masked_spans.iter().any(|&mask| value.span.encloses(mask));
+        if !has_subscripts && let Some(definition) = self.definitions.get_mut(position) {
+            definition.value = Some(Box::new(sum_of(value, &file.tree.names)));
+        }
+    }
+
     #[expect(clippy::wildcard_enum_match_arm, reason = "the access mode shows what any other statement defines")]
     fn record_reference(&mut self, reference: &Reference, access: Access) {
         let file = self.file;
@@ -186,7 +211,11 @@ impl DefinitionRecorder<'_, '_> {
             kind => access == Access::Initialized || access == Access::Assigned && assignment_of(kind).is_some(),
         };
         if is_defined {
-            self.add_span(self.designator(reference), statement.span);
+            let target = self.designator(reference);
+            match assignment_of(&statement.kind) {
+                Some((_, value, _)) => self.add_value(target, statement.span, value),
+                None => self.add_span(target, statement.span),
+            }
         }
 
         if access == Access::Input {
@@ -229,10 +258,7 @@ impl DefinitionRecorder<'_, '_> {
             let output = variable.and_then(|variable| self.designator(variable)).map(Box::new);
             let target =
                 Some(Target::Argument(Arc::clone(procedure), argument_position(file, index, argument), output));
-            match variable.and_then(Reference::as_name) {
-                Some(name) => self.add(target, || file.text(name.name).to_owned()),
-                None => self.add_span(target, variable.map_or(value.span, Reference::span)),
-            }
+            self.add_value(target, variable.map_or(value.span, Reference::span), value);
         }
     }
 

@@ -3,6 +3,7 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use std::cell::{LazyCell, OnceCell};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -19,9 +20,10 @@ use super::collect::UseCollector;
 use super::definitions::integer_definitions;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
 use super::written::Branches;
-use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, TextualSum, sum_of};
+use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, TextualSum, names_in_list, names_in_sum, sum_of};
 use crate::snapshot::{
-    ArrayDeclaration, DeclarationKind, Interner, Provenance, StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
+    ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
+    StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
 };
 
 /// Records the program units of a file. `file` is the name by which the comparison knows the file.
@@ -48,10 +50,12 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
         statements: Arc::default(),
         mentions: Vec::new(),
         definitions: Vec::new(),
+        constants: BTreeMap::new(),
         not_understood: 0,
         footprints: None,
         bound_dummies: Vec::new(),
     };
+    unit.constants.extend(unit.arrays.iter().flat_map(|array| array.written_bounds.constants.iter().cloned()));
     for (position, &id) in statements.iter().enumerate() {
         let evaluate = |index: &Expression| values.evaluate_in_names(FlowPosition::new(position), index);
         recorder.record_statement(id, &evaluate, &mut unit);
@@ -267,21 +271,42 @@ impl<'t> FileRecorder<'t> {
             .count() as u32
     }
 
+    fn blocks_around(&self, id: StatementId) -> Blocks {
+        use ConstructKind::{If, SelectCase, SelectRank, SelectType};
+        let offset = |id: StatementId| self.tree.statements[id].span.start;
+        let mut blocks = Vec::new();
+        if let StatementKind::If { .. } = self.tree.statements[id].kind {
+            blocks.push(Block { construct: offset(id), header: offset(id) });
+        }
+        for construct in self.tree.constructs_around(id) {
+            if matches!(construct.kind, If | SelectCase | SelectRank | SelectType)
+                && let Some(header) = construct.branch_header(id)
+            {
+                blocks.push(Block { construct: offset(construct.headers[0]), header: offset(header) });
+            }
+        }
+        Blocks(collect_exact(blocks.into_iter().rev()))
+    }
+
     /// Adds a statement to its unit. `evaluate` returns the value of an index in the statement.
     fn record_statement(&self, id: StatementId, evaluate: SumEvaluator<'_>, unit: &mut UnitSnapshot) {
         let statement = &self.tree.statements[id];
         let UseCollector { uses, loops, mentions, masked_spans, .. } = UseCollector::collect(self, id, evaluate);
         unit.not_understood += usize::from(matches!(statement.kind, StatementKind::Unparsed(_)));
         unit.mentions.extend(mentions);
-        unit.definitions.extend(integer_definitions(self, id, &loops, &masked_spans));
+        let definitions = integer_definitions(self, id, &loops, &masked_spans);
+        unit.constants.extend(size_names(&uses, &definitions).filter_map(|name| self.integer_constant(id, name)));
+        unit.definitions.extend(definitions);
 
         if uses.is_empty() && loops.is_empty() {
             return;
         }
+        let has_shape = uses.iter().any(|array_use| array_use.spanned_dimensions != 0);
         Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
             head: self.texts.intern(statement_head(&statement.kind, &self.tree.names)),
             hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
             branch: self.branch_at(statement.span.start),
+            blocks: if has_shape { self.blocks_around(id) } else { Blocks::default() },
             depth: self.loop_depth(id),
             loops: collect_exact(loops.into_iter()),
             uses: collect_exact(uses.into_iter()),
@@ -312,6 +337,13 @@ impl<'t> FileRecorder<'t> {
         let bytes = source.cooked[start..end].iter().zip(&source.origins[start..end]);
         bytes.filter(|&(_, &origin)| !is_masked(origin)).map(|(&byte, _)| byte).collect()
     }
+}
+
+/// Returns the names in a statement on which a shape may depend. The definitions include the integer arguments.
+fn size_names<'s>(uses: &'s [ArrayUse], definitions: &'s [IntegerDefinition]) -> impl Iterator<Item = &'s str> {
+    let sections = uses.iter().filter(|array_use| array_use.spanned_dimensions != 0);
+    let in_sections = sections.filter_map(|section| section.subscripts.as_deref()).flat_map(names_in_list);
+    in_sections.chain(definitions.iter().filter_map(|definition| definition.value.as_deref()).flat_map(names_in_sum))
 }
 
 /// Returns the bounds of a dimension as `lower:upper`, if both are constant.

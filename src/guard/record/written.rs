@@ -117,7 +117,7 @@ impl FileRecorder<'_> {
     }
 
     /// Returns a name with its value, if it is an integer constant in a statement.
-    fn integer_constant(&self, id: StatementId, name: &str) -> Option<(String, i64)> {
+    pub(super) fn integer_constant(&self, id: StatementId, name: &str) -> Option<(String, i64)> {
         let symbol = self.resolved.symbol_at(id, self.tree.names.get(name)?)?;
         let SymbolKind::Parameter(Some(value)) = self.resolved.symbol(symbol).kind else { return None };
         Some((name.to_owned(), value))

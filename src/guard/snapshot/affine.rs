@@ -98,6 +98,16 @@ pub(crate) fn names_in_list(subscripts: &[SymbolicSubscript]) -> impl Iterator<I
     subscripts.iter().flat_map(SymbolicSubscript::names)
 }
 
+/// Returns the variable of a name with components: `grid` for `grid%nx`.
+pub(crate) fn variable_of(name: &str) -> &str {
+    name.split('%').next().unwrap_or(name)
+}
+
+/// Returns whether a name is that of an intrinsic function that inquires about a dimension.
+pub(crate) fn is_inquiry(name: &str) -> bool {
+    matches!(name, "size" | "lbound" | "ubound")
+}
+
 /// Replaces each name in an expression's text for which there is a `replacement`.
 pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<String>) -> String {
     let is_part = |character: char| character.is_ascii_alphanumeric() || character == '_' || character == '$';
@@ -126,9 +136,11 @@ fn replace_references_in_atom(atom: &str, replacements: &[(&str, &str)]) -> Stri
     let mut result = String::new();
     let mut rest = atom;
     while let Some(next) = rest.chars().next() {
-        // `map(i)` must not match the end of `remap(i)`.
+        // `map` must match neither the end of `remap` nor the start of `maps`.
         let starts_name = !result.bytes().next_back().is_some_and(is_name_byte);
-        let matches = replacements.iter().filter(|(old, _)| starts_name && rest.starts_with(old));
+        let ends_name = |tail: &str| !tail.bytes().next().is_some_and(is_name_byte);
+        let matches =
+            replacements.iter().filter(|(old, _)| starts_name && rest.strip_prefix(old).is_some_and(ends_name));
         if let Some((old, new)) = matches.max_by_key(|(old, _)| old.len()) {
             result += new;
             rest = &rest[old.len()..];
@@ -140,7 +152,7 @@ fn replace_references_in_atom(atom: &str, replacements: &[(&str, &str)]) -> Stri
     result
 }
 
-/// The text of a sum, with the constant last: `2*i+n-1`.
+/// The text of a sum, with the constant last unless only that avoids a leading minus: `2*i+n-1`, but `1-h`.
 pub(crate) struct SumText<'a>(pub &'a TextualSum);
 
 impl Display for SumText<'_> {
@@ -149,7 +161,14 @@ impl Display for SumText<'_> {
         if let Some(constant) = sum.as_constant() {
             return write!(f, "{constant}");
         }
-        for (position, (atom, coefficient)) in sum.terms().enumerate() {
+        let mut constant = sum.constant_term();
+        let mut terms = Vec::from_iter(sum.terms());
+        terms.sort_by_key(|&(_, coefficient)| coefficient < 0);
+        if constant > 0 && terms[0].1 < 0 {
+            write!(f, "{}", std::mem::take(&mut constant))?;
+        }
+
+        for (position, (atom, coefficient)) in terms.into_iter().enumerate() {
             if coefficient < 0 {
                 f.write_str("-")?;
             } else if position > 0 {
@@ -161,7 +180,7 @@ impl Display for SumText<'_> {
                 magnitude => write!(f, "{magnitude}*({atom})")?,
             }
         }
-        match sum.constant_term() {
+        match constant {
             0 => Ok(()),
             constant => write!(f, "{constant:+}"),
         }
@@ -308,7 +327,8 @@ mod tests {
             ("i - i", "0"),
             ("2*n/2", "2*n/2"),
             ("2*(n/2)", "2*(n/2)"),
-            ("-3*(a*b) + 4", "-3*(a*b)+4"),
+            ("-3*(a*b) + 4", "4-3*(a*b)"),
+            ("-h + n", "n-h"),
             ("2*a*b", "2*a*b"),
             ("2*i**2", "2*i**2"),
             ("2*(i+j)**2 - 1", "2*(i+j)**2-1"),

@@ -11,6 +11,7 @@ pub(crate) mod written;
 
 use std::borrow::Borrow;
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::fmt::{Display, Formatter};
 use std::hash::Hash;
 use std::path::PathBuf;
@@ -22,7 +23,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
-use self::affine::{SymbolicSubscript, names_in_list};
+use self::affine::{SymbolicSubscript, TextualSum, names_in_list};
 use self::footprints::{CounterTerm, UnitFootprints};
 use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
@@ -57,6 +58,8 @@ pub struct UnitSnapshot {
     pub mentions: Vec<Mention>,
     /// The definitions of the values that a subscript may depend on.
     pub definitions: Vec<IntegerDefinition>,
+    /// The values of the integer constants that the bounds, sections, arguments and definitions name.
+    pub constants: BTreeMap<String, i64>,
     /// The number of unparsed statements.
     pub not_understood: usize,
     /// The reads and ranges of the statements. They are recorded only if the file differs from its other version.
@@ -77,6 +80,21 @@ impl UnitSnapshot {
             ArgumentPosition::Index(index) => self.dummies.get(*index),
             ArgumentPosition::Keyword(keyword) => self.dummies.iter().find(|dummy| dummy.as_str() == &**keyword),
         }
+    }
+
+    /// Returns whether a name is that of a dummy argument.
+    pub(crate) fn has_dummy(&self, name: &str) -> bool {
+        self.dummies.iter().any(|dummy| dummy == name)
+    }
+
+    /// Returns whether the unit declares an array, given its qualified name.
+    pub(crate) fn declares(&self, array: &str) -> bool {
+        self.arrays.iter().any(|declaration| declaration.array == array)
+    }
+
+    /// Returns whether a statement of the unit gives a value to one of its integer variables or constants.
+    pub(crate) fn defines(&self, name: &str) -> bool {
+        self.definitions.iter().any(|definition| matches!(&definition.target, Target::Local(local) if **local == *name))
     }
 
     /// Returns the terms outside subscripts that have a loop variable.
@@ -185,6 +203,8 @@ pub struct StatementSnapshot {
     pub hash: u64,
     /// A hash of the directives that select the innermost preprocessor branch around the statement, or 0.
     pub branch: u64,
+    /// The blocks of the IF and SELECT constructs around the statement, if it uses a whole array or a section.
+    pub blocks: Blocks,
     /// The number of enclosing loops.
     pub depth: u32,
     /// The loops that the statement opens. For a one-line FORALL, these loops enclose the statement itself.
@@ -192,6 +212,38 @@ pub struct StatementSnapshot {
     /// The array uses in the statement, from left to right.
     pub uses: ThinVec<ArrayUse>,
     pub provenance: Provenance,
+}
+
+/// The conditional blocks around a statement, outermost first.
+#[derive(Clone, Debug, Default)]
+pub struct Blocks(pub(crate) ThinVec<Block>);
+
+/// One block of an IF or SELECT construct, or the action of an IF statement.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Block {
+    /// The offset of the statement that opens the construct.
+    pub construct: u32,
+    /// The offset of the statement that opens the block, such as an ELSE.
+    pub header: u32,
+}
+
+impl PartialEq for Blocks {
+    /// Always returns true, so that offsets do not affect the comparison of snapshots.
+    fn eq(&self, _: &Blocks) -> bool {
+        true
+    }
+}
+
+impl Blocks {
+    /// Returns whether two statements are in different blocks of one construct.
+    pub(crate) fn excludes(&self, other: &Blocks) -> bool {
+        self.0.iter().zip(&other.0).any(|(left, right)| left.construct == right.construct && left != right)
+    }
+
+    /// Returns whether each of these blocks is around another statement too.
+    pub(crate) fn encloses(&self, other: &Blocks) -> bool {
+        other.0.starts_with(&self.0)
+    }
 }
 
 /// The variable and bounds of a loop.
@@ -221,6 +273,8 @@ pub struct ArrayUse {
     /// The text of the use, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
     pub nested_text: Option<Arc<str>>,
     pub operands: OperandSet,
+    /// If the use is passed to a procedure, the arguments of that call which the bounds of a dummy array can name.
+    pub call_arguments: Option<Arc<[(ArgumentPosition, TextualSum)]>>,
     pub provenance: Provenance,
     /// The location of each subscript.
     pub places: ThinVec<Provenance>,
@@ -235,6 +289,8 @@ pub struct OperandSet {
     pub has_unknown_shape: bool,
     /// Whether one array may take its bounds from another, as in `p => a`.
     pub shares_bounds: bool,
+    /// Whether the operands are a pointer and its target.
+    pub is_association: bool,
 }
 
 /// An interner that stores each value once.
@@ -309,6 +365,8 @@ pub struct IntegerDefinition {
     pub(crate) target: Target,
     /// The text that determines the value, without the subscripts of arrays.
     pub(crate) text: Arc<str>,
+    /// The value, if it is an expression of scalars and is assigned to the whole variable.
+    pub(crate) value: Option<Box<TextualSum>>,
     /// Whether the value can change although no integer in the text does: it is read from a file, is computed from
     /// data of another type, or counts how often the statement was executed.
     pub(crate) is_opaque: bool,
@@ -372,6 +430,11 @@ pub fn unqualified_name(array: &str) -> &str {
     array.rsplit(['%', '/', ':']).next().unwrap_or(array)
 }
 
+/// Returns the qualified name of a unit's host, or an empty string if it has none.
+pub(crate) fn host_name(unit: &str) -> &str {
+    unit.rsplit_once("::").map_or("", |(host, _)| host)
+}
+
 /// Returns the first part of a qualified name, which is the outermost unit.
 pub fn outermost_name(name: &str) -> &str {
     name.split("::").next().unwrap_or(name)
@@ -388,6 +451,28 @@ impl ArrayUse {
     /// Returns whether the use has several elements in a dimension, counted from 0.
     pub fn spans(&self, dimension: usize) -> bool {
         dimension < 16 && self.spanned_dimensions >> dimension & 1 == 1
+    }
+
+    /// Returns whether the list after the name holds bounds or extents, and not subscripts.
+    pub(crate) fn has_bounds(&self) -> bool {
+        matches!(self.role, UseKind::Allocate | UseKind::Reshape)
+    }
+
+    /// Returns whether the use may give its array the shape of a value, as in `p => a` or `allocate(p, mold=a)`.
+    pub(crate) fn may_take_shape(&self) -> bool {
+        matches!(self.role, UseKind::Write | UseKind::Allocate) && self.subscripts.is_none()
+    }
+
+    /// Returns whether two uses of a statement are different arrays or sections that must conform.
+    pub(crate) fn is_combined_with(&self, other: &ArrayUse) -> bool {
+        self.operands.number == other.operands.number && other.spanned_dimensions != 0 && !std::ptr::eq(self, other)
+    }
+
+    /// Returns the actual argument for a dummy argument of the procedure to which the use is passed.
+    pub(crate) fn actual_argument(&self, callee: &UnitSnapshot, dummy: &str) -> Option<&TextualSum> {
+        let mut arguments = self.call_arguments.as_deref()?.iter();
+        let (_, value) = arguments.find(|(position, _)| callee.dummy_at(position).is_some_and(|name| name == dummy))?;
+        Some(value)
     }
 
     /// Returns whether the value of a subscript depends on a variable.

@@ -108,7 +108,7 @@ fn random_module(random: &mut Random, number: usize) -> [String; 2] {
 }
 
 /// Compiles the modules in a directory, and returns the output of each, or `None` if it fails.
-fn results(folder: &Folder, directory: &str, count: usize) -> Vec<Option<Vec<u8>>> {
+pub(super) fn results(folder: &Folder, directory: &str, count: usize) -> Vec<Option<Vec<u8>>> {
     let cases = (0..count).map(|number| format!("case ({number}); block; use m{number}; call run; end block\n"));
     let modules = String::from_iter((0..count).map(|number| folder.text(&format!("{directory}/m{number}.F90"))));
     let main = "character(9) :: text\ncall get_command_argument(1, text)\nread (text, *) n\nselect case (n)\n";
@@ -134,7 +134,8 @@ fn a_new_layout_gives_the_old_results_or_a_finding() {
     folder.run(&["guard", "--base", "old", "new", "--fix", "--fix-code", "--quiet"]);
     let fixed = results(&folder, "new", count);
     let report: Value =
-        serde_json::from_str(&folder.run(&["guard", "--base", "old", "new", "--format", "json"]).output).unwrap();
+        serde_json::from_str(&folder.run(&["guard", "--base", "old", "new", "--format", "json", "--verbose"]).output)
+            .unwrap();
     let (mut failures, mut repaired_count) = (String::new(), 0);
     for (number, [old, new]) in modules.iter().enumerate() {
         let path = format!("new/m{number}.F90");

@@ -4,6 +4,7 @@ mod cmake;
 mod constants_oracle;
 mod data_random;
 mod definitions_oracle;
+mod dimensions_oracle;
 mod fixes_oracle;
 mod guard_agreement;
 mod guard_refactorings;

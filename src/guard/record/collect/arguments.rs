@@ -1,15 +1,16 @@
 //! Collects the array uses in the arguments of procedures.
 
+use std::cell::LazyCell;
 use std::sync::Arc;
 
-use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind};
+use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind, TypeCategory};
 use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
 use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
 
 use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::sum_of;
+use crate::snapshot::affine::{TextualSum, sum_of};
 use crate::snapshot::{ArgumentPosition, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
@@ -36,6 +37,7 @@ impl<'t> UseCollector<'_, 't> {
             matches!(kind, Some(SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure));
         self.operands().has_unknown_shape |= array_result.is_some() || interface.is_none() && !is_external;
 
+        let first_use = self.uses.len();
         for (index, argument) in arguments.enumerate() {
             let dummy = interface.and_then(|interface| interface.dummy_for(argument, index, names));
             let is_scalar = dummy.is_some_and(|dummy| dummy.shape.is_none());
@@ -50,6 +52,14 @@ impl<'t> UseCollector<'_, 't> {
                     collector.mention(MentionKind::Procedure, procedure, argument.span);
                 }
             });
+        }
+
+        // The arguments of an inner call, as in `call f(g(a, n))`, already have their list.
+        let call_arguments = LazyCell::new(|| size_arguments(recorder, self.id, part));
+        for array_use in self.uses[first_use..].iter_mut().filter(|array_use| array_use.spanned_dimensions != 0) {
+            if let UseKind::Argument(_, Some(_)) = array_use.role {
+                array_use.call_arguments.get_or_insert_with(|| Arc::clone(&call_arguments));
+            }
         }
     }
 
@@ -140,6 +150,22 @@ impl<'t> UseCollector<'_, 't> {
             self.uses[first_use].nested_text = Some(self.text(call.span()));
         }
     }
+}
+
+/// Returns the arguments of a call from which a dummy array can take its bounds: the integers, and the variables that
+/// it can name as in `grid%nx` or `size(a)`.
+fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Arc<[(ArgumentPosition, TextualSum)]> {
+    let is_integer =
+        |value| file.context(id).type_of(value).is_none_or(|type_| type_.category == TypeCategory::Integer);
+    let mut values = Vec::new();
+    for (index, argument) in call.lists.iter().flat_map(|list| &list.items).enumerate() {
+        if let Some(value) = argument.expression()
+            && (argument.reference().is_some() || is_integer(value))
+        {
+            values.push((argument_position(file, index, argument), sum_of(value, &file.tree.names)));
+        }
+    }
+    values.into()
 }
 
 /// Returns the name of the procedure that a reference may call, unless it is intrinsic. A type-bound procedure, whose

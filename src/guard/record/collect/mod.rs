@@ -358,7 +358,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         };
         let subscripts = convert(&|index| sum_of(index, &recorder.tree.names));
         let arguments = list.map(|list| list.items.as_slice()).unwrap_or_default();
-        let nested_text = (self.consumer.is_in_subscript && list.is_some()).then(|| self.text(span));
+        let nested_text = self.consumer.is_in_subscript.then(|| self.text(span));
         self.masked_spans.extend(list.map(|list| list.span));
         let written_bounds = match (&role, list, &subscripts) {
             (UseKind::Allocate, Some(list), Some(bounds)) => {
@@ -376,6 +376,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             subscripts,
             spanned_dimensions,
             nested_text,
+            call_arguments: None,
             operands: OperandSet { number: self.consumer.operands, ..OperandSet::default() },
             provenance: recorder.provenance(span),
             places: collect_exact(arguments.iter().map(|argument| recorder.provenance(argument.span))),

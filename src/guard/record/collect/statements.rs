@@ -116,6 +116,7 @@ impl<'t> UseCollector<'_, 't> {
     fn collect_pointer_assignment(&mut self, pointer: &'t Reference, value: &'t Expression) {
         let Some(list) = last_list(pointer) else {
             self.operands().shares_bounds = true;
+            self.operands().is_association = true;
             self.reference(pointer, Access::PointerAssigned);
             return self.expression(value, Access::Read);
         };

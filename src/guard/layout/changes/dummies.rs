@@ -9,27 +9,24 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
-use super::array_report::{ArrayReport, ComparedUse, UseClass};
-use super::calls::{dummy_declaration, procedures_by_name};
-use super::edited_values::EditedValues;
-use super::repair::NewSubscript;
-use super::shape::ShapeChange;
-use super::subscripts::{LoopChange, UsePair};
-use crate::align::dimensions::{BoundsChange, LayoutChange};
-use crate::align::{AlignedVersions, matching};
-use crate::snapshot::affine::{SymbolicSubscript, is_zero, shifted};
-use crate::snapshot::{
-    ArrayDeclaration, ArrayUse, MentionKind, UnitSnapshot, UseKind, plain_name, subscripts_text, unqualified_name,
+use crate::align::AlignedVersions;
+use crate::align::dimensions::{Growth, LayoutChange};
+use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
+use crate::layout::calls::{dummy_declaration, procedures_by_name};
+use crate::layout::repair::NewSubscript;
+use crate::snapshot::affine::{
+    SumText, SymbolicSubscript, TextualSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of,
 };
-
-/// The maximum number of calls through which dummy arrays inherit a layout without an edit.
-const MAX_DEPTH: usize = 16;
+use crate::snapshot::{
+    ArrayDeclaration, ArrayUse, MentionKind, UnitSnapshot, UseKind, host_name, plain_name, subscripts_text,
+    unqualified_name,
+};
 
 /// A dummy array whose actual arguments have all changed alike.
 pub(super) struct Demand<'s> {
     procedure: &'s UnitSnapshot,
     dummy: &'s ArrayDeclaration,
-    /// The change of the actual arguments. Positions do not shift.
+    /// The change of the actual arguments, in the names of the procedure. Positions do not shift.
     layout: LayoutChange,
     /// One of them.
     example: &'s ArrayUse,
@@ -38,21 +35,18 @@ pub(super) struct Demand<'s> {
 impl<'s> ChangedArrays<'s> {
     /// Finds the demands on all dummy arrays, and lets those inherit their layouts whose declarations fit.
     pub(super) fn follow_calls(&mut self, versions: &AlignedVersions<'s>) {
-        for _ in 0..MAX_DEPTH {
-            self.demands = self.find_demands(versions);
-            let inherited = self
-                .demands
-                .iter()
-                .filter(|(array, demand)| !self.inherited.contains(**array) && self.can_inherit(array, demand));
-            let inherited = Vec::from_iter(inherited.map(|(&array, demand)| (array, demand.layout.clone())));
-            if inherited.is_empty() {
-                return;
-            }
-            for (array, layout) in inherited {
+        self.demands = self.find_demands(versions);
+        for (&array, demand) in &self.demands {
+            if !self.inherited.contains(array) && self.can_inherit(array, demand) {
                 self.inherited.insert(array);
-                self.layouts.insert(array.to_owned(), layout);
+                self.layouts.insert(array.to_owned(), demand.layout.clone());
             }
         }
+    }
+
+    /// Returns whether all actual arguments of a dummy array are known, and have changed alike.
+    pub(crate) fn has_uniform_arguments(&self, dummy: &str) -> bool {
+        self.demands.contains_key(dummy)
     }
 
     /// Returns whether a dummy array is declared with the bounds that the layout of its actual arguments requires.
@@ -112,19 +106,19 @@ impl<'s> ChangedArrays<'s> {
 
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             for (index, statement) in unit.statements.iter().enumerate() {
-                for (position, new) in statement.uses.iter().enumerate() {
+                for new in &statement.uses {
                     let Some((procedure, dummy)) = dummy_declaration(&procedures, unit, new) else { continue };
                     let Some(dummy_demands) = demands.get_mut(dummy.array.as_str()) else { continue };
                     // The old version of the argument counts only if it was passed to the same dummy array.
                     let old = pairs.as_ref().and_then(|(old_unit, pairs)| {
                         let old = &old_unit.statements[pairs.old_index(index)?];
-                        let uses = matching::match_uses(old, statement, &|array| self.renamings.current_name(array));
-                        let (old_position, _) = uses.into_iter().find(|&(_, new_position)| new_position == position)?;
-                        let old = &old.uses[old_position];
+                        let mut uses = self.renamings.matched_uses([old, statement]).into_iter();
+                        let [old, _] = uses.find(|&[_, matched]| std::ptr::eq(matched, new))?;
                         let (_, old_dummy) = dummy_declaration(&old_procedures, old_unit, old)?;
                         self.is_same_array([old_dummy, dummy]).then_some(old)
                     });
-                    let layout = old.and_then(|old| self.change_of_argument(old, new));
+                    let layout = old.and_then(|old| self.change_of_argument([old, new]));
+                    let layout = layout.and_then(|layout| in_terms_of_callee(layout, [unit, procedure], new));
                     dummy_demands.push(layout.map(|layout| Demand { procedure, dummy, layout, example: new }));
                 }
             }
@@ -132,28 +126,12 @@ impl<'s> ChangedArrays<'s> {
         demands
     }
 
-    /// Returns the change of an actual argument's shape, if it is known and its subscripts are up to date.
-    fn change_of_argument(&self, old: &ArrayUse, new: &ArrayUse) -> Option<LayoutChange> {
-        let layout = &self.layout_of_use(new);
-        let loop_change = &LoopChange::default();
-        let pair = UsePair { old, new, layout, bounds: self.bounds(&new.array), loop_change, may_resize: true };
-        let is_stale = layout.moves_indices() && pair.verdict().class != UseClass::UpToDate;
-        let shape = ShapeChange::new(pair);
+    /// Returns the change of an actual argument's shape, unless a dummy array cannot follow it.
+    fn change_of_argument(&self, uses @ [_, new]: [&ArrayUse; 2]) -> Option<LayoutChange> {
+        let shape = self.change_of_value(uses)?;
         let is_only_shifted = shape.is_shifted() && !shape.is_changed();
-        if !layout.is_known || is_stale || shape.old_rank == 0 || is_only_shifted {
-            return None;
-        }
-
-        let bounds = shape
-            .axes
-            .iter()
-            .map(|axis| Some(BoundsChange { growth: axis.growth.clone()?, ..BoundsChange::default() }));
-        Some(LayoutChange {
-            old_dimensions: shape.old_positions().collect(),
-            bounds: bounds.collect::<Option<_>>()?,
-            old_rank: shape.old_rank,
-            is_known: true,
-        })
+        let has_lost_elements = shape.axes.len() < shape.old_rank && !self.has_trivial_rank_change(&new.array);
+        if is_only_shifted || has_lost_elements { None } else { shape.layout() }
     }
 
     /// Returns the names of the changed arrays that other files may use, and of the procedures that get a changed array
@@ -175,37 +153,43 @@ impl<'s> ChangedArrays<'s> {
     }
 
     /// Reports the dummy arrays that still have their old bounds, although all their actual arguments have changed.
-    pub(crate) fn report_stale_dummies(&self, edits: &EditedValues<'_>, arrays: &mut FxHashMap<String, ArrayReport>) {
+    pub(crate) fn report_stale_dummies(&self, arrays: &mut FxHashMap<String, ArrayReport>) {
+        let uses = arrays.values().flat_map(|array| &array.uses);
+        let causes = FxHashSet::from_iter(uses.filter_map(|array_use| array_use.cause.clone()));
         for (&array, demand @ Demand { procedure, dummy, layout, example }) in &self.demands {
             let is_unchanged =
                 self.declared_bounds(array).is_some_and(|[old, new]| old == new) && !self.is_changed(array);
-            if !is_unchanged {
+            // The calls show whether the old bounds still fit, as `0:n+1` does for a halo whose width is the constant 1.
+            let cause = Cause::Bounds(array.to_owned());
+            if !is_unchanged || !causes.contains(&cause) {
                 continue;
             }
             let Some(required) = demand.required_bounds(&dummy.bounds) else { continue };
-            // Elements that are added at the very end move no other.
-            if !layout.moves_storage() || edits.may_change_bounds(procedure, dummy) {
-                continue;
-            }
 
             let name = unqualified_name(array);
             let old = subscripts_text(Some(&dummy.bounds));
-            let new = subscripts_text(Some(&required));
+            let dimensions = Vec::from_iter(required.iter().zip(layout.old_dimensions.iter().flatten()));
+            let texts = Vec::from_iter(dimensions.iter().map(|&(new, &old)| bounds_text([&dummy.bounds[old], new])));
+            let new = format!("({})", texts.join(","));
             let message = format!(
                 "'{name}{old}' was not updated: its actual arguments, such as '{}', now require '{name}{new}'",
                 example.text()
             );
-            let dimension = |(bounds, old): (&SymbolicSubscript, &Option<usize>)| NewSubscript {
-                stale_position: *old,
-                text: old.is_none_or(|old| dummy.bounds[old] != *bounds).then(|| bounds.to_string()),
-            };
+            let subscripts = dimensions.into_iter().zip(texts).map(|((bounds, &old), text)| NewSubscript {
+                stale_position: Some(old),
+                text: (dummy.bounds[old] != *bounds).then_some(text),
+            });
             let repair = if demand.has_dependent_use() {
                 Err("a use of the dummy array depends on the number or the order of its elements")
             } else {
-                Ok(required.iter().zip(&layout.old_dimensions).map(dimension).collect())
+                Ok(subscripts.collect())
             };
             let report = ComparedUse::new(UseClass::ArgumentMismatch, &dummy.provenance, &procedure.name, message);
-            ArrayReport::entry(arrays, array).uses.push(ComparedUse { repair: Some(repair), ..report });
+            ArrayReport::entry(arrays, array).uses.push(ComparedUse {
+                repair: Some(repair),
+                cause: Some(cause),
+                ..report
+            });
         }
     }
 }
@@ -225,7 +209,8 @@ impl Demand<'_> {
                     None | Some(SymbolicSubscript::Section(None, ..) | SymbolicSubscript::Section(_, None, _))
                 )
             };
-            let is_reordered = self.layout.moves_dimensions() && array_use.spanned_dimensions.count_ones() > 1;
+            let is_reordered =
+                !self.layout.common_dimensions().is_sorted() && array_use.spanned_dimensions.count_ones() > 1;
             match &array_use.role {
                 // The callee's own dummy array is compared.
                 UseKind::Argument(_, Some(_)) => false,
@@ -242,8 +227,7 @@ impl Demand<'_> {
         let only_grows_above =
             !layout.moves_dimensions() && layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
         let adapts = only_grows_above && old.iter().all(|bounds| bounds.upper().is_none());
-        let has_same_rank = old.len() == layout.old_rank && old.len() == layout.rank();
-        if !has_same_rank || adapts {
+        if old.len() != layout.old_rank || layout.rank() == 0 || adapts {
             return None;
         }
 
@@ -251,25 +235,66 @@ impl Demand<'_> {
         for (position, (&old_position, change)) in layout.old_dimensions.iter().zip(&layout.bounds).enumerate() {
             let bounds = &old[old_position?];
             // Only the last dimension can have an assumed size: `x(*,n)` is invalid.
-            if matches!(bounds, SymbolicSubscript::Star(_)) && position + 1 < old.len() {
+            if matches!(bounds, SymbolicSubscript::Star(_)) && position + 1 < layout.rank() {
                 return None;
             }
-            required.push(self.grown_bounds(bounds, change.constant_growth()?)?);
+            required.push(self.grown_bounds(bounds, &change.growth)?);
         }
         Some(required)
     }
 
     /// Returns the bounds of one dimension after it has gained elements at its ends: `0:n+1` for `n` and `[1, 1]`.
-    fn grown_bounds(&self, bounds: &SymbolicSubscript, [below, above]: [i64; 2]) -> Option<SymbolicSubscript> {
+    fn grown_bounds(&self, bounds: &SymbolicSubscript, [below, above]: &Growth) -> Option<SymbolicSubscript> {
         use SymbolicSubscript::{Index, Section, Star};
         let is_deferred = self.dummy.has_deferred_shape();
-        let lower = || shifted(&bounds.lower(), -below);
+        let lower = minus(&bounds.lower(), below);
+        let upper = bounds.upper().map(|upper| plus_scaled(upper, 1, above));
         Some(match bounds {
-            Section(None, None, _) if below != 0 && !is_deferred => return None,
-            _ if is_deferred || below == 0 && bounds.upper().is_none() => bounds.clone(),
-            Star(_) => Star(Some(lower())),
-            Index(upper) if below == 0 => Index(shifted(upper, above)),
-            Index(_) | Section(..) => Section(Some(lower()), bounds.upper().map(|upper| shifted(upper, above)), None),
+            Section(None, None, _) if !is_zero(below) && !is_deferred => return None,
+            _ if is_deferred || is_zero(below) && upper.is_none() => bounds.clone(),
+            Star(_) => Star(Some(lower)),
+            Index(_) if is_zero(below) => Index(upper?),
+            Index(_) | Section(..) => Section(Some(lower), upper, None),
         })
     }
+}
+
+/// Writes the widths in the change of an argument with the callee's names. Returns `None` if the callee has no name for
+/// one of them.
+fn in_terms_of_callee(
+    mut layout: LayoutChange,
+    [caller, callee]: [&UnitSnapshot; 2],
+    argument: &ArrayUse,
+) -> Option<LayoutChange> {
+    for gain in layout.bounds.iter_mut().flat_map(|change| &mut change.growth) {
+        let mut names = FxHashMap::default();
+        for name in names_in_sum(gain).map(variable_of).filter(|name| name.starts_with(char::is_alphabetic)) {
+            let value = TextualSum::atom(name.to_owned());
+            let dummy = callee.dummies.iter().find(|dummy| argument.actual_argument(callee, dummy) == Some(&value));
+            let is_local = |unit: &UnitSnapshot| unit.has_dummy(name) || unit.defines(name);
+            // An internal procedure sees the variables of its host.
+            let is_hidden = is_local(callee) || is_local(caller) && host_name(&callee.name) != caller.name;
+            match dummy {
+                Some(dummy) => _ = names.insert(name.to_owned(), dummy.clone()),
+                None if is_hidden => return None,
+                None => {}
+            }
+        }
+        *gain = renamed_sum(gain, &names);
+    }
+    Some(layout)
+}
+
+/// Returns the text of new bounds, with the terms of the old ones first: `1-h:n+h`.
+fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> String {
+    let Some((old_upper, upper)) = old.upper().zip(new.upper()) else { return new.to_string() };
+    let size = old_upper.clone().with_constant(0);
+    let margin = minus(upper, &size);
+    let only_adds_width = margin.as_constant().is_none() && margin.terms().all(|(_, factor)| factor > 0);
+    if is_zero(&size) || !only_adds_width {
+        return new.to_string();
+    }
+    let lower =
+        if let SymbolicSubscript::Index(_) = new { String::new() } else { format!("{}:", SumText(&new.lower())) };
+    format!("{lower}{}+{}", SumText(&size), SumText(&margin))
 }

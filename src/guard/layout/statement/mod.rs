@@ -1,36 +1,42 @@
 //! Classifies the array uses in a statement after the dimensions of its arrays changed. The subscripts are compared
 //! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
 
+mod meetings;
+mod repairs;
+
 use std::cmp::Reverse;
 use std::sync::Arc;
 
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use self::meetings::Operand;
 use super::ChangedArrays;
-use super::array_report::{ArrayReport, ComparedUse, UseClass};
+use super::agreement::{ShapeComparer, SizeContext};
+use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use super::calls::ProceduresByName;
 use super::edited_values::EditedValues;
 use super::loops::UnitLoops;
 use super::new_dimensions::NewDimensions;
-use super::repair::NewSubscript;
+use super::ranges::clearances;
 use super::sections::ConvertedUse;
 use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
+use crate::side::Side::New;
 use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, renamed_sum, replace_references};
-use crate::snapshot::footprints::{range_ends, swept_range};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;
 
-/// A statement that uses an array whose dimensions changed, or is in a loop that was shifted with one.
+/// A statement of the new version, with all that is needed to compare its uses.
 pub(crate) struct ComparedStatement<'a, 's> {
     pub changes: &'a ChangedArrays<'s>,
     pub calls: &'a ProceduresByName<'a, 's>,
     pub edits: &'a EditedValues<'s>,
+    pub shapes: &'a ShapeComparer<'a, 's>,
     pub unit: &'s UnitSnapshot,
     pub loops: &'a UnitLoops<'a, 's>,
     pub new_dimensions: &'a NewDimensions<'s>,
@@ -42,6 +48,8 @@ pub(crate) struct ComparedStatement<'a, 's> {
 struct UseContext<'s> {
     old_unit: &'s UnitSnapshot,
     old: &'s StatementSnapshot,
+    /// The index of the old statement in its unit.
+    old_index: usize,
     /// The loops around the old statement.
     old_loops: Vec<&'s LoopBounds>,
     /// The loops around the new statement.
@@ -85,38 +93,57 @@ impl<'s> ComparedStatement<'_, 's> {
             None => statement.uses.iter().map(|array_use| self.new_use_verdict(array_use)).collect(),
         };
 
-        for (array_use, UseVerdict { class, message, wrong_subscripts, repair }) in statement.uses.iter().zip(verdicts)
-        {
-            if !self.changes.is_changed(&array_use.array) && class == UseClass::UpToDate {
-                continue;
+        for (array_use, verdict) in statement.uses.iter().zip(verdicts) {
+            if self.changes.is_changed(&array_use.array) || verdict.class != UseClass::UpToDate {
+                self.report(array_use, verdict, context.as_ref(), arrays);
             }
-
-            let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
-            let is_stale = matches!(class, UseClass::Stale | UseClass::ArgumentMismatch)
-                || class == UseClass::NotCompared && array_use.operands.has_unknown_shape;
-            let new_subscripts = if repair.is_none() && is_stale { self.only_slice(array_use) } else { repair };
-            let repair = new_subscripts.zip(context.as_ref()).map(|(subscripts, context)| {
-                match self.repair_obstacle(array_use, context) {
-                    Some(obstacle) => Err(obstacle),
-                    None => Ok(subscripts),
-                }
-            });
-
-            let report = ArrayReport::entry(arrays, &array_use.array);
-            report.has_table |= array_use.role == UseKind::Data;
-            report.uses.push(ComparedUse {
-                wrong_subscripts: wrong_subscripts.into_iter().filter_map(locate).collect(),
-                repair,
-                statement_location: statement.provenance.clone(),
-                branch: array_use.subscripts.is_some().then_some(statement.branch),
-                ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message.into_text())
-            });
         }
+    }
+
+    /// Reports the shapes that an edit of the statement has broken, although no layout concerns it. In
+    /// `call f(a, 1-h, n+h)`, the declaration of `a` may be the edit that was forgotten.
+    pub(crate) fn report_broken_shapes(self, arrays: &mut FxHashMap<String, ArrayReport>) {
+        let uses = &self.statement().uses;
+        let Some((old_unit, old_index)) = self.loops.old_version(self.index) else { return };
+        if uses.iter().all(|array_use| array_use.spanned_dimensions == 0)
+            || old_unit.statements[old_index].uses == *uses
+        {
+            return;
+        }
+        let Some(context) = self.context() else { return };
+        for (array_use, verdict) in uses.iter().zip(self.verdicts(&context)) {
+            if verdict.disagreement.is_some() {
+                self.report(array_use, verdict, Some(&context), arrays);
+            }
+        }
+    }
+
+    fn report(
+        &self,
+        array_use: &ArrayUse,
+        verdict: UseVerdict,
+        context: Option<&UseContext<'_>>,
+        arrays: &mut FxHashMap<String, ArrayReport>,
+    ) {
+        let repair = context.and_then(|context| self.repair(array_use, &verdict, context));
+        let UseVerdict { class, message, wrong_subscripts, cause, disagreement, repair: _ } = verdict;
+        let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
+        let report = ArrayReport::entry(arrays, &array_use.array);
+        report.has_table |= array_use.role == UseKind::Data;
+        report.uses.push(ComparedUse {
+            wrong_subscripts: wrong_subscripts.into_iter().filter_map(locate).collect(),
+            evidence: disagreement.unwrap_or_default(),
+            cause,
+            repair,
+            statement_location: self.statement().provenance.clone(),
+            branch: array_use.subscripts.is_some().then_some(self.statement().branch),
+            ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message.into_text())
+        });
     }
 
     /// Returns the context of the uses, or `None` if the statement is new.
     fn context(&self) -> Option<UseContext<'s>> {
-        let (old_unit, old_position) = self.loops.old_version(self.index)?;
+        let (old_unit, old_index) = self.loops.old_version(self.index)?;
         let uses = &self.statement().uses;
         let old_loops = self.loops.around_old(self.index)?;
         let new_loops = self.loops.around(self.index);
@@ -130,101 +157,14 @@ impl<'s> ComparedStatement<'_, 's> {
         };
         Some(UseContext {
             old_unit,
-            old: &old_unit.statements[old_position],
+            old: &old_unit.statements[old_index],
+            old_index,
             loop_change: LoopChange::between(&old_loops, &new_loops),
             old_loops,
             new_loops,
             moves_indices: uses.iter().any(moves_indices) || self.loops.is_in_shifted_loop(self.index),
             resized_sets: uses.iter().filter(is_resized).map(|array_use| array_use.operands.number).collect(),
         })
-    }
-
-    /// Returns the subscripts with which an old use selects the only element of each new dimension.
-    fn only_slice(&self, array_use: &ArrayUse) -> Option<Vec<NewSubscript>> {
-        let layout = self.changes.layout(&array_use.array, 0);
-        let is_value = matches!(array_use.role, UseKind::Read | UseKind::Write) && !array_use.operands.shares_bounds;
-        let has_old_rank = match &array_use.subscripts {
-            Some(subscripts) => subscripts.len() == layout.old_rank && array_use.role != UseKind::Allocate,
-            None => is_value || self.calls.passes_elements(self.unit, array_use),
-        };
-        let is_simple = layout.is_known && layout.rank() > layout.old_rank && !layout.shifts_indices();
-        if !has_old_rank || !is_simple {
-            return None;
-        }
-
-        // After `a(n)` has become `a(n,1)`, `a(i)` becomes `a(i,1)` and `a` becomes `a(:,1)`.
-        let mut subscripts = Vec::new();
-        for (dimension, &old) in layout.old_dimensions.iter().enumerate() {
-            let text = match old {
-                Some(_) => array_use.subscripts.is_none().then(|| ":".to_owned()),
-                None => Some(self.changes.only_index(&array_use.array, dimension)?.to_string()),
-            };
-            subscripts.push(NewSubscript { stale_position: old, text });
-        }
-        Some(subscripts)
-    }
-
-    /// Returns the positions of the dimensions that an old use spans, in their new order: `[1, 0]` after a swap.
-    fn new_axis_order(&self, old: &ArrayUse) -> Vec<usize> {
-        let spanned = Vec::from_iter((0..u16::BITS as usize).filter(|&dimension| old.spans(dimension)));
-        let rank = spanned.last().map_or(0, |last| last + 1);
-        let dimensions = self.changes.layout(&self.changes.renamings.current_name(&old.array), rank).old_dimensions;
-        let position_of = |dimension| spanned.iter().position(|&candidate| candidate == dimension);
-        dimensions.into_iter().flatten().filter_map(position_of).collect()
-    }
-
-    /// Returns whether a section keeps the order of its dimensions, or all that it is combined with change theirs
-    /// alike. `old` is the old statement, whose text is the same but for the subscripts.
-    fn keeps_meaning_if_transposed(&self, array_use: &ArrayUse, old: &StatementSnapshot) -> bool {
-        let operands = old.uses.iter().filter(|operand| operand.operands.number == array_use.operands.number);
-        let orders =
-            Vec::from_iter(operands.map(|operand| self.new_axis_order(operand)).filter(|order| order.len() > 1));
-        let is_free = match array_use.role {
-            UseKind::Read | UseKind::Write => !array_use.operands.has_unknown_shape,
-            UseKind::Allocate => true,
-            // The dummy argument is compared once this use is up to date.
-            _ => self.calls.passes_elements(self.unit, array_use),
-        };
-        array_use.spanned_dimensions.count_ones() < 2
-            || orders.iter().all(|order| order.is_sorted())
-            || is_free && orders.iter().all(|order| *order == orders[0])
-    }
-
-    /// Returns the reason why new subscripts may not restore the meaning of a stale use.
-    fn repair_obstacle(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> Option<&'static str> {
-        let layout = self.changes.layout(&array_use.array, 0);
-        let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
-            || self.calls.may_start_sequence(self.unit, array_use);
-        let UseContext { old, old_loops, new_loops, loop_change, .. } = context;
-        let is_edited = old.hash != self.statement().hash
-            || !loop_change.renamings.is_empty()
-            || !loop_change.shift.is_empty()
-            || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
-        let mut subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
-
-        if !self.changes.is_implied_by_bounds(&array_use.array) {
-            Some("the bounds alone do not determine the new layout")
-        } else if !self.changes.stale_branches(&array_use.array).is_empty() {
-            Some("another declaration of the array still has the old bounds")
-        } else if layout.moves_storage() && is_by_storage {
-            Some("the use may depend on the order of the elements in memory")
-        } else if array_use.role == UseKind::Allocate && array_use.written_bounds.is_none() {
-            Some("the bounds are arguments of a call")
-        } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
-            Some("another use of a loop variable was edited, so the loop may be meant to shift")
-        } else if layout.shifts_indices() && self.loops.shares_counter(self.index) {
-            Some("a callee can read a loop variable, so the loop may be meant to shift")
-        } else if is_edited {
-            Some("the statement or a loop around it was edited too")
-        } else if !self.keeps_meaning_if_transposed(array_use, old) {
-            Some("the section would be transposed, and what it is used with would not")
-        } else if subscripts.any(|index| {
-            self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
-        }) {
-            Some("a variable in the subscripts was edited too")
-        } else {
-            None
-        }
     }
 
     /// Classifies the uses. Uses inside subscripts move with these, so their order may be no guide to their old
@@ -269,7 +209,7 @@ impl<'s> ComparedStatement<'_, 's> {
     }
 
     /// Returns the class that a use would have with a given old version, unless that is a use of another array.
-    fn class_if_paired(&self, old: &ArrayUse, new: &ArrayUse, context: &UseContext<'_>) -> Option<UseClass> {
+    fn class_if_paired(&self, old: &ArrayUse, new: &ArrayUse, context: &UseContext<'s>) -> Option<UseClass> {
         if self.changes.renamings.current_name(&old.array) != *new.array {
             return None;
         }
@@ -304,24 +244,25 @@ impl<'s> ComparedStatement<'_, 's> {
 
         let all_pairs = Vec::from_iter(use_pairs.clone().flatten());
         let mut verdicts = Vec::new();
-        let mut shapes = Vec::new();
-        for (pair, new) in use_pairs.zip(uses) {
+        let mut operands = Vec::new();
+        for (position, (pair, new)) in use_pairs.zip(uses).enumerate() {
             let Some(pair) = pair else {
                 verdicts.push(self.new_use_verdict(new));
-                shapes.push(None);
                 continue;
             };
             let converted = if context.moves_indices { ConvertedUse::new(pair, &all_pairs) } else { None };
             let old = converted.as_ref().map_or(pair.old, |converted| &converted.old);
             let (verdict, shape) = self.verdict(UsePair { old, ..pair }, context);
+            if shape.old_rank > 0 {
+                operands.push(Operand { position, old: old.clone(), shape });
+            }
             verdicts.push(match converted {
                 Some(converted) => converted.verdict(pair, verdict),
                 None => verdict,
             });
-            shapes.push(Some(shape));
         }
 
-        self.check_conformity(&shapes, &mut verdicts);
+        self.check_conformity(&operands, context, &mut verdicts);
         self.new_dimensions.check(uses, &context.new_loops, self.changes, &mut verdicts);
         verdicts
     }
@@ -338,29 +279,31 @@ impl<'s> ComparedStatement<'_, 's> {
         UsePair { old, new, layout, bounds, loop_change: &context.loop_change, may_resize }
     }
 
-    /// Classifies one use by the first check that it fails. Also returns the change of its shape.
-    fn verdict(&self, pair: UsePair<'_>, context: &UseContext<'_>) -> (UseVerdict, ShapeChange) {
+    /// Classifies one use by its subscripts, and then by its consumer. Also returns the change of its shape.
+    fn verdict(&self, pair: UsePair<'_>, context: &UseContext<'s>) -> (UseVerdict, ShapeChange) {
         let UsePair { old, new, layout, .. } = pair;
         let shape = ShapeChange::new(pair);
-        if context.moves_indices {
+        if self.changes.passes_swap_on(new) {
+            return (UseVerdict::up_to_date(), shape);
+        }
+        // Forgotten bounds have a report of their own.
+        if context.moves_indices && !(new.has_bounds() && self.changes.has_forgotten_bounds(&new.array)) {
             let verdict = self.subscript_verdict(pair, context);
             if verdict.class != UseClass::UpToDate {
                 return (verdict, shape);
             }
         }
-        if let Some(verdict) = self.range_verdict(new, layout).or_else(|| resized_loop_verdict(pair)) {
-            return (verdict, shape);
-        }
         if new.role == UseKind::Equivalence && layout.moves_storage() {
             let message = format!("'{}' shares its storage, whose order has changed", new.name);
-            return (UseVerdict::not_compared(message), shape);
+            return (UseVerdict::not_compared(Doubt::Elements, message), shape);
         }
 
         let opens_loop = !self.statement().loops.is_empty();
         let verdict = shape
             .consumer_verdict(old, new, opens_loop)
-            .unwrap_or_else(|| self.calls.verdict([context.old_unit, self.unit], [old, new], &shape, self.edits));
-        (verdict, shape)
+            .unwrap_or_else(|| self.argument_verdict([old, new], &shape, context));
+        let doubt = self.range_verdict(new, layout).or_else(|| resized_loop_verdict(pair));
+        (doubt.filter(|doubt| doubt.class <= verdict.class).unwrap_or(verdict), shape)
     }
 
     /// Classifies the subscripts of a use by their values. The text supplies the message and the repair if it agrees.
@@ -378,24 +321,50 @@ impl<'s> ComparedStatement<'_, 's> {
         };
         let text = pair.new.text();
         if let Some(value) = self.doubtful_value(pair, &by_value, context) {
-            UseVerdict::not_compared(format!("'{text}' depends on {value}, which may have changed with the layout"))
+            UseVerdict::not_compared(
+                Doubt::Subscripts,
+                format!("'{text}' depends on {value}, which may have changed with the layout"),
+            )
+        } else if by_value.class == UseClass::Stale && self.may_need_no_shift(pair, &by_value, context) {
+            let message = format!("The indices of '{text}' shift by a variable, which may require other subscripts");
+            UseVerdict {
+                wrong_subscripts: by_text.wrong_subscripts,
+                ..UseVerdict::not_compared(Doubt::Subscripts, message)
+            }
         } else if by_text.class == UseClass::UnexplainedChange
             && by_value.class != UseClass::UpToDate
             && !self.changes.is_changed(&new.array)
             && (context.old.hash != self.statement().hash || self.may_replace_sibling(pair.new, context))
         {
             // The old statement may be a sibling of the one that was rewritten.
-            UseVerdict::not_compared(format!("'{text}' may replace '{}' in a rewritten statement", pair.old.text()))
+            UseVerdict::not_compared(
+                Doubt::Subscripts,
+                format!("'{text}' may replace '{}' in a rewritten statement", pair.old.text()),
+            )
         } else if by_value.class == by_text.class {
             by_text
         } else if by_value.class == UseClass::UpToDate || has_same_names() {
             // Only the values show whether `a(im1)` is right, and the text of the use is not the place to repair it.
             UseVerdict { repair: None, ..by_value }
         } else if self.changes.is_changed(&new.array) {
-            UseVerdict::not_compared(format!("The subscripts of '{text}' are now computed in another way"))
+            UseVerdict::not_compared(
+                Doubt::Subscripts,
+                format!("The subscripts of '{text}' are now computed in another way"),
+            )
         } else {
             by_text
         }
+    }
+
+    /// Returns whether an index may be right although it has not followed a shift by a variable. The shift may be 0,
+    /// or a loop may have moved by the same amount under other names, as from `do i = 1, n` to `do i = is, ie`.
+    fn may_need_no_shift(&self, pair: UsePair<'_>, by_value: &UseVerdict, context: &UseContext<'_>) -> bool {
+        let mut edited_loops = context.new_loops.iter().filter(|around| !context.old_loops.contains(around));
+        let is_in_edited_loop = edited_loops.any(|around| pair.new.is_indexed_by(&around.variable));
+        let units = SizeContext { units: vec![self.unit], ..SizeContext::default() };
+        let shifts = by_value.wrong_subscripts.iter().map(|&(dimension, _)| &pair.layout.bounds[dimension].shift);
+        let mut variable_shifts = shifts.filter(|shift| shift.as_constant().is_none());
+        variable_shifts.any(|shift| is_in_edited_loop || self.shapes.sizes(New).may_always_be_zero(shift, &units))
     }
 
     /// Describes a value in the subscripts that may have been adapted elsewhere, so that the verdict `by_value` is not
@@ -449,10 +418,9 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Reports a use that may lie in the elements that its array has lost, or that lies outside a new dimension.
     fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
-        let is_bounds = matches!(array_use.role, UseKind::Allocate | UseKind::Reshape);
         let added_dimensions = layout.added_dimensions();
         let has_new_bounds = layout.is_resized() || !added_dimensions.is_empty();
-        if is_bounds || !has_new_bounds {
+        if array_use.has_bounds() || !has_new_bounds {
             return None;
         }
 
@@ -479,7 +447,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 );
                 return Some(UseVerdict {
                     wrong_subscripts: vec![(dimension, String::new())],
-                    ..UseVerdict::not_compared(message)
+                    ..UseVerdict::not_compared(Doubt::Reach, message)
                 });
             }
         }
@@ -494,31 +462,11 @@ impl<'s> ComparedStatement<'_, 's> {
             Some(subscripts) if layout.moves_indices() && subscripts.len() != layout.rank() => {
                 UseVerdict::new(UseClass::Stale, rank_mismatch_message(array_use, subscripts.len(), &layout))
             }
-            _ if layout.moves_indices() || is_whole && layout.moves_storage() => {
-                UseVerdict::not_compared(format!("'{}' is a new use, so it cannot be compared", array_use.text()))
-            }
+            _ if layout.moves_indices() || is_whole && layout.moves_storage() => UseVerdict::not_compared(
+                Doubt::NewUse,
+                format!("'{}' is a new use, so it cannot be compared", array_use.text()),
+            ),
             _ => self.range_verdict(array_use, &layout).unwrap_or_else(UseVerdict::up_to_date),
-        }
-    }
-
-    /// Checks that the operands of each array expression still conform.
-    fn check_conformity(&self, shapes: &[Option<ShapeChange>], verdicts: &mut [UseVerdict]) {
-        let uses = &self.statement().uses;
-        let mut first_operands = FxHashMap::default();
-        for (index, shape) in shapes.iter().enumerate() {
-            let Some(shape) = shape.as_ref().filter(|shape| shape.old_rank > 0) else { continue };
-            let (first, expected) =
-                *first_operands.entry((uses[index].operands.number, shape.old_rank)).or_insert((index, shape));
-            if first == index {
-                continue;
-            }
-            let Some(verdict) = expected.conformity(shape, [&uses[first], &uses[index]]) else { continue };
-
-            // Blame the operand that changed, unless it already has a worse verdict.
-            let culprit = if self.changes.is_changed(&uses[index].array) { index } else { first };
-            if verdict.class < verdicts[culprit].class {
-                verdicts[culprit] = verdict;
-            }
         }
     }
 }
@@ -533,21 +481,6 @@ fn subscript_names(array_use: &ArrayUse, renamings: &FxHashMap<String, String>) 
     names
 }
 
-/// Returns the distance from each end of a dimension to the indices that a subscript takes in some loops. A distance is
-/// negative outside the bounds: for `i+1` in `do i = 1, n` and the bounds `1:n`, the distances are 1 and -1.
-fn clearances(index: &SymbolicSubscript, bounds: &SymbolicSubscript, loops: &[&LoopBounds]) -> [Option<i64>; 2] {
-    let index = match index {
-        SymbolicSubscript::Section(first, last, _) => {
-            let last = last.clone().or_else(|| bounds.upper().cloned());
-            SymbolicSubscript::Section(first.clone().or_else(|| Some(bounds.lower())), last, None)
-        }
-        index => index.clone(),
-    };
-    let range = loops.iter().rev().fold(index, |index, around| swept_range(&index, &around.variable, &around.bounds));
-    let Some((first, last)) = range_ends(&range) else { return [None, None] };
-    [first.distance_from(&bounds.lower()), bounds.upper().and_then(|upper| upper.distance_from(last))]
-}
-
 /// Reports an assignment that now writes more or fewer elements of an array whose indices move. The footprints do not
 /// compare the ranges of such an array.
 fn resized_loop_verdict(UsePair { new, layout, loop_change, .. }: UsePair<'_>) -> Option<UseVerdict> {
@@ -556,5 +489,8 @@ fn resized_loop_verdict(UsePair { new, layout, loop_change, .. }: UsePair<'_>) -
         return None;
     }
     let variable = loop_change.resized_loops.iter().find(|variable| new.is_indexed_by(variable))?;
-    Some(UseVerdict::not_compared(format!("'{}' is written for another range of '{variable}' now", new.text())))
+    Some(UseVerdict::not_compared(
+        Doubt::Subscripts,
+        format!("'{}' is written for another range of '{variable}' now", new.text()),
+    ))
 }

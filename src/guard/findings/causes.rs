@@ -1,0 +1,140 @@
+//! Merges the findings about uses that have one cause.
+//!
+//! This comes last, because `allow` comments, fixes and the runs of `--same-results` apply to single uses.
+
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Location, Suppressions, paths};
+use rustc_hash::FxHashMap;
+
+use super::by_array::ArrayFindings;
+use crate::align::dimensions::Growth;
+use crate::layout::array_report::{ArrayReport, Cause, Doubt};
+use crate::record::spelling::Speller;
+use crate::rules;
+
+/// The number of further places that a merged finding names in its text. The JSON document has all.
+const MAX_NAMED_PLACES: usize = 3;
+
+/// The findings with equal keys are merged.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+enum Key {
+    /// One reason, for the array with this name.
+    Array(Doubt, String),
+    /// One reason, for all arrays whose halo has changed by this width.
+    Width(Doubt, Growth),
+    /// The bounds of the array with this name.
+    Bounds(String),
+    Header(Location),
+}
+
+/// The causes of the findings about uses.
+#[derive(Default)]
+pub struct Causes {
+    /// The key of each finding that has one, by its array and its location.
+    keys: FxHashMap<(String, Location), Key>,
+    /// The findings that replace those in each loop with a wrong header.
+    headers: FxHashMap<Key, Finding>,
+}
+
+impl Causes {
+    pub(super) fn new(arrays: &[ArrayReport], speller: Speller<'_>) -> Self {
+        let mut causes = Causes::default();
+        for ArrayReport { array, layout, uses, .. } in arrays {
+            let resized =
+                if layout.moves_indices() { None } else { layout.bounds.iter().find(|change| change.is_resized()) };
+            for array_use in uses {
+                let key = match (&array_use.cause, resized) {
+                    (None, _) => continue,
+                    (Some(Cause::Doubt(doubt)), Some(change)) => Key::Width(*doubt, change.growth.clone()),
+                    (Some(Cause::Doubt(doubt)), None) => Key::Array(*doubt, array.clone()),
+                    (Some(Cause::Bounds(array)), _) => Key::Bounds(array.clone()),
+                    (Some(Cause::Header { location, message }), _) => {
+                        let key = Key::Header(location.clone());
+                        let message = speller.respell_sentence(message, location);
+                        causes
+                            .headers
+                            .insert(key.clone(), Finding::new(&rules::STALE_ARRAY_USE, location.clone(), message));
+                        key
+                    }
+                };
+                causes.keys.insert((array.clone(), array_use.location.location()), key);
+            }
+        }
+        causes
+    }
+
+    fn key(&self, array: &str, finding: &Finding) -> Option<&Key> {
+        self.keys.get(&(array.to_owned(), finding.location.clone()))
+    }
+
+    /// Removes the findings in the loops whose header is to blame and has an `allow` comment.
+    pub(super) fn remove_suppressed(&self, groups: &mut [ArrayFindings], suppressions: &mut Suppressions) {
+        for ArrayFindings { array, uses, .. } in groups {
+            let header = |finding: &Finding| self.headers.get(self.key(array, finding)?);
+            uses.retain(|finding| header(finding).is_none_or(|header| !suppressions.suppress(header, None)));
+        }
+    }
+
+    /// Replaces the findings that have one cause by the one that shows it best, with the others as its repeats.
+    pub fn merge(&self, groups: &mut [ArrayFindings]) {
+        let mut by_key: FxHashMap<&Key, Vec<(usize, Finding)>> = FxHashMap::default();
+        for (position, group) in groups.iter_mut().enumerate() {
+            for finding in std::mem::take(&mut group.uses) {
+                match self.key(&group.array, &finding) {
+                    Some(key) => by_key.entry(key).or_default().push((position, finding)),
+                    None => group.uses.push(finding),
+                }
+            }
+        }
+
+        for (key, mut findings) in by_key {
+            // A declaration is a better place than the statements that it breaks.
+            let is_blamed = |position: usize| matches!(key, Key::Bounds(array) if *array == groups[position].array);
+            findings.sort_by_cached_key(|(position, finding)| (!is_blamed(*position), finding.location.clone()));
+            let (position, mut merged) = match self.headers.get(key) {
+                Some(header) => (findings[0].0, header.clone()),
+                None => findings.remove(0),
+            };
+            let others = findings.into_iter().map(|(_, finding)| finding.location);
+            add_places(&mut merged, others.collect());
+            groups[position].uses.push(merged);
+        }
+
+        let order = [
+            &rules::UNEXPLAINED_USE_CHANGE,
+            &rules::STALE_ARRAY_USE,
+            &rules::ARGUMENT_SHAPE_DIFFERS,
+            &rules::USE_NOT_COMPARED,
+            &rules::USE_FOLLOWS,
+        ];
+        for group in groups {
+            group.uses.sort_by_cached_key(|finding| {
+                (order.iter().position(|&rule| rule == finding.rule), finding.location.clone())
+            });
+        }
+    }
+}
+
+/// Adds further places with the same cause to a finding, and names the first of them.
+fn add_places(finding: &mut Finding, mut places: Vec<Location>) {
+    places.dedup();
+    places.retain(|place| *place != finding.location);
+    if places.is_empty() {
+        return;
+    }
+
+    let mut names = Vec::new();
+    for Location { path, start, .. } in &places {
+        let is_here = *path == finding.location.path;
+        names.push(if is_here {
+            format!("line {}", start.line)
+        } else {
+            format!("{}:{}", paths::text(path), start.line)
+        });
+    }
+    names.dedup();
+    let rest = if names.len() > MAX_NAMED_PLACES { ", … (--verbose lists all)" } else { "" };
+    names.truncate(MAX_NAMED_PLACES);
+    finding.add_remark(format!("This also concerns {}: {}{rest}", counted(places.len(), "use"), names.join(", ")));
+    finding.repeats = places;
+}

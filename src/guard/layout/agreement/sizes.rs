@@ -1,0 +1,293 @@
+//! Decides whether two sizes are equal, from the definitions of the variables in their difference.
+//!
+//! A variable is replaced by its value if all its definitions agree, and a dummy argument if all its callers do. The
+//! order of the statements is ignored, and module variables and components are known by their names alone.
+
+use std::cell::RefCell;
+
+use camfort_math::symbolic::Affine;
+use camfort_source::limits;
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::layout::calls::{find_callee, procedures_by_name};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, names_in, variable_of};
+use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot, host_name};
+
+/// The maximum number of definitions and calls through which a value is followed.
+const MAX_DEPTH: usize = 24;
+
+/// How one size compares with another. Sizes that are equal only for a special width or input count as different.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Relation {
+    Equal,
+    Greater,
+    Less,
+    /// Either size may be the greater one.
+    Unrelated,
+    Unknown,
+}
+
+impl Relation {
+    pub(super) fn is_different(self) -> bool {
+        !matches!(self, Relation::Equal | Relation::Unknown)
+    }
+
+    /// Returns the relation that a difference implies, if all its numbers that are not 0 have the same sign.
+    fn from_signs(numbers: impl IntoIterator<Item = i64>) -> Self {
+        let numbers = Vec::from_iter(numbers);
+        match (numbers.iter().any(|&number| number > 0), numbers.iter().any(|&number| number < 0)) {
+            (false, false) => Relation::Equal,
+            (true, false) => Relation::Greater,
+            (false, true) => Relation::Less,
+            (true, true) => Relation::Unknown,
+        }
+    }
+}
+
+/// The place in which the names of a difference are looked up.
+#[derive(Default)]
+pub(crate) struct SizeContext<'s> {
+    /// The unit of the statement, followed by those that give its arrays their bounds.
+    pub units: Vec<&'s UnitSnapshot>,
+    /// The bounds of these arrays.
+    pub bounds: Vec<Vec<SymbolicSubscript>>,
+}
+
+impl SizeContext<'_> {
+    /// Returns whether a term of a difference is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
+    fn is_width(&self, atom: &String, coefficient: i64) -> bool {
+        coefficient.unsigned_abs() == 2
+            || self.bounds.iter().flatten().any(|bounds| bounds.lower().coefficient(atom) < 0)
+    }
+
+    /// Returns whether a difference is between the sizes of two dimensions of one array, as `n-m` is for `a(n,m)`.
+    fn mixes_dimensions(&self, difference: &TextualSum) -> bool {
+        let [first, second] = Vec::from_iter(difference.atoms())[..] else { return false };
+        self.bounds.iter().any(|bounds| {
+            let has =
+                |bounds: &SymbolicSubscript, atom| bounds.upper().is_some_and(|upper| upper.coefficient(atom) != 0);
+            let is_alone = |atom, other| bounds.iter().any(|bounds| has(bounds, atom) && !has(bounds, other));
+            is_alone(first, second) && is_alone(second, first)
+        })
+    }
+}
+
+/// A variable, or a component as `%name`.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+struct Variable<'s> {
+    /// The procedure that declares the variable, or an empty string if it is global.
+    owner: &'s str,
+    name: String,
+}
+
+/// The source of a value that cannot be replaced by a sum of others.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Source {
+    /// The value is read from a file.
+    Input,
+    /// The value varies, and may be related to others.
+    Computed,
+    /// The value may be any constant, such as one from a missing module.
+    Unknown,
+}
+
+#[derive(Clone, PartialEq)]
+struct Value<'s> {
+    sum: Affine<(Source, Variable<'s>)>,
+    /// Whether the sum rests on a default such as `integer :: nx = 0`, which code that was not recorded may replace.
+    is_default: bool,
+}
+
+impl<'s> Value<'s> {
+    fn constant(number: i64) -> Self {
+        Value { sum: Affine::constant(number), is_default: false }
+    }
+
+    fn variable(source: Source, variable: Variable<'s>) -> Self {
+        Value { sum: Affine::atom((source, variable)), is_default: false }
+    }
+}
+
+/// The definitions of the integers in one version of a program.
+pub(crate) struct Sizes<'s> {
+    modules: FxHashSet<&'s str>,
+    /// The definitions of each variable, each with the unit that contains it.
+    definitions: FxHashMap<Variable<'s>, Vec<(&'s UnitSnapshot, &'s IntegerDefinition)>>,
+    dummies: FxHashSet<Variable<'s>>,
+    /// The variables that a callee may define, as in `call get_option('nx', nx)`.
+    outputs: FxHashSet<Variable<'s>>,
+    values: RefCell<FxHashMap<Variable<'s>, Value<'s>>>,
+}
+
+impl<'s> Sizes<'s> {
+    pub(super) fn new(program: &'s Snapshot) -> Self {
+        let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
+        let mut sizes = Sizes {
+            modules: modules.map(|module| module.name.as_str()).collect(),
+            definitions: FxHashMap::default(),
+            dummies: FxHashSet::default(),
+            outputs: FxHashSet::default(),
+            values: RefCell::default(),
+        };
+
+        let procedures = procedures_by_name(program);
+        for unit in &program.units {
+            sizes.dummies.extend(unit.dummies.iter().map(|name| Variable { owner: &unit.name, name: name.clone() }));
+            for definition in &unit.definitions {
+                let mut variable = sizes.assigned_variable(unit, &definition.target);
+                if let Target::Argument(procedure, position, actual) = &definition.target {
+                    let callee = find_callee(&procedures, unit, procedure);
+                    let dummy = callee.and_then(|callee| Some((callee, callee.dummy_at(position)?)));
+                    if dummy.is_none_or(|(callee, dummy)| callee.defines(dummy)) {
+                        let output = actual.as_ref().and_then(|actual| sizes.assigned_variable(unit, actual));
+                        sizes.outputs.extend(output);
+                    }
+                    variable = dummy.map(|(callee, dummy)| sizes.variable(&callee.name, dummy));
+                }
+                if let Some(variable) = variable {
+                    sizes.definitions.entry(variable).or_default().push((unit, definition));
+                }
+            }
+        }
+        sizes
+    }
+
+    /// Returns the relation of two sizes, given their difference.
+    pub(super) fn relation(&self, difference: &TextualSum, context: &SizeContext<'s>) -> Relation {
+        let Some(Value { sum, is_default }) = self.evaluate(difference, &context.units, 0) else {
+            return Relation::Unknown;
+        };
+        if let Some(number) = sum.as_constant()
+            && (number == 0 || !is_default)
+        {
+            return Relation::from_signs([number]);
+        }
+        if sum.atoms().any(|(source, _)| *source == Source::Unknown) {
+            return Relation::Unknown;
+        }
+
+        // `2*h-2` is 0 only for one width, and `extra` only if it is 0 itself. But `n-10` may always be 0.
+        let has_only_widths = difference.terms().all(|(atom, coefficient)| context.is_width(atom, coefficient));
+        let constant = if has_only_widths { 0 } else { difference.constant_term() };
+        let by_signs = Relation::from_signs(difference.terms().map(|(_, coefficient)| coefficient).chain([constant]));
+        debug_assert!(by_signs != Relation::Equal || is_zero(difference));
+        if by_signs != Relation::Unknown {
+            return by_signs;
+        }
+
+        let has_only_inputs = !is_default && sum.atoms().all(|(source, _)| *source == Source::Input);
+        if has_only_inputs || context.mixes_dimensions(difference) { Relation::Unrelated } else { Relation::Unknown }
+    }
+
+    /// Returns whether a sum is 0, or depends on a constant whose value is unknown.
+    pub(crate) fn may_always_be_zero(&self, sum: &TextualSum, context: &SizeContext<'s>) -> bool {
+        let Some(Value { sum, .. }) = self.evaluate(sum, &context.units, 0) else { return true };
+        sum.as_constant() == Some(0) || sum.atoms().any(|(source, _)| *source == Source::Unknown)
+    }
+
+    /// Returns the value of a sum, if that is known to be a number.
+    pub(super) fn constant(&self, sum: &TextualSum, context: &SizeContext<'s>) -> Option<i64> {
+        let value = self.evaluate(sum, &context.units, 0)?;
+        value.sum.as_constant().filter(|&number| number == 0 || !value.is_default)
+    }
+
+    fn variable(&self, unit: &'s str, name: &str) -> Variable<'s> {
+        Variable { owner: if self.modules.contains(unit) { "" } else { unit }, name: name.to_owned() }
+    }
+
+    fn assigned_variable(&self, unit: &'s UnitSnapshot, target: &Target) -> Option<Variable<'s>> {
+        match target {
+            Target::Local(name) => Some(self.variable(&unit.name, name)),
+            Target::Host(name) => Some(self.variable(host_name(&unit.name), name)),
+            Target::Global(name) => Some(self.variable("", name)),
+            Target::Argument(..) | Target::Tested(_) => None,
+        }
+    }
+
+    /// Returns the variable that a name denotes in the first of some units that has one, or else the global one.
+    fn find(&self, name: &str, units: &[&'s UnitSnapshot]) -> Option<Variable<'s>> {
+        let scopes = units.iter().flat_map(|unit| [unit.name.as_str(), host_name(&unit.name)]);
+        let procedures = scopes.filter(|scope| !scope.is_empty() && !self.modules.contains(scope));
+        procedures.chain([""]).map(|scope| self.variable(scope, name)).find(|variable| {
+            self.definitions.contains_key(variable)
+                || self.dummies.contains(variable)
+                || self.outputs.contains(variable)
+        })
+    }
+
+    /// Returns the value of a sum, unless a number overflows.
+    fn evaluate(&self, sum: &TextualSum, units: &[&'s UnitSnapshot], depth: usize) -> Option<Value<'s>> {
+        let mut total = Value::constant(sum.constant_term());
+        for (atom, coefficient) in sum.terms() {
+            let value = self.evaluate_atom(atom, units, depth);
+            total.sum = total.sum.checked_add_multiple(&value.sum, coefficient)?;
+            total.is_default |= value.is_default;
+        }
+        Some(total)
+    }
+
+    fn evaluate_atom(&self, atom: &str, units: &[&'s UnitSnapshot], depth: usize) -> Value<'s> {
+        if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(atom)) {
+            return Value::constant(number);
+        }
+        let name = atom.rfind('%').map_or(atom, |start| &atom[start..]);
+        let first_name = names_in(atom).next().unwrap_or(atom);
+        if first_name == atom
+            && let Some(variable) = self.find(name, units)
+        {
+            let value = self.value_of(variable, depth);
+            // `coarse%n` and `fine%n` have the same definitions, but are different variables.
+            if name == atom || value.sum.as_constant().is_some() {
+                return value;
+            }
+            return Value::variable(Source::Computed, self.variable("", atom));
+        }
+
+        // `halo(1)` and `grid%halo` vary with the caller if they are parts of a dummy argument.
+        let is_argument = units.iter().any(|unit| unit.has_dummy(variable_of(first_name)));
+        Value::variable(if is_argument { Source::Computed } else { Source::Unknown }, self.variable("", atom))
+    }
+
+    fn value_of(&self, variable: Variable<'s>, depth: usize) -> Value<'s> {
+        if let Some(value) = self.values.borrow().get(&variable) {
+            return value.clone();
+        }
+        if limits::exceeds!(depth, MAX_DEPTH) {
+            return Value::variable(Source::Unknown, variable);
+        }
+
+        // This entry also ends a cycle of definitions.
+        let itself = Value::variable(Source::Computed, variable.clone());
+        self.values.borrow_mut().insert(variable.clone(), itself.clone());
+        let value = self.defined_value(&variable, depth + 1).unwrap_or(itself);
+        self.values.borrow_mut().insert(variable, value.clone());
+        value
+    }
+
+    /// Returns the value on which all definitions of a variable agree.
+    fn defined_value(&self, variable: &Variable<'s>, depth: usize) -> Option<Value<'s>> {
+        let mut is_read = false;
+        let mut values = Vec::new();
+        for &(unit, definition) in self.definitions.get(variable)? {
+            if definition.is_opaque {
+                is_read = true;
+            } else {
+                values.push(self.evaluate(definition.value.as_deref()?, &[unit], depth)?);
+            }
+        }
+
+        if is_read {
+            // A number is the default of an input, as in `nx = 64` before a namelist is read.
+            let has_only_defaults = values.iter().all(|value| value.sum.as_constant().is_some());
+            return has_only_defaults.then(|| Value::variable(Source::Input, variable.clone()));
+        }
+        let mut value = values.pop()?;
+        if values.iter().any(|other| *other != value) {
+            return None;
+        }
+        let may_be_replaced = variable.owner.is_empty() || self.outputs.contains(variable);
+        value.is_default |= may_be_replaced && value.sum.as_constant().is_some();
+        Some(value)
+    }
+}

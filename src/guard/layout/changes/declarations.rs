@@ -1,0 +1,251 @@
+//! The declarations and allocations of an array in both versions, and the bounds among them that show its change.
+
+use std::collections::BTreeMap;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::written::SourceVersions;
+use crate::align::dimensions::{self, LayoutChange};
+use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
+use crate::layout::{BoundsPair, allocations};
+use crate::side::Side;
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_sum};
+use crate::snapshot::footprints::substituted_subscript;
+use crate::snapshot::written::WrittenBounds;
+use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, subscripts_text, unqualified_name};
+
+/// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
+/// declaration per unit.
+#[derive(Clone, Default)]
+pub(super) struct ProgramDeclarations<'s> {
+    pub declarations: Vec<&'s ArrayDeclaration>,
+    pub allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
+    /// The source text of each allocation, or `None` if a callee allocates the array.
+    pub written_allocations: Vec<Option<&'s WrittenBounds>>,
+}
+
+/// The old and new declarations of an array.
+#[derive(Default)]
+pub(super) struct DeclarationPair<'s> {
+    pub old: ProgramDeclarations<'s>,
+    pub new: ProgramDeclarations<'s>,
+    /// Whether the old declarations were replaced by the new ones, because only their configurations differ.
+    pub is_reconfigured: bool,
+}
+
+impl<'s> DeclarationPair<'s> {
+    /// Returns whether the bounds differ although their source text does not.
+    pub(super) fn differs_only_by_configuration(&self, sources: &SourceVersions<'_>) -> bool {
+        let differs =
+            self.bounds().is_some_and(|[old, new]| old != new) && self.old.all_bounds().ne(self.new.all_bounds());
+        let declarations = |side: &ProgramDeclarations<'s>| {
+            Vec::from_iter(side.declarations.iter().map(|declaration| &declaration.written_bounds))
+        };
+        let allocations =
+            |side: &ProgramDeclarations<'s>| side.written_allocations.iter().copied().collect::<Option<Vec<_>>>();
+        differs
+            && sources.are_alike([&declarations(&self.old), &declarations(&self.new)])
+            && allocations(&self.old)
+                .zip(allocations(&self.new))
+                .is_some_and(|(old, new)| sources.are_alike([&old, &new]))
+    }
+
+    /// Returns a current declaration whose bounds do not occur in the old version, or else the first current
+    /// declaration.
+    pub(super) fn changed_declaration(&self) -> Option<&'s ArrayDeclaration> {
+        let is_new = |declaration: &&&'s ArrayDeclaration| {
+            self.old.declarations.iter().all(|old_declaration| old_declaration.bounds != declaration.bounds)
+        };
+        self.new.declarations.iter().find(is_new).or(self.new.declarations.first()).copied()
+    }
+
+    /// Returns an old declaration whose bounds no longer occur, or else the first old declaration.
+    pub(super) fn replaced_declaration(&self) -> Option<&'s ArrayDeclaration> {
+        let is_replaced =
+            |old: &&&'s ArrayDeclaration| self.new.declarations.iter().all(|new| new.bounds != old.bounds);
+        self.old.declarations.iter().find(is_replaced).or(self.old.declarations.first()).copied()
+    }
+
+    /// Returns the old and the new bounds of the array, preferably bounds that the other version lacks.
+    pub(super) fn bounds(&self) -> Option<BoundsPair<'s>> {
+        let old = self.replaced_declaration()?;
+        let new = self.changed_declaration()?;
+        // `a(lo:hi)` has the same text after its constants were edited, so only their values show a shift.
+        if let (Some(old_values), Some(new_values)) = (&old.constant_bounds, &new.constant_bounds)
+            && old.bounds == new.bounds
+            && dimensions::deduce_layout(old_values, new_values, &|_| 0).shifts_indices()
+        {
+            return Some([old_values, new_values]);
+        }
+        Some([self.old.distinctive_bounds(old, &self.new), self.new.distinctive_bounds(new, &self.old)])
+    }
+
+    /// Returns the place of the new bounds: an allocation, or else the declaration.
+    pub(super) fn location_of_bounds(&self) -> Option<&'s Provenance> {
+        let [_, bounds] = self.bounds()?;
+        self.new.allocations.get(bounds).copied().or(Some(&self.changed_declaration()?.provenance))
+    }
+
+    /// Returns the index of the only element in a dimension of one version, if that is a known constant.
+    pub(super) fn only_index(&self, side: Side, dimension: usize) -> Option<i64> {
+        let version = [&self.old, &self.new][side];
+        let declared = version.declarations.iter().map(|declaration| &declaration.written_bounds);
+        let written = declared.chain(version.written_allocations.iter().flatten().copied());
+        let value = |name: &str| written.clone().find_map(|written| written.value(name)).map(TextualSum::constant);
+        let bounds = substituted_subscript(self.bounds()?[side].get(dimension)?, &value);
+        // The extent is the upper bound minus the lower bound.
+        if !is_zero(&dimensions::extent(&bounds)?) {
+            return None;
+        }
+        bounds.lower().as_constant()
+    }
+
+    /// Corrects the layout of `x(1-nh:)` after an edit of `nh`. Its bounds suggest a shift, but the halo has changed.
+    pub(super) fn account_for_edited_width(&self, layout: &mut LayoutChange) {
+        let Some((old, new)) = self.replaced_declaration().zip(self.changed_declaration()) else { return };
+        let has_other_value =
+            |(name, value): &(String, i64)| old.written_bounds.value(name).is_some_and(|old| old != *value);
+        if !new.written_bounds.constants.iter().any(has_other_value) {
+            return;
+        }
+        for (change, bounds) in layout.bounds.iter_mut().zip(&*new.bounds) {
+            if bounds.upper().is_none() && !is_zero(&change.shift) {
+                let gain = minus(&TextualSum::default(), &std::mem::take(&mut change.shift));
+                change.growth = [gain.clone(), gain];
+            }
+        }
+    }
+
+    /// Returns whether the declarations in all preprocessor branches changed in the same way, if they differed before.
+    pub(super) fn has_one_layout(&self, layout: &LayoutChange) -> bool {
+        let old = &self.old.declarations;
+        let new = &self.new.declarations;
+        let has_same_moves = |(old, new): (&&ArrayDeclaration, &&ArrayDeclaration)| {
+            // If the bounds allow several layouts, the vote prefers the given one.
+            dimensions::deduce_layout(&old.bounds, &new.bounds, &|candidate| usize::from(candidate == layout))
+                == *layout
+        };
+        old.iter().all(|declaration| declaration.bounds == old[0].bounds)
+            || old.len() == new.len() && old.iter().zip(new).all(has_same_moves)
+    }
+
+    pub(super) fn changed_allocation(&self) -> Option<ChangedAllocation> {
+        let [old_bounds, new_bounds] = self.bounds()?;
+        let location = Provenance::clone(self.new.allocations.get(new_bounds)?);
+        (old_bounds != new_bounds).then(|| ChangedAllocation {
+            old_bounds: subscripts_text(Some(old_bounds)),
+            new_bounds: subscripts_text(Some(new_bounds)),
+            location,
+        })
+    }
+
+    /// Returns the declarations that still have the bounds that another one replaced. They are in other units of a
+    /// COMMON array, or in other preprocessor branches.
+    pub(super) fn stale_declarations(&self) -> impl Iterator<Item = &'s ArrayDeclaration> {
+        let bounds = self.replaced_declaration().zip(self.changed_declaration());
+        let old_bounds = bounds.filter(|(old, new)| old.bounds != new.bounds).map(|(old, _)| &old.bounds);
+        self.new.declarations.iter().copied().filter(move |declaration| Some(&declaration.bounds) == old_bounds)
+    }
+
+    /// Reports the stale declarations of a changed array, and bounds that do not show how it changed.
+    pub(super) fn declaration_reports(&self, array: &ArrayReport) -> Vec<ComparedUse> {
+        if !array.is_changed() {
+            return Vec::new();
+        }
+        let Some(changed) = self.changed_declaration() else { return Vec::new() };
+
+        let name = unqualified_name(&array.array);
+        let class = if array.layout.moves_indices() { UseClass::Stale } else { UseClass::NotCompared };
+        let report = |declaration: &ArrayDeclaration| {
+            let [here, elsewhere] =
+                [declaration, changed].map(|declaration| subscripts_text(Some(&declaration.bounds)));
+            let message = format!("'{name}' is declared as '{here}' here, and as '{elsewhere}' elsewhere");
+            ComparedUse {
+                branch: Some(declaration.written_bounds.branch),
+                ..ComparedUse::new(class, &declaration.provenance, "", message)
+            }
+        };
+        let mut reports: Vec<_> = self.stale_declarations().map(report).collect();
+
+        if array.layout.bounds.iter().any(|change| change.is_ambiguous) {
+            let location = array.allocation.as_ref().map_or(&changed.provenance, |allocation| &allocation.location);
+            let message =
+                format!("The new bounds of '{name}' do not show whether its indices shift; none is assumed to");
+            reports.push(ComparedUse::not_compared(Doubt::Layout, location, "", message));
+        }
+        reports
+    }
+}
+
+/// The names that occur in the old and in the new bounds of the arrays of each scope.
+#[derive(Default)]
+pub(super) struct BoundNames<'a>(FxHashMap<&'a str, [FxHashSet<&'a str>; 2]>);
+
+impl<'a> BoundNames<'a> {
+    fn scope(array: &str) -> &str {
+        &array[..array.len() - unqualified_name(array).len()]
+    }
+
+    pub(super) fn add(&mut self, array: &'a str, bounds: BoundsPair<'a>) {
+        for (names, bounds) in self.0.entry(Self::scope(array)).or_default().iter_mut().zip(bounds) {
+            for dimension in bounds {
+                if let SymbolicSubscript::Section(Some(lower), ..) = dimension {
+                    names.extend(names_in_sum(lower));
+                }
+                names.extend(dimension.upper().into_iter().flat_map(names_in_sum));
+            }
+        }
+    }
+
+    /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones.
+    pub(super) fn is_renaming(&self, array: &str, bounds: BoundsPair<'_>) -> bool {
+        let [old_names, new_names] = &self.0[Self::scope(array)];
+        let [old, new] = bounds.map(|bounds| subscripts_text(Some(bounds)));
+        let is_renamed = |(old, new): (&str, &str)| {
+            let is_replaced = old_names.contains(old) && !new_names.contains(old);
+            old == new || is_replaced && new_names.contains(new) && !old_names.contains(new)
+        };
+        let punctuation = |text: &str| String::from_iter(text.matches(['(', ')', ',', ':', '+', '-', '*', '/']));
+        punctuation(&old) == punctuation(&new) && names_in(&old).zip(names_in(&new)).all(is_renamed)
+    }
+}
+
+/// Adds the declarations of one program version, keyed by the current names of the arrays.
+pub(super) fn add_declarations<'s>(
+    declarations: &mut FxHashMap<String, DeclarationPair<'s>>,
+    program: &'s Snapshot,
+    name: &dyn Fn(&str) -> String,
+    side: for<'d> fn(&'d mut DeclarationPair<'s>) -> &'d mut ProgramDeclarations<'s>,
+) {
+    for unit in &program.units {
+        for declaration in &unit.arrays {
+            side(declarations.entry(name(&declaration.array)).or_default()).declarations.push(declaration);
+        }
+        for (allocation, bounds) in allocations(unit) {
+            let side = side(declarations.entry(name(&allocation.array)).or_default());
+            side.allocations.entry(bounds).or_insert(&allocation.provenance);
+            side.written_allocations.push(allocation.written_bounds.as_deref());
+        }
+    }
+}
+
+impl<'s> ProgramDeclarations<'s> {
+    fn all_bounds(&self) -> impl Iterator<Item = &[SymbolicSubscript]> {
+        self.declarations.iter().map(|declaration| &*declaration.bounds).chain(self.allocations.keys().copied())
+    }
+
+    /// Returns the bounds of a declaration. For a deferred shape, returns those of an allocation, preferably one that
+    /// the other version lacks.
+    fn distinctive_bounds(&self, declaration: &'s ArrayDeclaration, other_version: &Self) -> &'s [SymbolicSubscript] {
+        let declared_bounds = &*declaration.bounds;
+        let allocations = self.allocations.keys().copied();
+        let allocations =
+            allocations.filter(|bounds| bounds.len() == declared_bounds.len() && is_deferred(declared_bounds));
+        allocations.min_by_key(|bounds| other_version.allocations.contains_key(bounds)).unwrap_or(declared_bounds)
+    }
+}
+
+/// Returns whether a declaration has a deferred shape, such as `(:,:)`.
+fn is_deferred(bounds: &[SymbolicSubscript]) -> bool {
+    bounds.iter().all(|bound| *bound == SymbolicSubscript::WHOLE)
+}

@@ -1,0 +1,207 @@
+//! Finds the arrays whose uses have moved to a new layout, while their bounds were left as they were.
+//!
+//! Uses may also move together because they were all wrong. So the bounds are blamed only with further evidence: the
+//! subscripts fit them less well than before, or another array of the procedure has changed in the same way.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use super::ChangedArrays;
+use crate::align::AlignedVersions;
+use crate::align::dimensions::{LayoutChange, candidate_mappings};
+use crate::layout::array_report::{Cause, ComparedUse, UseClass};
+use crate::layout::loops::UnitLoops;
+use crate::layout::ranges::{clearances, range_in_loops};
+use crate::layout::repair::NewSubscript;
+use crate::side::Side::{self, New, Old};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
+use crate::snapshot::footprints::range_ends;
+use crate::snapshot::{ArrayUse, UnitSnapshot, subscripts_text, unqualified_name};
+
+/// A use with subscripts that both versions have.
+struct Witness<'s> {
+    unit: &'s UnitSnapshot,
+    /// The index of the statement in its unit.
+    index: usize,
+    uses: [&'s ArrayUse; 2],
+    /// The indices that each subscript runs through in the loops around it, in each version.
+    ranges: [Vec<SymbolicSubscript>; 2],
+}
+
+impl Witness<'_> {
+    fn is_edited(&self) -> bool {
+        self.uses[Old].subscripts != self.uses[New].subscripts
+    }
+
+    /// Returns whether the use selects its old elements if the array has a given layout.
+    fn follows(&self, layout: &LayoutChange) -> bool {
+        let [old, new] = self.uses.map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
+        let follows_by_text = self.is_edited() && moved(old, layout) == new;
+        follows_by_text || moved(&self.ranges[Old], layout) == self.ranges[New]
+    }
+
+    /// Returns the shift of the first index in each dimension, as a layout.
+    fn shift(&self) -> LayoutChange {
+        let [old, new] = &self.ranges;
+        let mut layout = LayoutChange::identity(new.len());
+        for (change, (old, new)) in layout.bounds.iter_mut().zip(old.iter().zip(new)) {
+            if let Some(((old_first, _), (new_first, _))) = range_ends(old).zip(range_ends(new)) {
+                change.shift = minus(new_first, old_first);
+            }
+        }
+        layout
+    }
+}
+
+/// Returns the layout that the uses have, for each array whose bounds were forgotten.
+pub(super) fn layouts_of_uses<'s>(
+    versions: &AlignedVersions<'s>,
+    changes: &ChangedArrays<'s>,
+) -> Vec<(&'s str, LayoutChange)> {
+    // Few arrays have several uses that moved. Only these are looked up in the units that did not change.
+    let mut suspects =
+        witnesses(versions, changes, &|is_in_edited_unit, array| is_in_edited_unit && !changes.is_changed(array));
+    suspects.retain(|array, witnesses| layout_of_uses(changes, array, witnesses).is_some());
+    if suspects.is_empty() {
+        return Vec::new();
+    }
+    let all_witnesses = witnesses(versions, changes, &|_, array| suspects.contains_key(array));
+    all_witnesses
+        .iter()
+        .filter_map(|(&array, witnesses)| Some((array, layout_of_uses(changes, array, witnesses)?)))
+        .collect()
+}
+
+/// Returns the uses of the arrays that `is_wanted` accepts. It is also told whether the unit was edited.
+fn witnesses<'s>(
+    versions: &AlignedVersions<'s>,
+    changes: &ChangedArrays<'s>,
+    is_wanted: &dyn Fn(bool, &str) -> bool,
+) -> BTreeMap<&'s str, Vec<Witness<'s>>> {
+    let mut witnesses: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
+        let Some((old_unit, _)) = pairs else { continue };
+        let is_edited = !Arc::ptr_eq(&unit.statements, &old_unit.statements);
+        if !unit.uses().any(|array_use| is_wanted(is_edited, &array_use.array)) {
+            continue;
+        }
+
+        let loops = UnitLoops::new(unit, pairs.as_ref(), changes);
+        for index in 0..unit.statements.len() {
+            let around = [loops.around_old(index).unwrap_or_default(), loops.around(index)];
+            for uses @ [old, new] in loops.matched_uses(index, &changes.renamings) {
+                let (Some(old_values), Some(new_values)) = (&old.values, &new.values) else { continue };
+                if !is_wanted(is_edited, &new.array) || new.has_bounds() || old_values.len() != new_values.len() {
+                    continue;
+                }
+                // Sweeping is slow, and tells nothing about a use that is as before.
+                let is_same = old_values == new_values && around[Old] == around[New];
+                let loops = |side: Side| if is_same { &[][..] } else { &around[side] };
+                let values = [old_values, new_values];
+                let ranges = [Old, New]
+                    .map(|side| values[side].iter().map(|value| range_in_loops(value, loops(side))).collect());
+                witnesses.entry(&*new.array).or_default().push(Witness { unit, index, uses, ranges });
+            }
+        }
+    }
+    witnesses
+}
+
+/// Returns the layout that nearly all uses of an array follow, if its bounds should have followed too.
+fn layout_of_uses(changes: &ChangedArrays<'_>, array: &str, witnesses: &[Witness<'_>]) -> Option<LayoutChange> {
+    let (moved_uses, other_uses): (Vec<_>, Vec<_>) =
+        witnesses.iter().partition(|witness| witness.ranges[Old] != witness.ranges[New]);
+    let [first, .., last] = moved_uses[..] else { return None };
+    let [_, bounds] = changes.bounds(array)?;
+    let has_unknown_bounds = changes.has_deferred_shape(array) && !changes.is_allocated(array);
+    if has_unknown_bounds || witnesses.iter().any(|witness| witness.ranges[New].len() != bounds.len()) {
+        return None;
+    }
+
+    let swaps = candidate_mappings(bounds.len(), bounds.len()).into_iter().map(LayoutChange::permutation);
+    let candidates = [first.shift(), last.shift()].into_iter().chain(swaps);
+    let followers =
+        |layout: &LayoutChange| Vec::from_iter(moved_uses.iter().copied().filter(|witness| witness.follows(layout)));
+    let layout = candidates
+        .filter(|layout| required_bounds(bounds, layout) != bounds)
+        .max_by_key(|layout| followers(layout).len())?;
+    let followers = followers(&layout);
+
+    // A few further edits may have been forgotten too. But one use that moves is more likely the slip itself.
+    let contrary_count =
+        moved_uses.len() - followers.len() + other_uses.iter().filter(|witness| !witness.follows(&layout)).count();
+    if followers.len() < 2 || followers.len() < 4 * contrary_count {
+        return None;
+    }
+    is_confirmed(changes, bounds, &layout, &followers).then_some(layout)
+}
+
+/// Returns whether the bounds are more likely wrong than the uses that follow a new layout.
+fn is_confirmed(
+    changes: &ChangedArrays<'_>,
+    bounds: &[SymbolicSubscript],
+    layout: &LayoutChange,
+    followers: &[&Witness<'_>],
+) -> bool {
+    let [old, new] = [Old, New].map(|side| {
+        let ranges = followers.iter().flat_map(|witness| witness.ranges[side].iter().zip(bounds));
+        Vec::from_iter(ranges.flat_map(|(range, bounds)| clearances(range, bounds, &[])))
+    });
+    let outside_count = |ends: &[Option<i64>]| ends.iter().flatten().filter(|&&distance| distance < 0).count();
+    let unrelated_count = |ends: &[Option<i64>]| ends.iter().filter(|distance| distance.is_none()).count();
+    let has_left_bounds = outside_count(&old) == 0 && outside_count(&new) > 0;
+    let fits_better = outside_count(&new) < outside_count(&old) || unrelated_count(&new) < unrelated_count(&old);
+
+    let Witness { unit, index, .. } = *followers[0];
+    let is_one_formula = followers.iter().all(|witness| std::ptr::eq(witness.unit, unit) && witness.index == index);
+    let has_same_change = |array: &str| changes.layouts.get(array) == Some(layout);
+    let has_companion = unit.arrays.iter().any(|other| has_same_change(&other.array))
+        || unit.uses().any(|other| has_same_change(&other.array));
+
+    if layout.is_permuted() {
+        // In `do i = 1, n`, the use `a(j,i)` no longer runs up to a bound of `a(n,m)`.
+        let fits_worse = has_left_bounds || unrelated_count(&new) > unrelated_count(&old);
+        return fits_worse && !is_one_formula || has_companion && !fits_better;
+    }
+    // Where only the header of a loop has moved, that header or the subscripts are as likely to be wrong.
+    let has_edited_use = followers.iter().any(|witness| witness.is_edited());
+    let is_part_of_shift = changes.changed_arrays().any(|(_, other)| other.shifts_indices());
+    has_edited_use
+        && (has_left_bounds && (is_part_of_shift || !is_one_formula)
+            || has_companion && !fits_better && !is_one_formula)
+}
+
+/// Returns old subscripts in a layout that has the same rank.
+fn moved(subscripts: &[SymbolicSubscript], layout: &LayoutChange) -> Vec<SymbolicSubscript> {
+    let shift = |index: &TextualSum, dimension: usize| plus_scaled(index, 1, &layout.bounds[dimension].shift);
+    layout.common_dimensions().into_iter().map(|(old, new)| subscripts[old].map(&|index| shift(index, new))).collect()
+}
+
+/// Returns old bounds after a swap or a shift.
+fn required_bounds(bounds: &[SymbolicSubscript], layout: &LayoutChange) -> Vec<SymbolicSubscript> {
+    let with_lower_bounds = bounds.iter().zip(&layout.bounds).map(|(bounds, change)| match bounds {
+        _ if is_zero(&change.shift) => bounds.clone(),
+        SymbolicSubscript::Star(_) => SymbolicSubscript::Star(Some(bounds.lower())),
+        _ => SymbolicSubscript::Section(Some(bounds.lower()), bounds.upper().cloned(), None),
+    });
+    moved(&Vec::from_iter(with_lower_bounds), layout)
+}
+
+/// Reports the forgotten bounds of an array. They get a repair only if the actual arguments require the same swap.
+pub(super) fn report(changes: &ChangedArrays<'_>, array: &str) -> Option<ComparedUse> {
+    let layout = changes.layouts.get(array)?;
+    let [_, bounds] = changes.bounds(array)?;
+    let name = unqualified_name(array);
+    let [old, new] = [bounds, &required_bounds(bounds, layout)].map(|bounds| subscripts_text(Some(bounds)));
+    let message = format!("The bounds '{name}{old}' were not updated: the uses of the array now require '{name}{new}'");
+
+    let is_required = layout.is_permuted()
+        && changes.follows_arguments(array)
+        && bounds.iter().all(|bounds| bounds.upper().is_some());
+    let dimensions = layout.old_dimensions.iter().map(|&stale_position| NewSubscript { stale_position, text: None });
+    Some(ComparedUse {
+        repair: is_required.then(|| Ok(dimensions.collect())),
+        cause: Some(Cause::Bounds(array.to_owned())),
+        ..ComparedUse::new(UseClass::Stale, changes.declarations[array].location_of_bounds()?, "", message)
+    })
+}

@@ -1,0 +1,316 @@
+//! Deduces the change of each array's layout.
+//!
+//! The evidence is weighed in this order: the array's bounds ([`declarations`], [`written`]), its subscripts
+//! ([`votes`]), and the arrays that are connected with it by calls ([`dummies`]) or in other ways ([`connections`]). If
+//! the subscripts contradict the bounds, the declaration may be the [`forgotten`] edit.
+
+mod connections;
+mod declarations;
+mod dummies;
+mod forgotten;
+mod votes;
+mod written;
+
+use std::collections::BTreeMap;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use self::declarations::{BoundNames, DeclarationPair, add_declarations};
+use self::dummies::Demand;
+use self::votes::{count_votes, withdraw_lone_swaps};
+use self::written::SourceVersions;
+use super::BoundsPair;
+use super::array_report::ArrayReport;
+use super::array_report::UseClass;
+use super::shape::ShapeChange;
+use super::subscripts::{LoopChange, UsePair};
+use crate::align::dimensions::{self, LayoutChange};
+use crate::align::{AlignedVersions, Renamings};
+use crate::side::Side::{New, Old};
+use crate::snapshot::affine::{is_zero, names_in_list};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, unqualified_name};
+
+/// The maximum number of connections through which an array inherits a layout without an edit.
+const MAX_DEPTH: usize = 16;
+
+/// The arrays whose declarations or allocations differ between the two program versions.
+pub(crate) struct ChangedArrays<'s> {
+    declarations: FxHashMap<String, DeclarationPair<'s>>,
+    layouts: FxHashMap<String, LayoutChange>,
+    /// The dummy arrays whose actual arguments have all changed alike.
+    demands: BTreeMap<&'s str, Demand<'s>>,
+    /// The arrays that take their layout from others: from actual arguments, targets or the arrays in their bounds.
+    inherited: FxHashSet<&'s str>,
+    /// The inquiries in bounds such as `w(size(q,1),size(q,2))`, through which an array follows a swap.
+    following_inquiries: Vec<&'s Provenance>,
+    /// The arrays whose uses have a new layout, but whose bounds do not.
+    forgotten: FxHashSet<&'s str>,
+    /// The new names of the units and arrays that were renamed.
+    pub renamings: Renamings,
+}
+
+impl<'s> ChangedArrays<'s> {
+    pub(crate) fn new(versions: &AlignedVersions<'s>) -> Self {
+        let mut declarations: FxHashMap<String, DeclarationPair<'s>> = FxHashMap::default();
+        let old_name = |array: &str| versions.renamings.current_name(array);
+        add_declarations(&mut declarations, versions.old, &old_name, |pair| &mut pair.old);
+        add_declarations(&mut declarations, versions.new, &str::to_owned, |pair| &mut pair.new);
+
+        let sources = SourceVersions::new([&versions.old.source, &versions.new.source]);
+        for pair in declarations.values_mut().filter(|pair| pair.differs_only_by_configuration(&sources)) {
+            pair.old = pair.new.clone();
+            pair.is_reconfigured = true;
+        }
+
+        let mut changes = ChangedArrays {
+            layouts: deduce_layouts(versions, &declarations),
+            declarations,
+            demands: BTreeMap::new(),
+            inherited: FxHashSet::default(),
+            following_inquiries: Vec::new(),
+            forgotten: FxHashSet::default(),
+            renamings: versions.renamings.clone(),
+        };
+        changes.spread_layouts(versions);
+
+        for (array, layout) in forgotten::layouts_of_uses(versions, &changes) {
+            changes.forgotten.insert(array);
+            changes.layouts.insert(array.to_owned(), layout);
+        }
+        if !changes.forgotten.is_empty() {
+            changes.spread_layouts(versions);
+        }
+        changes
+    }
+
+    /// Gives each group of connected arrays one layout, by passing the known layouts on until no array follows.
+    fn spread_layouts(&mut self, versions: &AlignedVersions<'s>) {
+        if self.changed_arrays().next().is_none() {
+            return;
+        }
+        for _ in 0..MAX_DEPTH {
+            let previous_layouts = self.layouts.clone();
+            self.follow_calls(versions);
+            self.follow_inquiries(versions);
+            self.follow_values(versions);
+            if self.layouts == previous_layouts {
+                return;
+            }
+        }
+    }
+
+    /// Returns the change in the shape of a whole array or a section, if it is known and its subscripts are up to date.
+    fn change_of_value(&self, [old, new]: [&ArrayUse; 2]) -> Option<ShapeChange> {
+        let layout = &self.layout_of_use(new);
+        let loop_change = &LoopChange::default();
+        let pair = UsePair { old, new, layout, bounds: self.bounds(&new.array), loop_change, may_resize: true };
+        let is_stale = layout.moves_indices() && pair.verdict().class != UseClass::UpToDate;
+        let shape = ShapeChange::new(pair);
+        (layout.is_known && !is_stale && shape.old_rank > 0).then_some(shape)
+    }
+
+    /// Returns whether the bounds of an array were forgotten when its uses got a new layout.
+    pub(crate) fn has_forgotten_bounds(&self, array: &str) -> bool {
+        self.forgotten.contains(array)
+    }
+
+    /// Returns whether a use is an inquiry through which another array follows the swap of its array.
+    pub(crate) fn passes_swap_on(&self, inquiry: &ArrayUse) -> bool {
+        self.following_inquiries.iter().any(|&location| std::ptr::eq(location, &inquiry.provenance))
+    }
+
+    /// Returns whether either version allocates an array with explicit bounds.
+    pub(crate) fn is_allocated(&self, array: &str) -> bool {
+        self.declarations
+            .get(array)
+            .is_some_and(|pair| !pair.old.allocations.is_empty() || !pair.new.allocations.is_empty())
+    }
+
+    /// Returns the arrays that changed.
+    pub(crate) fn changed_arrays(&self) -> impl Iterator<Item = (&str, &LayoutChange)> {
+        let layouts = self.layouts.iter().filter(|(_, layout)| !layout.is_identity());
+        layouts.map(|(array, layout)| (array.as_str(), layout))
+    }
+
+    /// Returns whether an old and a new declaration are those of one array.
+    pub(super) fn is_same_array(&self, [old, new]: [&ArrayDeclaration; 2]) -> bool {
+        self.renamings.current_name(&old.array) == new.array
+    }
+
+    /// Returns whether the subscripts of an array have to change.
+    pub(crate) fn moves_indices(&self, array: &str) -> bool {
+        self.layouts.get(array).is_some_and(LayoutChange::moves_indices)
+    }
+
+    /// Returns whether the bounds of an array differ only because the versions were read in other configurations.
+    pub(crate) fn is_reconfigured(&self, array: &str) -> bool {
+        self.declarations.get(array).is_some_and(|pair| pair.is_reconfigured)
+    }
+
+    /// Returns whether the indices of an array are higher or lower than before.
+    pub(crate) fn shifts_indices(&self, array: &str) -> bool {
+        self.layouts.get(array).is_some_and(LayoutChange::shifts_indices)
+    }
+
+    /// Returns the variables and the components, without their parents, in the bounds of the shifted arrays.
+    pub(super) fn sizes_of_shifted_arrays(&self) -> FxHashSet<String> {
+        let shifted_arrays = self.layouts.keys().filter(|array| self.shifts_indices(array));
+        let bounds = shifted_arrays.filter_map(|array| self.bounds(array)).flatten();
+        bounds.flat_map(names_in_list).map(|name| unqualified_name(name).to_owned()).collect()
+    }
+
+    /// Returns the bounds of an array's declaration or allocation in both versions.
+    pub(crate) fn bounds(&self, array: &str) -> Option<BoundsPair<'s>> {
+        self.declarations.get(array)?.bounds()
+    }
+
+    /// Returns the bounds of an array's declaration in both versions, if each has only one.
+    fn declared_bounds(&self, array: &str) -> Option<BoundsPair<'s>> {
+        let DeclarationPair { old, new, .. } = self.declarations.get(array)?;
+        let ([old], [new]) = (&old.declarations[..], &new.declarations[..]) else { return None };
+        Some([&old.bounds, &new.bounds])
+    }
+
+    /// Returns the index of the only element in a current dimension of an array, if that is a known constant.
+    pub(crate) fn only_index(&self, array: &str, dimension: usize) -> Option<i64> {
+        self.declarations.get(array)?.only_index(New, dimension)
+    }
+
+    /// Returns whether each dimension that an array has gained or lost has only one element.
+    pub(crate) fn has_trivial_rank_change(&self, array: &str) -> bool {
+        let Some((layout, pair)) = self.layouts.get(array).zip(self.declarations.get(array)) else { return false };
+        // A dummy array `x(:,:)` has no extents, but follows only actual arguments that have lost no element.
+        let follows_arguments = self.inherited.contains(array) && self.demands.contains_key(array);
+        layout.rank() != layout.old_rank
+            && layout.added_dimensions().into_iter().all(|new| pair.only_index(New, new).is_some())
+            && layout
+                .dropped_dimensions()
+                .into_iter()
+                .all(|old| follows_arguments || pair.only_index(Old, old).is_some())
+    }
+
+    /// Returns the layout of the array in a use.
+    pub(crate) fn layout_of_use(&self, array_use: &ArrayUse) -> LayoutChange {
+        let declared_rank = || self.bounds(&array_use.array).map(|[_, bounds]| bounds.len());
+        let rank = array_use.subscripts.as_ref().map(|subscripts| subscripts.len()).or_else(declared_rank);
+        self.layout(&array_use.array, rank.unwrap_or(array_use.spanned_dimensions.count_ones() as usize))
+    }
+
+    /// Returns whether an array is allocatable or a pointer, so that its bounds are passed with it.
+    pub(crate) fn has_deferred_shape(&self, array: &str) -> bool {
+        let declaration = self.declarations.get(array).and_then(DeclarationPair::changed_declaration);
+        declaration.is_some_and(ArrayDeclaration::has_deferred_shape)
+    }
+
+    /// Returns the preprocessor branch of each declaration of a changed array that still has the old bounds.
+    pub(crate) fn stale_branches(&self, array: &str) -> Vec<u64> {
+        let declarations = self.declarations.get(array).into_iter().flat_map(DeclarationPair::stale_declarations);
+        declarations.map(|declaration| declaration.written_bounds.branch).collect()
+    }
+
+    /// Returns the change of dimensions for each array whose subscripts change in a known way.
+    pub(crate) fn changed_layouts(&self) -> FxHashMap<String, LayoutChange> {
+        let changes = self.layouts.iter().filter(|(_, layout)| layout.is_known && layout.moves_indices());
+        changes.map(|(array, layout)| (array.clone(), layout.clone())).collect()
+    }
+
+    /// Returns whether the dimensions of an array changed.
+    pub(crate) fn is_changed(&self, array: &str) -> bool {
+        self.layouts.get(array).is_some_and(|layout| !layout.is_identity())
+    }
+
+    /// Returns the mapping from an array's old dimensions to its new dimensions. `rank` is the rank to assume if the
+    /// array did not change.
+    pub(crate) fn layout(&self, array: &str, rank: usize) -> LayoutChange {
+        self.layouts.get(array).cloned().unwrap_or_else(|| LayoutChange::identity(rank))
+    }
+
+    /// Returns whether the bounds of an array or of those that it inherits from imply its layout, whatever its uses say.
+    pub(crate) fn is_implied_by_bounds(&self, array: &str) -> bool {
+        if self.inherited.contains(array) {
+            return true;
+        }
+        let Some([old_bounds, new_bounds]) = self.bounds(array) else { return false };
+
+        // No use gets a vote here. A dimension that moves or shifts must be recognisable by its extent.
+        let layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
+        let keeps_order = self.has_trivial_rank_change(array) && layout.common_dimensions().is_sorted();
+        let keeps_extent = |&(old, new): &(usize, usize)| {
+            (old == new || keeps_order) && is_zero(&layout.bounds[new].shift)
+                || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
+        };
+        self.layouts.get(array) == Some(&layout) && layout.common_dimensions().iter().all(keeps_extent)
+    }
+
+    /// Returns a report for each array whose declaration changed.
+    pub(crate) fn reports(&self, program: &Snapshot) -> FxHashMap<String, ArrayReport> {
+        let dummies =
+            program.units.iter().flat_map(|unit| unit.dummies.iter().map(|name| format!("{}::{name}", unit.name)));
+        let dummies = FxHashSet::from_iter(dummies);
+
+        let mut arrays = FxHashMap::default();
+        for (name, declarations) in &self.declarations {
+            let Some(old_declaration) = declarations.replaced_declaration() else { continue };
+            let Some(new_declaration) = declarations.changed_declaration() else { continue };
+            let layout = self.layout(name, new_declaration.bounds.len());
+            let is_changed_by_allocation = !layout.is_identity() && old_declaration.bounds == new_declaration.bounds;
+            let mut array = ArrayReport {
+                array: name.clone(),
+                old_declaration: Some(old_declaration.clone()),
+                new_declaration: Some(new_declaration.clone()),
+                allocation: if is_changed_by_allocation { declarations.changed_allocation() } else { None },
+                uses: Vec::new(),
+                removed_uses: 0,
+                is_settled: layout.is_known
+                    && !layout.is_identity()
+                    && !self.has_forgotten_bounds(name)
+                    && (!dummies.contains(name)
+                        || self.follows_arguments(name)
+                        || !layout.is_resized() && self.is_implied_by_bounds(name)),
+                has_one_slice: layout
+                    .added_dimensions()
+                    .into_iter()
+                    .all(|dimension| self.only_index(name, dimension).is_some()),
+                has_table: false,
+                layout,
+            };
+            array.uses = declarations.declaration_reports(&array);
+            if self.has_forgotten_bounds(name) {
+                array.uses.extend(forgotten::report(self, name));
+            }
+            arrays.insert(name.clone(), array);
+        }
+        arrays
+    }
+}
+
+/// Deduces the layout of each array whose bounds or subscripts changed, from these alone.
+fn deduce_layouts(
+    versions: &AlignedVersions<'_>,
+    declarations: &FxHashMap<String, DeclarationPair<'_>>,
+) -> FxHashMap<String, LayoutChange> {
+    // `a(n,n)` looks the same after a swap, so an array whose subscripts changed is a candidate too.
+    let moved_arrays = versions.arrays_with_changed_subscripts();
+    let mut bounds = FxHashMap::default();
+    let mut bound_names = BoundNames::default();
+    for (array, pair) in declarations {
+        let Some([old, new]) = pair.bounds() else { continue };
+        bound_names.add(array, [old, new]);
+        if old != new || moved_arrays.contains(array.as_str()) {
+            bounds.insert(array.as_str(), [old, new]);
+        }
+    }
+
+    let uses = versions.matched_uses(&|array| bounds.contains_key(array));
+    let mut layouts = FxHashMap::default();
+    for (&array, &[old, new]) in &bounds {
+        let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
+        let old = if bound_names.is_renaming(array, [old, new]) { new } else { old };
+        let mut layout = dimensions::deduce_layout(old, new, &|layout| count_votes(layout, uses));
+        declarations[array].account_for_edited_width(&mut layout);
+        layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);
+        layouts.insert(array.to_owned(), layout);
+    }
+    withdraw_lone_swaps(&mut layouts, &uses, &|array| bounds[array][Old] == bounds[array][New]);
+    layouts
+}

@@ -1,0 +1,77 @@
+//! The uses of an array as evidence for its layout.
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use crate::align::MatchedUse;
+use crate::align::dimensions::LayoutChange;
+use crate::layout::array_report::UseClass;
+use crate::layout::subscripts::{LoopChange, UsePair};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum};
+use crate::snapshot::{ArrayUse, StatementSnapshot};
+
+/// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
+pub(super) fn count_votes(layout: &LayoutChange, uses: &[MatchedUse<'_>]) -> usize {
+    uses.iter().filter(|MatchedUse { old, new, .. }| votes_for(layout, old, new)).count()
+}
+
+fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
+    // A use inside subscripts moves with them, so its counterpart is uncertain.
+    if new.subscripts.is_none() || new.nested_text.is_some() {
+        return false;
+    }
+
+    // A dimension was replaced only if its subscripts were, as when `a(i,j)` became `a(i,k)`.
+    let has_other_variables = |dimension| {
+        index_in(old, dimension).zip(index_in(new, dimension)).is_some_and(|(old, new)| !old.has_same_terms(new))
+    };
+    if layout.rank() == layout.old_rank && !layout.added_dimensions().into_iter().all(has_other_variables) {
+        return false;
+    }
+
+    let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: false };
+    pair.verdict().class == UseClass::UpToDate
+}
+
+/// Returns the subscript of a use in a dimension, if it is a single index.
+fn index_in(array_use: &ArrayUse, dimension: usize) -> Option<&TextualSum> {
+    let SymbolicSubscript::Index(index) = array_use.subscripts.as_deref()?.get(dimension)? else { return None };
+    Some(index)
+}
+
+/// Returns the statements with a use that follows a new layout, and does not fit the old one.
+pub(super) fn following_statements<'s>(layout: &LayoutChange, uses: &[MatchedUse<'s>]) -> Vec<&'s StatementSnapshot> {
+    let identity = LayoutChange::identity(layout.old_rank);
+    let following = uses
+        .iter()
+        .filter(|MatchedUse { old, new, .. }| votes_for(layout, old, new) && !votes_for(&identity, old, new));
+    let mut statements = Vec::from_iter(following.map(|matched| matched.statement));
+    statements.dedup_by(|left, right| std::ptr::eq(*left, *right));
+    statements
+}
+
+/// Withdraws the swaps for which one formula is the only evidence, because `b(i,j) = a(j,i)` may be a deliberate
+/// transposition. They stay if that formula follows the swap of another array too.
+pub(super) fn withdraw_lone_swaps(
+    layouts: &mut FxHashMap<String, LayoutChange>,
+    uses: &FxHashMap<&str, Vec<MatchedUse<'_>>>,
+    has_same_bounds: &dyn Fn(&str) -> bool,
+) {
+    let mut lone_swaps = Vec::new();
+    let mut moved_arrays = FxHashSet::default();
+    for (array, layout) in layouts.iter().filter(|(_, layout)| layout.moves_dimensions()) {
+        let uses = uses.get(array.as_str()).map(Vec::as_slice).unwrap_or_default();
+        if has_same_bounds(array)
+            && let [statement] = following_statements(layout, uses)[..]
+        {
+            lone_swaps.push((array.clone(), statement));
+        } else {
+            moved_arrays.insert(array.clone());
+        }
+    }
+
+    for (array, statement) in lone_swaps {
+        if !statement.uses.iter().any(|array_use| moved_arrays.contains(&*array_use.array)) {
+            layouts.remove(&array);
+        }
+    }
+}

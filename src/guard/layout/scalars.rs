@@ -1,0 +1,134 @@
+//! Checks the scalars that have become arrays. A use that lacks the new subscript still compiles, as a whole array.
+//!
+//! The old uses of a scalar are not recorded, so the new uses are compared with each other: a bare one is stale inside
+//! a loop that the others follow.
+
+use std::collections::BTreeMap;
+
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::ChangedArrays;
+use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
+use super::calls::ProceduresByName;
+use super::loops::UnitLoops;
+use crate::align::AlignedVersions;
+use crate::align::dimensions::LayoutChange;
+use crate::align::disambiguate::without_file;
+use crate::snapshot::{ArrayDeclaration, ArrayUse, LoopBounds, UseKind};
+
+/// The declarations of the arrays that were scalars, by their qualified names.
+pub(crate) struct FormerScalars<'s>(BTreeMap<&'s str, &'s ArrayDeclaration>);
+
+impl<'s> FormerScalars<'s> {
+    pub(crate) fn new(versions: &AlignedVersions<'s>, changes: &ChangedArrays<'_>) -> Self {
+        let mut scalars = FxHashSet::default();
+        for unit in &versions.old.outlines {
+            let steps = unit.variables.iter().map(|variable| variable.last()).chain(&unit.components);
+            scalars.extend(steps.filter(|step| step.rank == 0).map(|step| versions.renamings.current_name(&step.name)));
+        }
+
+        // Another preprocessor branch may already have declared an array.
+        let declarations = versions.new.units.iter().flat_map(|unit| &unit.arrays);
+        let new_arrays = declarations.filter(|declaration| {
+            scalars.contains(&without_file(&declaration.array).0) && changes.bounds(&declaration.array).is_none()
+        });
+        FormerScalars(new_arrays.map(|declaration| (declaration.array.as_str(), declaration)).collect())
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub(crate) fn contains(&self, array_use: &ArrayUse) -> bool {
+        self.0.contains_key(&*array_use.array)
+    }
+
+    /// Reports the uses in a unit that still treat one of the arrays as a scalar.
+    pub(crate) fn report_bare_uses(
+        &self,
+        loops: &UnitLoops<'_, 's>,
+        calls: &ProceduresByName<'_, 's>,
+        arrays: &mut FxHashMap<String, ArrayReport>,
+    ) {
+        let unit = loops.unit();
+        let statements = unit.statements.iter().enumerate();
+        let uses =
+            statements.flat_map(|(index, statement)| statement.uses.iter().map(move |array_use| (index, array_use)));
+        let (bare_uses, indexed_uses): (Vec<_>, Vec<_>) = uses
+            .filter(|(_, array_use)| self.contains(array_use) && !array_use.has_bounds())
+            .partition(|(_, array_use)| array_use.subscripts.is_none());
+
+        for (index, bare) in bare_uses {
+            let is_known_scalar = match &bare.role {
+                UseKind::Read | UseKind::Write if self.is_new_array_expression(loops, index, bare) => continue,
+                UseKind::Read | UseKind::Write | UseKind::InputOutput | UseKind::Sequence => true,
+                UseKind::Argument(procedure, Some(_)) if calls.dummy(unit, bare).is_none() => {
+                    calls.callee(unit, procedure).is_some()
+                }
+                // `sum(x)` and a dummy array are meant for the whole array.
+                _ => continue,
+            };
+            let name = &bare.name;
+            let report = match self.followed_loop(loops, (index, bare), &indexed_uses) {
+                Some(LoopBounds { variable, .. }) if is_known_scalar => {
+                    let message = format!(
+                        "'{name}' is now an array, but has no subscript here, while other uses follow the loop over '{variable}'"
+                    );
+                    ComparedUse::new(UseClass::Stale, &bare.provenance, &unit.name, message)
+                }
+                _ if matches!(bare.role, UseKind::InputOutput | UseKind::Argument(..)) => {
+                    let message = format!("'{name}' was a scalar, and now supplies all its elements");
+                    ComparedUse::not_compared(Doubt::Elements, &bare.provenance, &unit.name, message)
+                }
+                _ => continue,
+            };
+
+            let declaration = self.0[&*bare.array];
+            let array = ArrayReport::entry(arrays, &bare.array);
+            array.layout =
+                LayoutChange { old_rank: 0, ..LayoutChange::permutation(vec![None; declaration.bounds.len()]) };
+            array.new_declaration = Some(declaration.clone());
+            array.uses.push(report);
+        }
+    }
+
+    /// Returns whether a use is combined with an array that was not there, as in a new `total(:) = total(:) + x`.
+    fn is_new_array_expression(&self, loops: &UnitLoops<'_, '_>, index: usize, bare: &ArrayUse) -> bool {
+        let old_uses = loops.old_version(index).map(|(old_unit, old_index)| &old_unit.statements[old_index].uses);
+        let had_array = old_uses.is_some_and(|uses| uses.iter().any(|old| old.spanned_dimensions != 0));
+        let mut operands = loops.unit().statements[index].uses.iter().filter(|other| bare.is_combined_with(other));
+        !had_array
+            && (bare.operands.has_unknown_shape
+                || operands.any(|other| other.subscripts.is_some() || !self.contains(other)))
+    }
+
+    /// Returns a loop around a bare use whose variable is the subscript of the other uses. Each use comes with the
+    /// index of its statement.
+    fn followed_loop(
+        &self,
+        loops: &UnitLoops<'_, 's>,
+        (index, bare): (usize, &ArrayUse),
+        indexed_uses: &[(usize, &ArrayUse)],
+    ) -> Option<&'s LoopBounds> {
+        for (header, around) in loops.with_headers(index) {
+            let is_inside = |index: usize| loops.with_headers(index).any(|(other_header, _)| other_header == header);
+            let follows = |array_use: &ArrayUse| array_use.is_indexed_by(&around.variable);
+
+            // In `do j; x = 0; do i; x(i) = …`, the array starts afresh for each `j`.
+            let same_array = Vec::from_iter(indexed_uses.iter().filter(|(_, other)| other.array == bare.array));
+            if same_array.iter().any(|&&(index, other)| is_inside(index) && !follows(other)) {
+                continue;
+            }
+            // The loop may have been split, or hold no other use of this array.
+            let is_followed_anywhere =
+                same_array.iter().any(|&&(index, other)| follows(other) && loops.around(index).contains(&around));
+            let has_same_bounds = |other: &ArrayUse| self.0[&*other.array].bounds == self.0[&*bare.array].bounds;
+            let is_followed_by_peer =
+                indexed_uses.iter().any(|&(index, other)| is_inside(index) && follows(other) && has_same_bounds(other));
+            if is_followed_anywhere || is_followed_by_peer {
+                return Some(around);
+            }
+        }
+        None
+    }
+}

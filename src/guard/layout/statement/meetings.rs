@@ -1,0 +1,273 @@
+//! Checks the arrays that meet in a statement: the operands of an expression, and actual and dummy arguments.
+//!
+//! Their dimensions must correspond, which the layouts show, and their extents must still agree.
+
+use rustc_hash::FxHashMap;
+
+use super::{ComparedStatement, UseContext};
+use crate::layout::agreement::{Agreement, Meeting, Party, Site};
+use crate::layout::array_report::{Cause, Doubt, UseClass};
+use crate::layout::calls::Dummy;
+use crate::layout::shape::ShapeChange;
+use crate::layout::subscripts::UseVerdict;
+use crate::side::Side::New;
+use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::{
+    ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, plain_name, subscripts_text, unqualified_name,
+};
+
+/// A use that was a whole array or a section.
+pub(super) struct Operand {
+    /// The position among the uses of the new statement.
+    pub position: usize,
+    pub old: ArrayUse,
+    pub shape: ShapeChange,
+}
+
+impl<'s> ComparedStatement<'_, 's> {
+    /// Checks that the operands of each array expression still conform.
+    pub(super) fn check_conformity(&self, operands: &[Operand], context: &UseContext<'s>, verdicts: &mut [UseVerdict]) {
+        let uses = &self.statement().uses;
+        let mut expressions: FxHashMap<_, Vec<&Operand>> = FxHashMap::default();
+        for operand in operands {
+            let key = (uses[operand.position].operands.number, operand.shape.old_rank);
+            expressions.entry(key).or_default().push(operand);
+        }
+
+        for operands in expressions.values() {
+            // The shape of the first operand may be unknown, so the others are compared with the second too.
+            let pairs = (0..operands.len().min(2))
+                .flat_map(|first| operands[first + 1..].iter().map(move |&other| [operands[first], other]));
+            let faults = pairs.filter_map(|pair| Some((pair, self.conformity(pair, context)?)));
+            let Some(([first, second], verdict)) = faults.min_by_key(|(_, verdict)| verdict.class) else { continue };
+
+            // Blame the operand that changed, unless the subscripts of either already explain the fault.
+            let culprit = if self.changes.is_changed(&uses[second.position].array) { second } else { first };
+            let is_explained =
+                [first, second].iter().any(|operand| verdicts[operand.position].class <= UseClass::Stale);
+            if !is_explained && verdict.class < verdicts[culprit.position].class {
+                verdicts[culprit.position] = verdict;
+            }
+        }
+    }
+
+    /// Returns the fault of two operands. For example, `a = b` no longer conforms if only `a` has gained a halo.
+    fn conformity(&self, operands @ [first, second]: [&Operand; 2], context: &UseContext<'s>) -> Option<UseVerdict> {
+        let uses = operands.map(|operand| &self.statement().uses[operand.position]);
+        let arrays = uses.map(|array_use| &*array_use.array);
+        let sites = [self.sites([&first.old, uses[0]], context), self.sites([&second.old, uses[1]], context)];
+        let parties = [self.shapes.party(sites[0], &first.shape), self.shapes.party(sites[1], &second.shape)];
+        let meeting = &self.meeting(sites[0], parties, arrays, context);
+
+        let pair = format!("'{}' and '{}'", uses[0].text(), uses[1].text());
+        let message = |fault: &str| format!("{pair} are combined element by element, but {fault}");
+        let stale = |fault: &str| UseVerdict {
+            cause: self.odd_one_out(arrays),
+            ..UseVerdict::new(UseClass::Stale, message(fault))
+        };
+        if !first.shape.old_positions().eq(second.shape.old_positions()) {
+            return (!self.has_caught_up(meeting)).then(|| stale("their dimensions no longer correspond"));
+        }
+
+        // `a = b` gives an allocatable `a` the shape of `b`. After `a = b + c`, however, its lower bounds are lost.
+        let shares_bounds = uses[0].operands.shares_bounds;
+        let may_reallocate = uses[0].may_take_shape() && self.changes.has_deferred_shape(arrays[0]);
+        let takes_shape =
+            shares_bounds || may_reallocate && !(meeting.has_changed_layout && self.changes.is_allocated(arrays[0]));
+        let agreement = if takes_shape {
+            agreement_by_growth(&first.shape, &second.shape)
+        } else {
+            self.agreement(meeting, arrays)
+        };
+        Some(match agreement {
+            Agreement::Broken { evidence, .. } => {
+                UseVerdict { disagreement: Some(evidence), ..stale("their extents no longer match") }
+            }
+            Agreement::Unknown if takes_shape && self.has_caught_up(meeting) => return None,
+            Agreement::Unknown => UseVerdict::not_compared(Doubt::Shapes, message("were not resized in the same way")),
+            Agreement::Kept if shares_bounds && !have_same_shifts(&first.shape, &second.shape) => {
+                UseVerdict::not_compared(
+                    Doubt::SharedBounds,
+                    format!("{pair} may share their bounds, but only one of them is shifted"),
+                )
+            }
+            Agreement::Kept => return None,
+        })
+    }
+
+    /// Checks an actual argument of a procedure that is not intrinsic, given its old and its new version.
+    pub(super) fn argument_verdict(
+        &self,
+        uses @ [old, new]: [&ArrayUse; 2],
+        shape: &ShapeChange,
+        context: &UseContext<'s>,
+    ) -> UseVerdict {
+        let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
+        let new_dummy = self.calls.dummy(self.unit, new);
+        let declaration = new_dummy.map(|(_, dummy)| dummy);
+        if declaration.is_some_and(|dummy| self.passes_same_storage(new, shape, dummy)) {
+            return UseVerdict::up_to_date();
+        }
+
+        // With sequence association, the shapes never had to match.
+        let old_dummy = declaration.and_then(|dummy| self.calls.old_dummy(old, dummy));
+        if let Some(dummies) = old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
+            return self.dummy_verdict(uses, dummies.into(), shape, context);
+        }
+        if !self.may_affect_callee(new, shape, declaration) {
+            return UseVerdict::up_to_date();
+        }
+        let procedure = procedure.trim_start_matches('%');
+        let message = format!("'{}' is passed to '{procedure}', which may depend on the old layout", new.text());
+        UseVerdict::not_compared(Doubt::Callee, message)
+    }
+
+    /// Checks an actual argument that used to have the rank of its dummy array.
+    fn dummy_verdict(
+        &self,
+        uses: [&ArrayUse; 2],
+        dummies: [Dummy<'s>; 2],
+        shape: &ShapeChange,
+        context: &UseContext<'s>,
+    ) -> UseVerdict {
+        let (callee, dummy) = dummies[New];
+        let arrays = [&*uses[New].array, &dummy.array];
+        let dummy_shape = &ShapeChange::of_array(&self.changes.layout(&dummy.array, dummy.bounds.len()));
+        let sites = self.sites(uses, context);
+        let parties = [self.shapes.party(sites, shape), Party::dummy(dummies, sites, dummy_shape)];
+        let meeting = &self.meeting(sites, parties, arrays, context);
+
+        let text = uses[New].text();
+        let procedure = plain_name(&callee.name);
+        let dummy_text = format!("{}{}", unqualified_name(&dummy.array), subscripts_text(Some(&dummy.bounds)));
+        let dummy_text = format!("the dummy argument '{dummy_text}' of '{procedure}'");
+        // If some caller passes other bounds now, the fault is in this call and not in the declaration.
+        let gets_other_bounds = !self.changes.is_changed(&dummy.array) && self.edits.may_change_bounds(callee, dummy);
+        let cause = if gets_other_bounds { None } else { self.odd_one_out(arrays) };
+        let mismatch = |message| UseVerdict { cause, ..UseVerdict::new(UseClass::ArgumentMismatch, message) };
+
+        let rank = shape.axes.len();
+        if rank != dummy.bounds.len() && dummy.kind == DeclarationKind::AssumedSize {
+            let message = format!("'{text}' is now passed to '{procedure}' by sequence association");
+            return UseVerdict::not_compared(Doubt::Callee, message);
+        } else if rank != dummy.bounds.len() {
+            return mismatch(format!("'{text}' has rank {rank}, but {dummy_text} has rank {}", dummy.bounds.len()));
+        } else if !shape.old_positions().eq(dummy_shape.old_positions()) {
+            // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
+            let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
+            return if self.has_caught_up(meeting) {
+                UseVerdict::up_to_date()
+            } else if gets_other_bounds && !has_other_extents || self.is_general_helper(dummies[New]) {
+                let message = format!("The dimensions of '{text}' have moved, and {dummy_text} may get other bounds");
+                UseVerdict::not_compared(Doubt::Shapes, message)
+            } else {
+                mismatch(format!("The dimensions of '{text}' no longer match {dummy_text}"))
+            };
+        }
+
+        let shares_bounds = dummy.has_deferred_shape();
+        match if shares_bounds { agreement_by_growth(shape, dummy_shape) } else { self.agreement(meeting, arrays) } {
+            Agreement::Broken { dimension, evidence } => {
+                let message = format!("Dimension {} of '{text}' no longer matches {dummy_text}", dimension + 1);
+                UseVerdict { disagreement: Some(evidence), ..mismatch(message) }
+            }
+            Agreement::Unknown => UseVerdict::not_compared(
+                Doubt::Shapes,
+                format!("'{text}' and {dummy_text} were not resized in the same way"),
+            ),
+            Agreement::Kept if shares_bounds && !have_same_shifts(shape, dummy_shape) => {
+                let message = format!("'{text}' shares its bounds with {dummy_text}, but only one of them is shifted");
+                UseVerdict::not_compared(Doubt::SharedBounds, message)
+            }
+            Agreement::Kept => UseVerdict::up_to_date(),
+        }
+    }
+
+    fn sites<'u>(&self, [old, new]: [&'u ArrayUse; 2], context: &UseContext<'s>) -> [Site<'s, 'u>; 2] {
+        [
+            Site { unit: context.old_unit, index: context.old_index, array_use: old },
+            Site { unit: self.unit, index: self.index, array_use: new },
+        ]
+    }
+
+    fn meeting<'m>(
+        &self,
+        sites: [Site<'s, 'm>; 2],
+        parties: [Party<'s>; 2],
+        arrays: [&str; 2],
+        context: &'m UseContext<'s>,
+    ) -> Meeting<'m, 's> {
+        let has_changed_layout = arrays.iter().any(|array| self.changes.is_changed(array));
+        Meeting { sites, parties, loop_change: &context.loop_change, has_changed_layout }
+    }
+
+    /// Compares the extents of two arrays. Forgotten bounds are reported once, and not wherever their array meets
+    /// another.
+    fn agreement(&self, meeting: &Meeting<'_, 's>, arrays: [&str; 2]) -> Agreement {
+        if arrays.iter().any(|array| self.changes.has_forgotten_bounds(array)) {
+            return Agreement::Kept;
+        }
+        self.shapes.compare(meeting)
+    }
+
+    /// Returns whether two arrays fit each other better in the new version, so that the edit has repaired them.
+    fn has_caught_up(&self, meeting: &Meeting<'_, 's>) -> bool {
+        self.shapes.change_of_fit(meeting).is_gt()
+    }
+
+    /// Blames the array that has kept its layout, if the other has not.
+    fn odd_one_out(&self, arrays: [&str; 2]) -> Option<Cause> {
+        let unchanged = Vec::from_iter(arrays.into_iter().filter(|array| !self.changes.is_changed(array)));
+        let [array] = unchanged[..] else { return None };
+        Some(Cause::Bounds(array.to_owned()))
+    }
+
+    /// Returns whether a dummy array `x(:,:)` gets arrays of several layouts, and may suit them all: the procedure asks
+    /// for its extents, or never selects an element.
+    fn is_general_helper(&self, (callee, dummy): Dummy<'_>) -> bool {
+        let uses = || callee.uses().filter(|array_use| *array_use.array == *dummy.array);
+        let is_whole = |array_use: &ArrayUse| (0..dummy.bounds.len()).all(|dimension| array_use.spans(dimension));
+        dummy.kind == DeclarationKind::AssumedShape
+            && !self.changes.is_changed(&dummy.array)
+            && !self.changes.has_uniform_arguments(&dummy.array)
+            && (uses().all(is_whole) || uses().any(|array_use| matches!(array_use.role, UseKind::Inquiry(..))))
+    }
+
+    /// Returns whether a whole array has only gained or lost dimensions with one element, and is passed to an unchanged
+    /// dummy array that takes its elements in their order.
+    fn passes_same_storage(&self, array_use: &ArrayUse, shape: &ShapeChange, dummy: &ArrayDeclaration) -> bool {
+        let takes_sequence = !matches!(dummy.bounds.last(), Some(SymbolicSubscript::Section(_, None, _)));
+        array_use.subscripts.is_none()
+            && self.changes.has_trivial_rank_change(&array_use.array)
+            && shape.keeps_remaining_axes()
+            && takes_sequence
+            && !self.changes.is_changed(&dummy.array)
+    }
+
+    /// Returns whether a callee may notice a new layout of an argument that cannot be compared with its `dummy` array.
+    fn may_affect_callee(&self, argument: &ArrayUse, shape: &ShapeChange, dummy: Option<&ArrayDeclaration>) -> bool {
+        if dummy.is_some_and(|dummy| self.changes.layout(&dummy.array, 0).moves_storage()) {
+            return true;
+        }
+
+        // `call f(a)` and `call f(a(1,j))` give access to the storage, but `call f(a(:,j))` only to the section.
+        let passes_storage = argument.subscripts.is_none() || self.calls.may_start_sequence(self.unit, argument);
+        let passes_other_elements =
+            if passes_storage { self.changes.layout(&argument.array, 0).moves_storage() } else { shape.is_changed() };
+        // An unknown or assumed-rank dummy argument may be allocatable or a pointer, and then gets the bounds too.
+        let may_pass_bounds =
+            dummy.is_none_or(|dummy| dummy.bounds.is_empty()) && self.changes.has_deferred_shape(&argument.array);
+        passes_other_elements || may_pass_bounds && shape.is_shifted()
+    }
+}
+
+/// Compares an array with one that takes its shape. Their extents always agree, but the uses of the second are compared
+/// only if it has followed the change.
+fn agreement_by_growth(first: &ShapeChange, second: &ShapeChange) -> Agreement {
+    let has_followed = first.axes.iter().zip(&second.axes).all(|(first, second)| first.grows_like(second));
+    if has_followed { Agreement::Kept } else { Agreement::Unknown }
+}
+
+fn have_same_shifts(first: &ShapeChange, second: &ShapeChange) -> bool {
+    first.axes.iter().zip(&second.axes).all(|(first, second)| first.shift == second.shift)
+}

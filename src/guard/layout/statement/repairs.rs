@@ -1,0 +1,130 @@
+//! Decides whether new subscripts restore the meaning of a stale use.
+
+use super::{ComparedStatement, UseContext};
+use crate::layout::array_report::UseClass;
+use crate::layout::repair::{NewSubscript, UseRepair};
+use crate::layout::subscripts::UseVerdict;
+use crate::snapshot::affine::{names_in_sum, variable_of};
+use crate::snapshot::{ArrayUse, StatementSnapshot, UseKind};
+
+impl ComparedStatement<'_, '_> {
+    /// Returns the repair of a use or the obstacle to it, if its new subscripts are known.
+    pub(super) fn repair(
+        &self,
+        array_use: &ArrayUse,
+        verdict: &UseVerdict,
+        context: &UseContext<'_>,
+    ) -> Option<UseRepair> {
+        let is_stale = matches!(verdict.class, UseClass::Stale | UseClass::ArgumentMismatch)
+            || verdict.class == UseClass::NotCompared && array_use.operands.has_unknown_shape;
+        let subscripts = match &verdict.repair {
+            Some(subscripts) => subscripts.clone(),
+            None if is_stale => self.only_slice(array_use)?,
+            None => return None,
+        };
+        Some(self.repair_obstacle(array_use, context).map_or(Ok(subscripts), Err))
+    }
+
+    /// Returns whether a name in the bounds of an array still has the value that it had there, as an argument of the
+    /// declaring procedure does unless it is assigned.
+    fn keeps_value_of_bound(&self, array: &str, name: &str) -> bool {
+        let is_fixed_argument = self.unit.has_dummy(variable_of(name)) && !self.unit.defines(name);
+        self.unit.declares(array) && (is_fixed_argument || self.unit.constants.contains_key(name))
+    }
+
+    /// Returns the subscripts with which an old use selects its elements, if its array has gained or lost dimensions of
+    /// one element.
+    fn only_slice(&self, array_use: &ArrayUse) -> Option<Vec<NewSubscript>> {
+        let layout = self.changes.layout(&array_use.array, 0);
+        let is_value = matches!(array_use.role, UseKind::Read | UseKind::Write) && !array_use.operands.shares_bounds;
+        let has_gained = layout.rank() > layout.old_rank;
+        let has_old_rank = match &array_use.subscripts {
+            Some(subscripts) => {
+                subscripts.len() == layout.old_rank && !(has_gained && array_use.role == UseKind::Allocate)
+            }
+            None => has_gained && (is_value || self.calls.passes_elements(self.unit, array_use)),
+        };
+        let is_simple =
+            layout.is_known && self.changes.has_trivial_rank_change(&array_use.array) && !layout.shifts_indices();
+        if !has_old_rank || !is_simple {
+            return None;
+        }
+
+        // After `a(n)` has become `a(n,1)`, `a(i)` becomes `a(i,1)` and `a` becomes `a(:,1)`.
+        let mut subscripts = Vec::new();
+        for (dimension, &old) in layout.old_dimensions.iter().enumerate() {
+            let text = match old {
+                Some(_) => array_use.subscripts.is_none().then(|| ":".to_owned()),
+                None => Some(self.changes.only_index(&array_use.array, dimension)?.to_string()),
+            };
+            subscripts.push(NewSubscript { stale_position: old, text });
+        }
+        Some(subscripts)
+    }
+
+    /// Returns the positions of the dimensions that an old use spans, in their new order: `[1, 0]` after a swap.
+    fn new_axis_order(&self, old: &ArrayUse) -> Vec<usize> {
+        let spanned = Vec::from_iter((0..u16::BITS as usize).filter(|&dimension| old.spans(dimension)));
+        let rank = spanned.last().map_or(0, |last| last + 1);
+        let dimensions = self.changes.layout(&self.changes.renamings.current_name(&old.array), rank).old_dimensions;
+        let position_of = |dimension| spanned.iter().position(|&candidate| candidate == dimension);
+        dimensions.into_iter().flatten().filter_map(position_of).collect()
+    }
+
+    /// Returns whether a section keeps the order of its dimensions, or all that it is combined with change theirs
+    /// alike. `old` is the old statement, whose text is the same but for the subscripts.
+    fn keeps_meaning_if_transposed(&self, array_use: &ArrayUse, old: &StatementSnapshot) -> bool {
+        let operands = old.uses.iter().filter(|operand| operand.operands.number == array_use.operands.number);
+        let orders =
+            Vec::from_iter(operands.map(|operand| self.new_axis_order(operand)).filter(|order| order.len() > 1));
+        let is_free = match array_use.role {
+            UseKind::Read | UseKind::Write => !array_use.operands.has_unknown_shape,
+            UseKind::Allocate => true,
+            // The dummy argument is compared once this use is up to date.
+            _ => self.calls.passes_elements(self.unit, array_use),
+        };
+        array_use.spanned_dimensions.count_ones() < 2
+            || orders.iter().all(|order| order.is_sorted())
+            || is_free && orders.iter().all(|order| *order == orders[0])
+    }
+
+    /// Returns the reason why new subscripts may not restore the meaning of a stale use.
+    fn repair_obstacle(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> Option<&'static str> {
+        let layout = self.changes.layout(&array_use.array, 0);
+        let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
+            || self.calls.may_start_sequence(self.unit, array_use);
+        let UseContext { old, old_loops, new_loops, loop_change, .. } = context;
+        let is_edited = old.hash != self.statement().hash
+            || !loop_change.renamings.is_empty()
+            || !loop_change.shift.is_empty()
+            || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
+        let mut shift_names = layout.bounds.iter().flat_map(|change| names_in_sum(&change.shift));
+        let mut subscripts = array_use.subscripts.iter().flat_map(|subscripts| subscripts.iter());
+
+        if !self.changes.is_implied_by_bounds(&array_use.array) {
+            Some("the bounds alone do not determine the new layout")
+        } else if !self.changes.stale_branches(&array_use.array).is_empty() {
+            Some("another declaration of the array still has the old bounds")
+        } else if layout.moves_storage() && is_by_storage {
+            Some("the use may depend on the order of the elements in memory")
+        } else if array_use.role == UseKind::Allocate && array_use.written_bounds.is_none() {
+            Some("the bounds are arguments of a call")
+        } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
+            Some("another use of a loop variable was edited, so the loop may be meant to shift")
+        } else if layout.shifts_indices() && self.loops.shares_counter(self.index) {
+            Some("a callee can read a loop variable, so the loop may be meant to shift")
+        } else if shift_names.any(|name| !self.keeps_value_of_bound(&array_use.array, name)) {
+            Some("the variable by which the indices shift may have another value here")
+        } else if is_edited {
+            Some("the statement or a loop around it was edited too")
+        } else if !self.keeps_meaning_if_transposed(array_use, old) {
+            Some("the section would be transposed, and what it is used with would not")
+        } else if subscripts.any(|index| {
+            self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
+        }) {
+            Some("a variable in the subscripts was edited too")
+        } else {
+            None
+        }
+    }
+}
