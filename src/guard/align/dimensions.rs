@@ -40,6 +40,11 @@ impl BoundsChange {
         let is_halo = gained_above.as_ref().is_some_and(|above| {
             is_zero(above) || *above == gained_below || sign(above).is_some() && sign(above) == sign(&gained_below)
         });
+        // From `1:` to `1-h:`, the name that is subtracted is the width of a halo.
+        let subtracts_names = |bounds: &SymbolicSubscript| bounds.lower().terms().all(|(_, factor)| factor < 0);
+        if lacks_upper_bounds && subtracts_names(old) && subtracts_names(new) {
+            return BoundsChange { growth: [gained_below.clone(), gained_below], ..BoundsChange::default() };
+        }
         BoundsChange {
             shift: TextualSum::default(),
             is_ambiguous: !is_zero(&gained_below) && !is_halo,

@@ -95,6 +95,11 @@ impl Causes {
                 Some(header) => (findings[0].0, header.clone()),
                 None => findings.remove(0),
             };
+            // A declaration takes over the evidence of a use, which shows the bounds of the other array.
+            if let (Key::Bounds(_), [], [(_, other), ..]) = (key, &merged.marks[..], &findings[..]) {
+                let evidence = other.marks.iter().filter(|mark| !mark.is_primary && mark.location != merged.location);
+                merged.marks = evidence.cloned().collect();
+            }
             let others = findings.into_iter().map(|(_, finding)| finding.location);
             add_places(&mut merged, others.collect());
             groups[position].uses.push(merged);

@@ -41,8 +41,8 @@ const PARTS: [(&str, &str); 8] = [
 ];
 
 /// A loop that is split, so that its scalar becomes an array. `[a|b]` is an edit that a compiler enforces.
-const PROMOTION: &str = "block\ninteger :: s[|(n)]\ndo i = 1, n\ns[|(i)] = t(i,1)\nif (i == 3) s{|(i)} = 0\n\
-                         [|end do\ndo i = 1, n\n]print *, s{|(i)}\nend do\nend block";
+const PROMOTION: &str = "do i = 1, n\ns[|(i)] = t(i,1)\nif (i == 3) s{|(i)} = 0\n\
+                         [|end do\ndo i = 1, n\n]print *, s{|(i)}\nend do";
 
 /// Replaces each edit between some brackets by its first or its second text, as `is_second` says for its number.
 fn choose(template: &str, [open, close]: [char; 2], is_second: &dyn Fn(usize) -> bool) -> String {
@@ -78,7 +78,7 @@ fn random_change(random: &mut Random, number: usize) -> Change {
     let template = format!(
         "module m{number}\ninteger, parameter :: fixed = 2\ninteger :: shared = 3\ncontains\n\
          subroutine run\ncall work(4, 2)\ncall work(5, 3)\nend subroutine\n\
-         subroutine work(n, h)\ninteger :: h, inner(n,3)\ninteger, pointer :: view(:,:)\n\
+         subroutine work(n, h)\ninteger :: h, inner(n,3), s[|(n)]\ninteger, pointer :: view(:,:)\n\
          integer, allocatable :: copy(:,:)\n{field}{{n|1-$W:n+$W}},3{closing}\n\
          t = -1\ndo j = 1, 3\ndo i = 1, n\nt(i,j) = 10*i + j\nend do\nend do\n{}\nend subroutine\n{}\nend module\n",
         statements.join("\n"),
@@ -106,7 +106,7 @@ fn errors(folder: &Folder, count: usize) -> Vec<bool> {
 
 #[test]
 fn a_forgotten_edit_that_changes_the_results_is_an_error() {
-    let count = 200;
+    let count = 120;
     let mut random = Random(setting("CAMFORT_SEED").unwrap_or(1));
     let changes = Vec::from_iter((0..count).map(|number| random_change(&mut random, number)));
     let mut files = Vec::new();

@@ -22,7 +22,7 @@ use super::edited_values::EditedValues;
 use super::shape::{AxisChange, ShapeChange};
 use super::subscripts::LoopChange;
 use crate::side::Side::{self, New, Old};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, names_in_sum};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled};
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, Target, subscripts_text, unqualified_name};
 
@@ -201,7 +201,9 @@ impl<'s> Case<'_, 's> {
             }
             Relation::Unknown => by_growth,
             // Further elements at the very end of an actual argument move no other.
-            Relation::Greater if is_last_of_dummy && !start.is_different() => by_start,
+            Relation::Greater if is_last_of_dummy && !start.is_different() && !self.is_halo(&new, dimension) => {
+                by_start
+            }
             Relation::Unrelated if is_last_of_dummy && !start.is_different() => Outcome::Unknown,
             _ if self.may_be_guarded(&new) => Outcome::Unknown,
             Relation::Greater | Relation::Less | Relation::Unrelated => broken,
@@ -248,6 +250,12 @@ impl<'s> Case<'_, 's> {
         let unshifted = minus(&new, &minus(&axes[0].bounds.shift, &axes[1].bounds.shift));
         let old = old_number.map_or(old, TextualSum::constant);
         self.change_of([&old, &unshifted]).map_or(Relation::Unknown, |change| self.relation(New, &change))
+    }
+
+    /// Returns whether half of the `surplus` elements of the first array are below the bounds of the second, as for
+    /// `a(1-h:n+h)` and `x(n)`.
+    fn is_halo(&self, surplus: &TextualSum, dimension: usize) -> bool {
+        self.start_difference(New, dimension).is_some_and(|start| is_zero(&plus_scaled(surplus, 2, &start)))
     }
 
     /// Returns whether a dummy array without an upper bound still expects the first element that it used to get.

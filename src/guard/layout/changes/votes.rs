@@ -20,9 +20,11 @@ fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
         return false;
     }
 
-    // A dimension was replaced only if its subscripts were, as when `a(i,j)` became `a(i,k)`.
+    // A dimension was replaced only if its subscripts were, as when `a(i,j)` became `a(i,k)`. New bounds in an
+    // allocation show only another size.
     let has_other_variables = |dimension| {
-        index_in(old, dimension).zip(index_in(new, dimension)).is_some_and(|(old, new)| !old.has_same_terms(new))
+        !new.has_bounds()
+            && index_in(old, dimension).zip(index_in(new, dimension)).is_some_and(|(old, new)| !old.has_same_terms(new))
     };
     if layout.rank() == layout.old_rank && !layout.added_dimensions().into_iter().all(has_other_variables) {
         return false;
