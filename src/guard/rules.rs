@@ -103,12 +103,13 @@ pub static STALE_ARRAY_USE: Rule = Rule {
     explanation: "\
 **What it does.** Reports a use of an array that was not updated when the array's layout changed. A subscript is
 missing or is still in its old position, an intrinsic such as SIZE still has the old dimension number, or two operands
-no longer conform. It also reports a procedure that still takes a variable from COMMON after that has moved to a module.
+no longer conform. If the uses agree with each other, it reports the declaration or the loop header that does not fit
+them. It also reports a procedure that still takes a variable from COMMON after that has moved to a module.
 
 **Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
 but they do not catch swapped dimensions or shifted bounds.
 
-**Options.** `--fix --fix-code` moves and shifts the subscripts. It adds a subscript only if the new dimension has one
+**Options.** `--fix --fix-code` moves and shifts the subscripts. It adds or removes one only if its dimension has one
 element, and it leaves a use unchanged if the order of its elements may matter.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
     good_example: UPDATED_LOOP,
@@ -142,7 +143,9 @@ pub static USE_NOT_COMPARED: Rule = Rule {
 changed. For example, the use is new, the order or number of its elements matters, an index was edited elsewhere, or
 another array inherits the bounds. It also reports each place that may be a use but cannot be resolved.
 
-**Why it matters.** The use may depend on the old layout, so review it by hand.",
+**Why it matters.** The use may depend on the old layout, so review it by hand.
+
+**Options.** The uses with one reason are merged for each array, or for each changed width. `--verbose` lists them all.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
         after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
@@ -174,8 +177,8 @@ pub static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports an actual argument that used to have the shape of its dummy argument and no longer does.
-Only one of the two changed its layout, or they changed in different ways. If all actual arguments changed alike, the
-declaration of the dummy argument is reported too.
+Only one of the two changed its layout, they changed in different ways, or the call passes the wrong bounds. If all
+actual arguments changed alike, the declaration of the dummy argument is reported.
 
 **Why it matters.** The procedure accesses the wrong elements. Without an explicit interface, the compiler cannot
 detect this.
