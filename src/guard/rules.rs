@@ -138,7 +138,8 @@ pub static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
     level: Level::Warning,
-    explanation: "\
+    explanation:
+        "\
 **What it does.** Reports a use that cannot be compared with the old version, although the array's layout has
 changed. For example, the use is new, the order or number of its elements matters, an index was edited elsewhere, or
 another array inherits the bounds. It also reports each place that may be a use but cannot be resolved.

@@ -202,6 +202,16 @@ impl<'s> DefinitionKey<'s> {
     }
 }
 
+/// Returns the definitions in the specification parts of modules, for the names that have only one.
+fn module_definitions(program: &Snapshot) -> FxHashSet<&IntegerDefinition> {
+    let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
+    let mut by_target: FxHashMap<&Target, FxHashSet<&IntegerDefinition>> = FxHashMap::default();
+    for definition in modules.flat_map(|module| &module.definitions) {
+        by_target.entry(&definition.target).or_default().insert(definition);
+    }
+    by_target.into_values().filter(|definitions| definitions.len() == 1).flatten().collect()
+}
+
 /// Returns the dummy arguments that have changed places. After `subroutine s(i, j)` has become `subroutine s(j, i)`,
 /// the callers that are not known may pass other values.
 fn reordered_dummies<'s>([old, new]: [&'s UnitSnapshot; 2]) -> impl Iterator<Item = Variable<'s>> {
@@ -237,19 +247,25 @@ impl<'s> EditedValues<'s> {
         let sizes = changes.sizes_of_shifted_arrays();
         let mut edits = EditedValues { moved_arrays: moved_arrays.collect(), ..EditedValues::default() };
 
+        // A constant that has moved to another module has not been edited.
+        let kept_in_modules = &module_definitions(versions.old) & &module_definitions(versions.new);
+        let keys = |side: Side, unit: &'s UnitSnapshot| {
+            let definitions = unit
+                .definitions
+                .iter()
+                .filter(|definition| unit.kind != UnitKind::Module || !kept_in_modules.contains(definition));
+            FxHashSet::from_iter(
+                definitions.map(|definition| DefinitionKey::new(side, unit, definition, versions, calls)),
+            )
+        };
+
         let mut edited = Vec::new();
         let mut replaced = Vec::new();
         let mut dependents = Dependents::default();
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
             let target_of = |definition| defined_variable(unit, definition, calls);
-            let keyed = |side: Side, version: &'s UnitSnapshot| {
-                version
-                    .definitions
-                    .iter()
-                    .map(move |definition| DefinitionKey::new(side, version, definition, versions, calls))
-            };
-            let old = FxHashSet::from_iter(pairs.iter().flat_map(|(old_unit, _)| keyed(Old, old_unit)));
-            let new = FxHashSet::from_iter(keyed(New, unit));
+            let old = pairs.as_ref().map(|(old_unit, _)| keys(Old, old_unit)).unwrap_or_default();
+            let new = keys(New, unit);
             for &DefinitionKey { defined, .. } in old.symmetric_difference(&new) {
                 match defined {
                     Defined::Dummy { procedure, name } => {

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_diagnostics::Location;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::ChangedArrays;
@@ -14,10 +15,16 @@ use super::loops::UnitLoops;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::without_file;
+use crate::snapshot::outline::{StatementOutline, UnitOutline};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, LoopBounds, UseKind};
 
-/// The declarations of the arrays that were scalars, by their qualified names.
-pub(crate) struct FormerScalars<'s>(BTreeMap<&'s str, &'s ArrayDeclaration>);
+/// The arrays that were scalars.
+pub(crate) struct FormerScalars<'s> {
+    /// Their declarations, by their qualified names.
+    declarations: BTreeMap<&'s str, &'s ArrayDeclaration>,
+    /// The statements that the old version does not have, even with other subscripts.
+    new_statements: FxHashSet<Location>,
+}
 
 impl<'s> FormerScalars<'s> {
     pub(crate) fn new(versions: &AlignedVersions<'s>, changes: &ChangedArrays<'_>) -> Self {
@@ -32,15 +39,17 @@ impl<'s> FormerScalars<'s> {
         let new_arrays = declarations.filter(|declaration| {
             scalars.contains(&without_file(&declaration.array).0) && changes.bounds(&declaration.array).is_none()
         });
-        FormerScalars(new_arrays.map(|declaration| (declaration.array.as_str(), declaration)).collect())
+        let declarations = BTreeMap::from_iter(new_arrays.map(|declaration| (declaration.array.as_str(), declaration)));
+        let new_statements = if declarations.is_empty() { FxHashSet::default() } else { new_statements(versions) };
+        FormerScalars { declarations, new_statements }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.declarations.is_empty()
     }
 
     pub(crate) fn contains(&self, array_use: &ArrayUse) -> bool {
-        self.0.contains_key(&*array_use.array)
+        self.declarations.contains_key(&*array_use.array)
     }
 
     /// Reports the uses in a unit that still treat one of the arrays as a scalar.
@@ -68,6 +77,11 @@ impl<'s> FormerScalars<'s> {
                 // `sum(x)` and a dummy array are meant for the whole array.
                 _ => continue,
             };
+            // A new `print *, x` was written for the array.
+            if self.new_statements.contains(&unit.statements[index].provenance.location()) {
+                continue;
+            }
+
             let name = &bare.name;
             let report = match self.followed_loop(loops, (index, bare), &indexed_uses) {
                 Some(LoopBounds { variable, .. }) if is_known_scalar => {
@@ -83,7 +97,7 @@ impl<'s> FormerScalars<'s> {
                 _ => continue,
             };
 
-            let declaration = self.0[&*bare.array];
+            let declaration = self.declarations[&*bare.array];
             let array = ArrayReport::entry(arrays, &bare.array);
             array.layout =
                 LayoutChange { old_rank: 0, ..LayoutChange::permutation(vec![None; declaration.bounds.len()]) };
@@ -122,7 +136,8 @@ impl<'s> FormerScalars<'s> {
             // The loop may have been split, or hold no other use of this array.
             let is_followed_anywhere =
                 same_array.iter().any(|&&(index, other)| follows(other) && loops.around(index).contains(&around));
-            let has_same_bounds = |other: &ArrayUse| self.0[&*other.array].bounds == self.0[&*bare.array].bounds;
+            let has_same_bounds =
+                |other: &ArrayUse| self.declarations[&*other.array].bounds == self.declarations[&*bare.array].bounds;
             let is_followed_by_peer =
                 indexed_uses.iter().any(|&(index, other)| is_inside(index) && follows(other) && has_same_bounds(other));
             if is_followed_anywhere || is_followed_by_peer {
@@ -131,4 +146,24 @@ impl<'s> FormerScalars<'s> {
         }
         None
     }
+}
+
+fn new_statements(versions: &AlignedVersions<'_>) -> FxHashSet<Location> {
+    let mut old_statements = FxHashSet::default();
+    for unit in &versions.old.outlines {
+        old_statements.extend(unit.statements.iter().map(|statement| statement_key(unit, statement)));
+    }
+
+    let mut locations = FxHashSet::default();
+    for unit in &versions.new.outlines {
+        let statements =
+            unit.statements.iter().filter(|statement| !old_statements.contains(&statement_key(unit, statement)));
+        locations.extend(statements.filter_map(|statement| Some(statement.location.as_ref()?.location())));
+    }
+    locations
+}
+
+/// Identifies a statement by its shape and its first variable. The others may have been renamed.
+fn statement_key<'u>(unit: &'u UnitOutline, statement: &StatementOutline) -> (u64, Option<&'u str>) {
+    (statement.shape, statement.operands.first().map(|&operand| unit.mentions[operand].last().unqualified_name()))
 }

@@ -126,7 +126,7 @@ impl ShapeChange {
     }
 
     /// Returns whether each remaining element has the same position in each dimension.
-    fn keeps_positions(&self) -> bool {
+    pub(super) fn keeps_positions(&self) -> bool {
         let keeps_lower_end = |axis: &AxisChange| axis.growth.as_ref().is_some_and(|[below, _]| is_zero(below));
         self.old_positions().eq((0..self.old_rank).map(Some)) && self.axes.iter().all(keeps_lower_end)
     }

@@ -346,6 +346,10 @@ impl<'s> UsePair<'s> {
                 let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
                 is_shifted && may_vanish(&normal_form(&minus(expected, new)))
             }
+            // `w(2:2)` keeps the rank of `w(:,2)` after a dimension was removed.
+            (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Section(Some(first), Some(last), _)) => {
+                first == expected && last == expected
+            }
             // The other elements of a section may be in further statements.
             (Some(SymbolicSubscript::Section(..)), SymbolicSubscript::Index(_)) => {
                 !self.is_bounds() && !is_in_old_order

@@ -194,7 +194,8 @@ impl<'r, 't> OutlineWriter<'r, 't> {
         let kind = &self.recorder.tree.statements[id].kind;
         let shape = FxBuildHasher.hash_one(<dyn Substitution>::statement_text(self, kind));
         let is_assignment = matches!(kind, StatementKind::Assignment { .. });
-        let outline = StatementOutline { shape, is_assignment, ..self.current.take() };
+        let location = Some(self.recorder.provenance(self.recorder.tree.statements[id].span));
+        let outline = StatementOutline { shape, is_assignment, location, ..self.current.take() };
         (!outline.operands.is_empty()).then_some(outline)
     }
 

@@ -46,6 +46,7 @@ pub(crate) struct StatementOutline {
     pub indices: Vec<usize>,
     /// A hash of the subscripts without their names.
     pub index_shape: u64,
+    pub location: Option<Provenance>,
 }
 
 /// One unit's declaration of a variable in COMMON.

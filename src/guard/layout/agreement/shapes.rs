@@ -3,6 +3,7 @@
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
+use crate::layout::calls::{Procedures, dummy_declaration, procedures_by_name};
 use crate::snapshot::affine::{
     SumText, SymbolicSubscript, TextualSum, minus, plus_scaled, replace_references, shifted,
 };
@@ -112,9 +113,15 @@ pub(super) fn in_terms_of_caller(name: &str, callee: &UnitSnapshot, call: Site<'
         let unknown_value = || TextualSum::atom(format!("${name}"));
         return Some(call.array_use.actual_argument(callee, name).cloned().unwrap_or_else(unknown_value));
     }
-    // Each of the two procedures may have a `parameter (nh = …)`.
-    let value = callee.constants.get(name)?;
-    (call.unit.constants.get(name)? != value).then(|| TextualSum::constant(*value))
+    hidden_constant(name, callee, call.unit)
+}
+
+/// Returns the value of a constant of one unit, if its name means something else in another. Each of two procedures may
+/// have a `parameter (nh = …)`.
+fn hidden_constant(name: &str, owner: &UnitSnapshot, user: &UnitSnapshot) -> Option<TextualSum> {
+    let value = owner.constants.get(name)?;
+    let is_hidden = user.constants.get(name).map_or_else(|| user.defines(name), |other| other != value);
+    is_hidden.then(|| TextualSum::constant(*value))
 }
 
 fn count(first: &TextualSum, last: &TextualSum) -> TextualSum {
@@ -142,11 +149,12 @@ pub(super) struct Shapes<'s> {
     declarations: FxHashMap<&'s str, Vec<(&'s UnitSnapshot, &'s ArrayDeclaration)>>,
     /// The allocations, and the statements in which an array takes the bounds of another, in source order.
     statements: FxHashMap<&'s str, Vec<Site<'s, 's>>>,
+    procedures: Procedures<'s>,
 }
 
 impl<'s> Shapes<'s> {
     pub(super) fn new(program: &'s Snapshot) -> Self {
-        let mut shapes = Shapes::default();
+        let mut shapes = Shapes { procedures: procedures_by_name(program), ..Shapes::default() };
         for unit in &program.units {
             for declaration in &unit.arrays {
                 shapes.declarations.entry(&declaration.array).or_default().push((unit, declaration));
@@ -193,6 +201,11 @@ impl<'s> Shapes<'s> {
                 origins.push(Origin { unit, location: &declaration.provenance, bounds, leads_to_use: false });
             }
         }
+
+        for Origin { unit, bounds, .. } in &mut origins {
+            let value = |name: &str| hidden_constant(name, unit, site.unit);
+            bounds.iter_mut().for_each(|bounds| *bounds = substituted_subscript(bounds, &value));
+        }
         origins
     }
 
@@ -220,10 +233,27 @@ impl<'s> Shapes<'s> {
                 }
             }
         }
+        let first_index = reaching.last().map_or(0, |earliest| earliest.index + 1);
+        if (first_index..site.index).any(|index| self.may_reallocate(Site { index, ..site })) {
+            return Vec::new();
+        }
         if !reaching.is_empty() {
             return reaching;
         }
         if limits::exceeds!(statements.len(), MAX_ORIGINS) { Vec::new() } else { statements }
+    }
+
+    /// Returns whether a statement may give an array bounds that are not known: `a = [a, x]`, `call move_alloc(b, a)`
+    /// or `call grow(a)`.
+    fn may_reallocate(&self, site: Site<'s, '_>) -> bool {
+        let uses = &site.statement().uses;
+        let is_assignment = uses.iter().any(ArrayUse::may_take_shape);
+        uses.iter().filter(|whole| whole.array == site.array_use.array && whole.subscripts.is_none()).any(|whole| {
+            whole.may_take_shape() && whole.operands.has_unknown_shape
+                || whole.operands.shares_bounds && !is_assignment
+                || dummy_declaration(&self.procedures, site.unit, whole)
+                    .is_some_and(|(_, dummy)| dummy.has_deferred_shape())
+        })
     }
 
     /// Returns the bounds that a statement may give to the array of a use.

@@ -55,10 +55,13 @@ pub(crate) struct SizeContext<'s> {
 }
 
 impl SizeContext<'_> {
-    /// Returns whether a term of a difference is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
-    fn is_width(&self, atom: &String, coefficient: i64) -> bool {
-        coefficient.unsigned_abs() == 2
-            || self.bounds.iter().flatten().any(|bounds| bounds.lower().coefficient(atom) < 0)
+    /// Returns whether an atom is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
+    fn is_width(&self, atom: &String) -> bool {
+        let pads = |upper: &TextualSum| upper.coefficient(atom) == 2 && upper.terms().any(|(_, factor)| factor == 1);
+        self.bounds
+            .iter()
+            .flatten()
+            .any(|bounds| bounds.lower().coefficient(atom) < 0 || bounds.upper().is_some_and(pads))
     }
 
     /// Returns whether a difference is between the sizes of two dimensions of one array, as `n-m` is for `a(n,m)`.
@@ -115,7 +118,9 @@ pub(crate) struct Sizes<'s> {
     /// The definitions of each variable, each with the unit that contains it.
     definitions: FxHashMap<Variable<'s>, Vec<(&'s UnitSnapshot, &'s IntegerDefinition)>>,
     dummies: FxHashSet<Variable<'s>>,
-    /// The variables that a callee may define, as in `call get_option('nx', nx)`.
+    /// The variables that are actual arguments.
+    passed: FxHashSet<Variable<'s>>,
+    /// Those of them that a callee is likely to define, as in `call get_option('nx', nx)`.
     outputs: FxHashSet<Variable<'s>>,
     values: RefCell<FxHashMap<Variable<'s>, Value<'s>>>,
 }
@@ -127,6 +132,7 @@ impl<'s> Sizes<'s> {
             modules: modules.map(|module| module.name.as_str()).collect(),
             definitions: FxHashMap::default(),
             dummies: FxHashSet::default(),
+            passed: FxHashSet::default(),
             outputs: FxHashSet::default(),
             values: RefCell::default(),
         };
@@ -139,10 +145,11 @@ impl<'s> Sizes<'s> {
                 if let Target::Argument(procedure, position, actual) = &definition.target {
                     let callee = find_callee(&procedures, unit, procedure);
                     let dummy = callee.and_then(|callee| Some((callee, callee.dummy_at(position)?)));
+                    let actual = actual.as_ref().and_then(|actual| sizes.assigned_variable(unit, actual));
                     if dummy.is_none_or(|(callee, dummy)| callee.defines(dummy)) {
-                        let output = actual.as_ref().and_then(|actual| sizes.assigned_variable(unit, actual));
-                        sizes.outputs.extend(output);
+                        sizes.outputs.extend(actual.clone());
                     }
+                    sizes.passed.extend(actual);
                     variable = dummy.map(|(callee, dummy)| sizes.variable(&callee.name, dummy));
                 }
                 if let Some(variable) = variable {
@@ -168,7 +175,7 @@ impl<'s> Sizes<'s> {
         }
 
         // `2*h-2` is 0 only for one width, and `extra` only if it is 0 itself. But `n-10` may always be 0.
-        let has_only_widths = difference.terms().all(|(atom, coefficient)| context.is_width(atom, coefficient));
+        let has_only_widths = difference.atoms().all(|atom| context.is_width(atom));
         let constant = if has_only_widths { 0 } else { difference.constant_term() };
         let by_signs = Relation::from_signs(difference.terms().map(|(_, coefficient)| coefficient).chain([constant]));
         debug_assert!(by_signs != Relation::Equal || is_zero(difference));
@@ -176,14 +183,53 @@ impl<'s> Sizes<'s> {
             return by_signs;
         }
 
+        // After `isd = is-h` and `ied = ie+h`, the difference of `isd:ied` and `is:ie` is `2*h`.
+        if let (Some((_, factor)), 0, false) = (sum.single_term(), sum.constant_term(), is_default) {
+            return Relation::from_signs([factor]);
+        }
+
         let has_only_inputs = !is_default && sum.atoms().all(|(source, _)| *source == Source::Input);
-        if has_only_inputs || context.mixes_dimensions(difference) { Relation::Unrelated } else { Relation::Unknown }
+        if has_only_inputs || has_only_widths || context.mixes_dimensions(difference) {
+            Relation::Unrelated
+        } else {
+            Relation::Unknown
+        }
     }
 
     /// Returns whether a sum is 0, or depends on a constant whose value is unknown.
     pub(crate) fn may_always_be_zero(&self, sum: &TextualSum, context: &SizeContext<'s>) -> bool {
         let Some(Value { sum, .. }) = self.evaluate(sum, &context.units, 0) else { return true };
         sum.as_constant() == Some(0) || sum.atoms().any(|(source, _)| *source == Source::Unknown)
+    }
+
+    /// Returns whether a name is a dummy argument of a unit that keeps its value throughout a call.
+    pub(crate) fn is_fixed_argument(&self, unit: &'s UnitSnapshot, name: &str) -> bool {
+        let variable = self.variable(&unit.name, name);
+        self.dummies.contains(&variable)
+            && !self.passed.contains(&variable)
+            && self.assignments(&variable).next().is_none()
+    }
+
+    /// Returns whether a size may change after an array has been allocated with it, as in `n = n + 1`.
+    pub(super) fn is_reassigned(&self, name: &str, units: &[&'s UnitSnapshot]) -> bool {
+        let Some(variable) = self.find(last_part(name), units) else { return false };
+        let values = Vec::from_iter(
+            self.assignments(&variable)
+                .filter(|assignment| !assignment.is_opaque)
+                .map(|assignment| assignment.value.as_deref()),
+        );
+        let is_counter =
+            values.iter().flatten().any(|value| value.atoms().any(|atom| last_part(atom) == variable.name));
+        // Several numbers are usually the choices of a set-up, such as the width of the halo for each scheme.
+        let is_computed = values.iter().any(|value| value.and_then(TextualSum::as_constant).is_none());
+        let count = values.len() + usize::from(self.dummies.contains(&variable));
+        is_counter || is_computed && count > 1 && !variable.owner.is_empty()
+    }
+
+    /// Returns the definitions of a variable other than the arguments that callers pass for it.
+    fn assignments(&self, variable: &Variable<'s>) -> impl Iterator<Item = &'s IntegerDefinition> {
+        let definitions = self.definitions.get(variable).into_iter().flatten().map(|&(_, definition)| definition);
+        definitions.filter(|definition| !matches!(definition.target, Target::Argument(..)))
     }
 
     /// Returns the value of a sum, if that is known to be a number.
@@ -231,7 +277,7 @@ impl<'s> Sizes<'s> {
         if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(atom)) {
             return Value::constant(number);
         }
-        let name = atom.rfind('%').map_or(atom, |start| &atom[start..]);
+        let name = last_part(atom);
         let first_name = names_in(atom).next().unwrap_or(atom);
         if first_name == atom
             && let Some(variable) = self.find(name, units)
@@ -290,4 +336,9 @@ impl<'s> Sizes<'s> {
         value.is_default |= may_be_replaced && value.sum.as_constant().is_some();
         Some(value)
     }
+}
+
+/// Returns the name under which a variable or a component is defined: `%nx` for `grid%nx`.
+fn last_part(name: &str) -> &str {
+    name.rfind('%').map_or(name, |start| &name[start..])
 }

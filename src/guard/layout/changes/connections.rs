@@ -1,8 +1,8 @@
 //! Carries a changed layout to the arrays whose bounds can follow it without an edit.
 //!
-//! A pointer has the layout of its targets, and `w(size(q,1),size(q,2))` that of `q`. An array such as `x(:,:)` or
-//! `x(n,n)` looks the same after a swap. It takes the order of the arrays that it meets, unless more of its uses
-//! contradict that order. The minority is then reported by the comparison of uses.
+//! A pointer has the layout of its targets. An array such as `x(:,:)` or `x(n,n)` looks the same after a swap. It takes
+//! the order of the arrays that it meets, unless more of its uses contradict that order. The minority is then reported
+//! by the comparison of uses.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,16 +10,11 @@ use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use super::votes::count_votes;
-use crate::align::dimensions::{LayoutChange, deduce_layout, extent};
+use crate::align::dimensions::{LayoutChange, extent};
 use crate::align::{AlignedVersions, MatchedUse};
-use crate::layout::allocations;
 use crate::layout::calls::{Procedures, dummy_declaration, procedures_by_name};
 use crate::layout::shape::ShapeChange;
-use crate::snapshot::affine::{SymbolicSubscript, is_inquiry, names_in_list, replace_references};
-use crate::snapshot::footprints::inquiry_atom;
-use crate::snapshot::{
-    ArrayUse, DeclarationKind, Provenance, StatementSnapshot, UnitSnapshot, UseKind, unqualified_name,
-};
+use crate::snapshot::{ArrayUse, DeclarationKind, StatementSnapshot, UnitSnapshot, UseKind, unqualified_name};
 
 /// The evidence for an array's layout from the arrays that it meets.
 #[derive(Default)]
@@ -35,78 +30,6 @@ struct Connections {
 }
 
 impl<'s> ChangedArrays<'s> {
-    /// Deduces the layouts again for the arrays whose bounds inquire about a swapped array.
-    pub(super) fn follow_inquiries(&mut self, versions: &AlignedVersions<'s>) {
-        let mut sized_arrays = BTreeMap::new();
-        for unit in &versions.new.units {
-            let declared = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
-            let allocated = allocations(unit).map(|(array, bounds)| (&*array.array, bounds, &array.provenance));
-            for (array, bounds, location) in declared.chain(allocated) {
-                if names_in_list(bounds).any(is_inquiry) && !self.inherited.contains(array) {
-                    sized_arrays.insert(array, self.inquiries_about_swaps(unit, location, bounds));
-                }
-            }
-        }
-        sized_arrays.retain(|_, inquiries| !inquiries.is_empty());
-
-        let uses = versions.matched_uses(&|array| sized_arrays.contains_key(array));
-        for (array, inquiries) in sized_arrays {
-            let Some([old, new]) = self.bounds(array) else { continue };
-            let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
-            let votes = |layout: &LayoutChange| count_votes(layout, uses);
-            let layout = deduce_layout(&self.with_new_dimension_numbers(old, &inquiries), new, &votes);
-            // Otherwise the inquiry is stale, as in `w(3,size(q,2))`, or where all subscripts keep their order.
-            if !layout.is_resized() && votes(&layout) >= votes(&self.layout(array, new.len())) {
-                self.inherited.insert(array);
-                self.layouts.insert(array.to_owned(), layout);
-                self.following_inquiries.extend(inquiries.iter().map(|inquiry| &inquiry.provenance));
-            }
-        }
-    }
-
-    /// Returns the inquiries about swapped arrays in some bounds, which the statement at a location has.
-    fn inquiries_about_swaps(
-        &self,
-        unit: &'s UnitSnapshot,
-        location: &Provenance,
-        bounds: &[SymbolicSubscript],
-    ) -> Vec<&'s ArrayUse> {
-        let location = location.location();
-        let statement = unit.statements.iter().find(|statement| statement.provenance.location().encloses(&location));
-        let mut inquiries = Vec::from_iter(statement.into_iter().flat_map(|statement| &statement.uses));
-        inquiries.retain(|inquiry| {
-            matches!(inquiry.role, UseKind::Inquiry(..))
-                && self.layout(&inquiry.array, 0).is_permuted()
-                && names_in_list(bounds).any(|name| *name == *inquiry.name)
-        });
-
-        // If the bounds follow the name, the other inquiries belong to other arrays. A DIMENSION attribute precedes it.
-        let follows_name = |inquiry: &&ArrayUse| location.encloses(&inquiry.provenance.location());
-        if inquiries.iter().any(follows_name) {
-            inquiries.retain(follows_name);
-        }
-        inquiries
-    }
-
-    /// Rewrites old bounds so that they keep their values: `size(q,1)` becomes `size(q,2)` after a swap of `q`.
-    fn with_new_dimension_numbers(
-        &self,
-        bounds: &[SymbolicSubscript],
-        inquiries: &[&ArrayUse],
-    ) -> Vec<SymbolicSubscript> {
-        let mut texts = Vec::new();
-        for ArrayUse { array, name, .. } in inquiries {
-            for (old, new) in self.layout(array, 0).common_dimensions() {
-                for function in ["size", "lbound", "ubound"] {
-                    texts.push([old, new].map(|dimension| inquiry_atom(function, name, dimension)));
-                    texts.push([old, new].map(|dimension| format!("{function}({name},dim={})", dimension + 1)));
-                }
-            }
-        }
-        let replacements = Vec::from_iter(texts.iter().map(|[old, new]| (old.as_str(), new.as_str())));
-        bounds.iter().map(|bounds| bounds.map(&|bound| replace_references(bound, &replacements))).collect()
-    }
-
     /// Lets the arrays that meet a changed array follow it, as far as their bounds and uses allow.
     pub(super) fn follow_values(&mut self, versions: &AlignedVersions<'s>) {
         let connections = self.find_connections(versions);

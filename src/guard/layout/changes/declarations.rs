@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::written::SourceVersions;
@@ -9,10 +10,10 @@ use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
 use crate::layout::{BoundsPair, allocations};
 use crate::side::Side;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_sum};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_list, names_in_sum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, subscripts_text, unqualified_name};
+use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, subscripts_text, unqualified_name};
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
 /// declaration per unit.
@@ -20,6 +21,8 @@ use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, subscripts_text, u
 pub(super) struct ProgramDeclarations<'s> {
     pub declarations: Vec<&'s ArrayDeclaration>,
     pub allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
+    /// The units that declare or allocate the array.
+    units: Vec<&'s UnitSnapshot>,
     /// The source text of each allocation, or `None` if a callee allocates the array.
     pub written_allocations: Vec<Option<&'s WrittenBounds>>,
 }
@@ -78,6 +81,18 @@ impl<'s> DeclarationPair<'s> {
             return Some([old_values, new_values]);
         }
         Some([self.old.distinctive_bounds(old, &self.new), self.new.distinctive_bounds(new, &self.old)])
+    }
+
+    /// Returns whether a name that the bounds have lost still exists. From `a(is:ie)` to `a(isd:ied)`, it was then not
+    /// renamed.
+    pub(super) fn has_replaced_living_name(&self, program: &Snapshot) -> bool {
+        let Some([old, new]) = self.bounds() else { return false };
+        let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
+        let scopes = self.new.units.iter().copied().chain(modules);
+        let mut lost_names = names_in_list(old).filter(|&name| names_in_list(new).all(|other| other != name));
+        lost_names.any(|name| {
+            scopes.clone().any(|unit| unit.has_dummy(name) || unit.defines(name) || unit.constants.contains_key(name))
+        })
     }
 
     /// Returns the place of the new bounds: an allocation, or else the declaration.
@@ -219,10 +234,13 @@ pub(super) fn add_declarations<'s>(
 ) {
     for unit in &program.units {
         for declaration in &unit.arrays {
-            side(declarations.entry(name(&declaration.array)).or_default()).declarations.push(declaration);
+            let side = side(declarations.entry(name(&declaration.array)).or_default());
+            side.declarations.push(declaration);
+            side.units.push(unit);
         }
         for (allocation, bounds) in allocations(unit) {
             let side = side(declarations.entry(name(&allocation.array)).or_default());
+            side.units.push(unit);
             side.allocations.entry(bounds).or_insert(&allocation.provenance);
             side.written_allocations.push(allocation.written_bounds.as_deref());
         }

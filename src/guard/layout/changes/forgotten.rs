@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::ChangedArrays;
 use crate::align::AlignedVersions;
-use crate::align::dimensions::{LayoutChange, candidate_mappings};
+use crate::align::dimensions::{LayoutChange, candidate_mappings, extent};
 use crate::layout::array_report::{Cause, ComparedUse, UseClass};
 use crate::layout::loops::UnitLoops;
 use crate::layout::ranges::{clearances, range_in_loops};
@@ -16,7 +16,7 @@ use crate::layout::repair::NewSubscript;
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
 use crate::snapshot::footprints::range_ends;
-use crate::snapshot::{ArrayUse, UnitSnapshot, subscripts_text, unqualified_name};
+use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
 
 /// A use with subscripts that both versions have.
 struct Witness<'s> {
@@ -166,9 +166,11 @@ fn is_confirmed(
     // Where only the header of a loop has moved, that header or the subscripts are as likely to be wrong.
     let has_edited_use = followers.iter().any(|witness| witness.is_edited());
     let is_part_of_shift = changes.changed_arrays().any(|(_, other)| other.shifts_indices());
-    has_edited_use
-        && (has_left_bounds && (is_part_of_shift || !is_one_formula)
-            || has_companion && !fits_better && !is_one_formula)
+    // Reads alone may move under a condition that keeps them inside, and an old `a(1)` stands for `a(*)`.
+    let has_moved_write = followers.iter().any(|witness| witness.uses[New].role == UseKind::Write);
+    let has_true_bounds = bounds.last().and_then(extent).is_none_or(|extent| !is_zero(&extent));
+    let is_outside = has_left_bounds && has_true_bounds && (is_part_of_shift || has_moved_write && !is_one_formula);
+    has_edited_use && (is_outside || has_companion && !fits_better && !is_one_formula)
 }
 
 /// Returns old subscripts in a layout that has the same rank.

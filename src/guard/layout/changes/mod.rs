@@ -1,13 +1,15 @@
 //! Deduces the change of each array's layout.
 //!
 //! The evidence is weighed in this order: the array's bounds ([`declarations`], [`written`]), its subscripts
-//! ([`votes`]), and the arrays that are connected with it by calls ([`dummies`]) or in other ways ([`connections`]). If
-//! the subscripts contradict the bounds, the declaration may be the [`forgotten`] edit.
+//! ([`votes`]), and the arrays that are connected with it by calls ([`dummies`]), by its bounds ([`inquiries`]) or as
+//! operands ([`connections`]). If the subscripts contradict the bounds, the declaration may be the
+//! [`forgotten`] edit.
 
 mod connections;
 mod declarations;
 mod dummies;
 mod forgotten;
+mod inquiries;
 mod votes;
 mod written;
 
@@ -305,7 +307,9 @@ fn deduce_layouts(
     let mut layouts = FxHashMap::default();
     for (&array, &[old, new]) in &bounds {
         let uses = uses.get(array).map(Vec::as_slice).unwrap_or_default();
-        let old = if bound_names.is_renaming(array, [old, new]) { new } else { old };
+        let is_renaming =
+            bound_names.is_renaming(array, [old, new]) && !declarations[array].has_replaced_living_name(versions.new);
+        let old = if is_renaming { new } else { old };
         let mut layout = dimensions::deduce_layout(old, new, &|layout| count_votes(layout, uses));
         declarations[array].account_for_edited_width(&mut layout);
         layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);

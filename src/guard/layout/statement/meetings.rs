@@ -72,8 +72,9 @@ impl<'s> ComparedStatement<'_, 's> {
         // `a = b` gives an allocatable `a` the shape of `b`. After `a = b + c`, however, its lower bounds are lost.
         let shares_bounds = uses[0].operands.shares_bounds;
         let may_reallocate = uses[0].may_take_shape() && self.changes.has_deferred_shape(arrays[0]);
-        let takes_shape =
-            shares_bounds || may_reallocate && !(meeting.has_changed_layout && self.changes.is_allocated(arrays[0]));
+        let moves_elements = !first.shape.keeps_positions() || !second.shape.keeps_positions();
+        let loses_bounds = meeting.has_changed_layout && moves_elements && self.changes.is_allocated(arrays[0]);
+        let takes_shape = shares_bounds || may_reallocate && !loses_bounds;
         let agreement = if takes_shape {
             agreement_by_growth(&first.shape, &second.shape)
         } else {
@@ -147,7 +148,9 @@ impl<'s> ComparedStatement<'_, 's> {
         let mismatch = |message| UseVerdict { cause, ..UseVerdict::new(UseClass::ArgumentMismatch, message) };
 
         let rank = shape.axes.len();
-        if rank != dummy.bounds.len() && dummy.kind == DeclarationKind::AssumedSize {
+        // `call f(a(1), n)` passes the elements after a new halo.
+        let starts_sequence = rank == 0 && dummy.kind == DeclarationKind::ExplicitShape;
+        if starts_sequence || rank != dummy.bounds.len() && dummy.kind == DeclarationKind::AssumedSize {
             let message = format!("'{text}' is now passed to '{procedure}' by sequence association");
             return UseVerdict::not_compared(Doubt::Callee, message);
         } else if rank != dummy.bounds.len() {

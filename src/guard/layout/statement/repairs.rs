@@ -4,7 +4,8 @@ use super::{ComparedStatement, UseContext};
 use crate::layout::array_report::UseClass;
 use crate::layout::repair::{NewSubscript, UseRepair};
 use crate::layout::subscripts::UseVerdict;
-use crate::snapshot::affine::{names_in_sum, variable_of};
+use crate::side::Side::New;
+use crate::snapshot::affine::names_in_sum;
 use crate::snapshot::{ArrayUse, StatementSnapshot, UseKind};
 
 impl ComparedStatement<'_, '_> {
@@ -26,9 +27,9 @@ impl ComparedStatement<'_, '_> {
     }
 
     /// Returns whether a name in the bounds of an array still has the value that it had there, as an argument of the
-    /// declaring procedure does unless it is assigned.
+    /// declaring procedure does unless it is assigned or passed on.
     fn keeps_value_of_bound(&self, array: &str, name: &str) -> bool {
-        let is_fixed_argument = self.unit.has_dummy(variable_of(name)) && !self.unit.defines(name);
+        let is_fixed_argument = self.shapes.sizes(New).is_fixed_argument(self.unit, name);
         self.unit.declares(array) && (is_fixed_argument || self.unit.constants.contains_key(name))
     }
 
@@ -60,6 +61,20 @@ impl ComparedStatement<'_, '_> {
             subscripts.push(NewSubscript { stale_position: old, text });
         }
         Some(subscripts)
+    }
+
+    /// Returns whether a section spans a dimension that was removed, and its consumer may mind: `sum(w(:,2))`.
+    fn may_need_old_rank(&self, array_use: &ArrayUse) -> bool {
+        let dropped = |array_use: &ArrayUse| self.changes.layout(&array_use.array, 0).dropped_dimensions();
+        let is_alike = |other: &ArrayUse| {
+            other.spanned_dimensions == array_use.spanned_dimensions && dropped(other) == dropped(array_use)
+        };
+        let mut operands = self.statement().uses.iter().filter(|other| array_use.is_combined_with(other));
+        let accepts_any_rank =
+            matches!(array_use.role, UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::InputOutput)
+                && !array_use.operands.has_unknown_shape
+                && operands.all(is_alike);
+        dropped(array_use).into_iter().any(|dimension| array_use.spans(dimension)) && !accepts_any_rank
     }
 
     /// Returns the positions of the dimensions that an old use spans, in their new order: `[1, 0]` after a swap.
@@ -115,6 +130,8 @@ impl ComparedStatement<'_, '_> {
             Some("a callee can read a loop variable, so the loop may be meant to shift")
         } else if shift_names.any(|name| !self.keeps_value_of_bound(&array_use.array, name)) {
             Some("the variable by which the indices shift may have another value here")
+        } else if self.may_need_old_rank(array_use) {
+            Some("the section would have a lower rank")
         } else if is_edited {
             Some("the statement or a loop around it was edited too")
         } else if !self.keeps_meaning_if_transposed(array_use, old) {

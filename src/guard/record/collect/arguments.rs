@@ -1,6 +1,5 @@
 //! Collects the array uses in the arguments of procedures.
 
-use std::cell::LazyCell;
 use std::sync::Arc;
 
 use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind, TypeCategory};
@@ -9,13 +8,15 @@ use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
 
 use super::{UseCollector, last_list};
+use crate::record::specifics::{SpecificCall, specific_calls};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{TextualSum, sum_of};
 use crate::snapshot::{ArgumentPosition, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     /// Visits the arguments of a procedure that is not intrinsic.
-    pub(super) fn collect_call(&mut self, procedure: &Arc<str>, symbol: Option<SymbolId>, part: &'t Part) {
+    pub(super) fn collect_call(&mut self, procedure: &Arc<str>, symbol: Option<SymbolId>, call: &'t Reference) {
+        let Some(part) = call.parts.last() else { return };
         let recorder = self.recorder;
         let names = &self.recorder.tree.names;
         let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
@@ -54,11 +55,42 @@ impl<'t> UseCollector<'_, 't> {
             });
         }
 
-        // The arguments of an inner call, as in `call f(g(a, n))`, already have their list.
-        let call_arguments = LazyCell::new(|| size_arguments(recorder, self.id, part));
-        for array_use in self.uses[first_use..].iter_mut().filter(|array_use| array_use.spanned_dimensions != 0) {
-            if let UseKind::Argument(_, Some(_)) = array_use.role {
-                array_use.call_arguments.get_or_insert_with(|| Arc::clone(&call_arguments));
+        let is_indirect = call.parts.len() > 1 || matches!(kind, Some(SymbolKind::Generic { .. }));
+        self.describe_call(call, is_indirect, first_use);
+    }
+
+    /// Adds the other arguments of a call to its array arguments, which are among the uses from `first_use` on. If a
+    /// generic name or a binding has only one procedure that fits, they are passed to that procedure.
+    fn describe_call(&mut self, call: &'t Reference, is_indirect: bool, first_use: usize) {
+        // The arguments of an inner call, as in `call f(g(a, n))`, are already described.
+        let arrays = Vec::from_iter(self.uses[first_use..].iter_mut().filter(|array_use| {
+            matches!(array_use.role, UseKind::Argument(_, Some(_)))
+                && array_use.spanned_dimensions != 0
+                && array_use.call_arguments.is_none()
+        }));
+        let Some((last, parents)) = call.parts.split_last() else { return };
+        if arrays.is_empty() {
+            return;
+        }
+
+        let file = self.recorder;
+        let mut arguments = size_arguments(file, self.id, last);
+        let specifics = if is_indirect { specific_calls(file, self.id, call) } else { Vec::new() };
+        let specific = if let [specific] = &specifics[..] { Some(specific) } else { None };
+        if let Some(specific) = specific {
+            arguments.iter_mut().for_each(|(position, _)| use_keyword(file, specific, position));
+            if let Some(dummy) = specific.object {
+                let object = Vec::from_iter(parents.iter().map(|part| file.text(part.name.name))).join("%");
+                arguments.push((ArgumentPosition::Keyword(file.texts.intern(&*dummy.name)), TextualSum::atom(object)));
+            }
+        }
+
+        let arguments = Arc::from(arguments);
+        for array_use in arrays {
+            array_use.call_arguments = Some(Arc::clone(&arguments));
+            if let (Some(specific), UseKind::Argument(procedure, Some(position))) = (specific, &mut array_use.role) {
+                *procedure = file.texts.intern(specific.procedure);
+                use_keyword(file, specific, position);
             }
         }
     }
@@ -154,7 +186,7 @@ impl<'t> UseCollector<'_, 't> {
 
 /// Returns the arguments of a call from which a dummy array can take its bounds: the integers, and the variables that
 /// it can name as in `grid%nx` or `size(a)`.
-fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Arc<[(ArgumentPosition, TextualSum)]> {
+fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<(ArgumentPosition, TextualSum)> {
     let is_integer =
         |value| file.context(id).type_of(value).is_none_or(|type_| type_.category == TypeCategory::Integer);
     let mut values = Vec::new();
@@ -165,7 +197,16 @@ fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Arc<
             values.push((argument_position(file, index, argument), sum_of(value, &file.tree.names)));
         }
     }
-    values.into()
+    values
+}
+
+/// Replaces the index of an argument by its keyword, because the passed object takes a place among the dummy arguments.
+fn use_keyword(file: &FileRecorder<'_>, call: &SpecificCall<'_>, position: &mut ArgumentPosition) {
+    if let ArgumentPosition::Index(index) = *position
+        && let Some((dummy, _)) = call.associations.get(index)
+    {
+        *position = ArgumentPosition::Keyword(file.texts.intern(&*dummy.name));
+    }
 }
 
 /// Returns the name of the procedure that a reference may call, unless it is intrinsic. A type-bound procedure, whose

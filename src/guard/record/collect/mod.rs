@@ -270,7 +270,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             }
 
             if is_last && let Some(procedure) = &callee {
-                self.collect_call(procedure, symbol, part);
+                self.collect_call(procedure, symbol, reference);
             } else if let PartClass::Array { rank } = *class {
                 let array = match (symbol, component) {
                     (Some(symbol), _) => self.array_of(symbol),
