@@ -33,6 +33,7 @@ mod merge;
 mod narrowing;
 mod process;
 mod requires;
+mod rule_selection;
 mod rules;
 mod run;
 #[cfg(all(test, feature = "schema"))]

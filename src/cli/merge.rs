@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
-use anyhow::{anyhow, ensure};
+use anyhow::ensure;
 use camfort_diagnostics::{Level, Levels, Rule, paths};
 use camfort_inputs::split_argument;
 use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
@@ -21,8 +21,9 @@ use super::arguments::{AnalysedBranches, Stops};
 use super::build;
 use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
-use super::config_values::{EnumValue, Located, RuleUrl, nearest_word, value_name};
+use super::config_values::{EnumValue, Located, RuleUrl, value_name};
 use super::flags::Flags;
+use super::rule_selection::{RuleList, unknown_rule_message};
 use super::settings::StatedAssumption;
 use crate::RULES;
 use camfort_server::DataSettings;
@@ -367,20 +368,20 @@ impl SettingsMerge<'_> {
     /// which replace the first list and add to the second.
     pub(super) fn rule_list(
         &mut self,
-        key: &str,
+        list: RuleList,
         flags: &[String],
         setting: &Option<Located<Vec<Located<String>>>>,
     ) -> anyhow::Result<Vec<&'static Rule>> {
-        let setting = setting.as_ref().filter(|_| key != "select" || flags.is_empty());
+        let setting = if list == RuleList::Select && !flags.is_empty() { None } else { setting.as_ref() };
         if setting.is_some() || !flags.is_empty() {
             let texts = setting.map(|optional_list| {
                 optional_list.as_ref().map(|list| list.iter().map(|item| item.value.clone()).collect())
             });
-            self.list(key, flags.to_vec(), texts, |text| toml_string(text));
+            self.list(list.key(), flags.to_vec(), texts, |text| toml_string(text));
         }
         let Some(setting) = setting else { return Ok(Vec::new()) };
         let resolve = |selector: &Located<String>| {
-            matching_rules(&selector.value, key == "select")
+            list.matching_rules(&selector.value)
                 .ok_or_else(|| self.error(selector, &unknown_rule_message(&selector.value)))
         };
         Ok(setting.value.iter().map(resolve).collect::<anyhow::Result<Vec<_>>>()?.concat())
@@ -495,45 +496,6 @@ pub(super) fn searched_directories(named_paths: &[PathBuf], roots: &SourceRoots,
         }
     }
     directories
-}
-
-/// Returns the error message for a word that is not a rule's code, name or code prefix.
-fn unknown_rule_message(selector: &str) -> String {
-    let hint = match nearest_word(selector, &RULES.codes_and_names()) {
-        Some(suggestion) => format!("did you mean '{suggestion}'?"),
-        None => "`camfort-rs explain` lists the rules".to_owned(),
-    };
-    format!("unknown rule '{selector}'; {hint}")
-}
-
-/// Turns off the ignored rules and, if any are selected, all rules that are not selected. A rule that is selected by
-/// its full code or name is on, whatever the configuration says.
-pub(super) fn apply_rule_selection(levels: &mut Levels, selected: &[String], ignored: &[String]) -> anyhow::Result<()> {
-    let resolve = |option: &str, selectors: &[String]| -> anyhow::Result<Vec<&'static Rule>> {
-        let rules = selectors.iter().map(|selector| {
-            matching_rules(selector, option == "select")
-                .ok_or_else(|| anyhow!("--{option}: {}", unknown_rule_message(selector)))
-        });
-        Ok(rules.collect::<anyhow::Result<Vec<_>>>()?.concat())
-    };
-    let (selected_rules, ignored_rules) = (resolve("select", selected)?, resolve("ignore", ignored)?);
-    selected.iter().filter_map(|selector| RULES.find(selector)).for_each(|rule| levels.turn_on(rule));
-    if !selected.is_empty() {
-        levels.mark_selected();
-    }
-    let is_off =
-        |rule: &&'static Rule| ignored_rules.contains(rule) || (!selected.is_empty() && !selected_rules.contains(rule));
-    RULES.rules().filter(is_off).for_each(|rule| levels.turn_off(rule));
-    Ok(())
-}
-
-/// Returns the rules that a code, a name or a code prefix denotes, or `None` if it is unknown. A retired rule stands
-/// for its successor only if `takes_successor` is set.
-fn matching_rules(selector: &str, takes_successor: bool) -> Option<Vec<&'static Rule>> {
-    match RULES.find_retired(selector) {
-        Some(retired_rule) => Some(Vec::from_iter(takes_successor.then_some(retired_rule.successor))),
-        None => Some(RULES.select(selector)).filter(|rules| !rules.is_empty()),
-    }
 }
 
 /// Formats text as a TOML string.

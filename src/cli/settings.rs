@@ -27,10 +27,9 @@ use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 use super::arguments::{FormArgument, MarkerArgument};
 use super::config::{self, Config, NO_FILE};
 use super::flags::Flags;
-use super::merge::{
-    SettingLine, SettingsMerge, apply_rule_selection, searched_directories, setting_lines_text, toml_string,
-};
+use super::merge::{SettingLine, SettingsMerge, searched_directories, setting_lines_text, toml_string};
 use super::narrowing::KnownFindings;
+use super::rule_selection::{RuleList, apply_rule_selection, keep_only};
 use super::terminal::Terminal;
 use crate::RULES;
 use camfort_linter::LintOptions;
@@ -163,10 +162,10 @@ impl Settings {
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
-        let lint_selection = merge.rule_list("select", &flags.select, &config.select)?;
+        let lint_selection = merge.rule_list(RuleList::Select, &flags.select, &config.select)?;
         let selectors = config.select.iter().flat_map(|setting| &setting.value);
         let named_rules = selectors.filter_map(|selector| RULES.find(&selector.value)).collect();
-        let ignored_rules = merge.rule_list("ignore", &flags.ignore, &config.ignore)?;
+        let ignored_rules = merge.rule_list(RuleList::Ignore, &flags.ignore, &config.ignore)?;
         let failure_options = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
         let assumptions = merge.assumptions(config);
@@ -274,9 +273,8 @@ impl Settings {
     pub(super) fn lint_options(&self) -> LintOptions {
         let mut levels = self.stencils.levels.clone();
         if !self.lint_selection.is_empty() {
-            levels.mark_selected();
             self.named_rules.iter().for_each(|rule| _ = levels.turn_on_unless_set(rule));
-            RULES.rules().filter(|rule| !self.lint_selection.contains(rule)).for_each(|rule| levels.turn_off(rule));
+            keep_only(&mut levels, &self.lint_selection);
         } else if !self.has_selection {
             levels.set_if_unset(&CALL_ALWAYS_FAILS, Level::Off);
         }

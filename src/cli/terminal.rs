@@ -47,6 +47,11 @@ enum TranscriptPart {
     Stderr(String),
 }
 
+/// Returns the file that `-o` names, or `None` if the report goes to standard output, as it does for `-o -`.
+pub(super) fn report_path(option: Option<&Path>) -> Option<&Path> {
+    option.filter(|path| path.as_os_str() != "-")
+}
+
 /// Starts to write a report to a file. A slip such as `-o *.f90` must not replace a source.
 pub(super) fn begin_report(path: &Path) -> anyhow::Result<NewFile> {
     let file = NewFile::begin(path).with_context(|| format!("cannot write '{}'", path.display()))?;
@@ -71,7 +76,7 @@ impl Terminal {
     /// When the file cannot be created, or is a Fortran source.
     pub(super) fn set_output(&mut self, file: Option<&Path>, syntax: Option<StreamSyntax>) -> anyhow::Result<()> {
         self.syntax = syntax;
-        if let Some(path) = file.filter(|path| path.as_os_str() != "-") {
+        if let Some(path) = report_path(file) {
             let new = begin_report(path)?;
             self.output_file = Some((path.to_path_buf(), new));
         }

@@ -23,7 +23,7 @@ use super::Exit;
 use super::flags::Flags;
 use super::log_commands::{EscapingWriter, StreamSyntax};
 use super::settings::Settings;
-use super::terminal::{Progress, Terminal, begin_report};
+use super::terminal::{Progress, Terminal, begin_report, report_path};
 
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 use camfort_diagnostics::counts::{Additive, counted};
@@ -110,12 +110,10 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
 
 /// Creates the output file for the per-computation rows, if the user requested that file.
 fn create_row_file(output: &SurveyOutput) -> anyhow::Result<Option<NewFile>> {
-    output
-        .output
-        .as_deref()
-        .filter(|path| output.format.is_rows() && path.as_os_str() != "-")
-        .map(begin_report)
-        .transpose()
+    if !output.format.is_rows() {
+        return Ok(None);
+    }
+    report_path(output.output.as_deref()).map(begin_report).transpose()
 }
 
 /// Returns the destination of the per-computation rows, if they are requested.
