@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use camfort_syntax::dummy_index;
 use camfort_syntax::{Attribute, StatementKind};
 use rustc_hash::FxHashMap;
 
@@ -154,7 +155,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let type_ = self.record_type(key)?;
         let record = self.new_record(key)?;
         for (index, actual) in actuals.into_iter().enumerate() {
-            let position = actual.keyword.map_or(Some(index), |keyword| type_.positions.get(keyword).copied());
+            let names = type_.components.iter().map(|component| component.name);
+            let position = dummy_index(actual.keyword, index, names);
             let Some(position) = position.filter(|&position| position < type_.components.len()) else {
                 return self.not_modelled("this form of structure constructor");
             };

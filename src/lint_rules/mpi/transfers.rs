@@ -5,6 +5,7 @@ use std::path::Path;
 
 use camfort_semantics::names::external::MPI_DATATYPES;
 use camfort_semantics::names::{SymbolType, TypeCategory};
+use camfort_syntax::actual_index;
 use rustc_hash::FxHashMap;
 
 use super::facts::{Call, Key, ProcedureFacts, key};
@@ -51,7 +52,7 @@ impl Operand {
     /// Returns the index of the actual argument, given the keywords of a call.
     pub(super) fn argument_index(self, keywords: impl Iterator<Item = Option<Key>>) -> Option<usize> {
         let Operand::Argument(position, keyword) = self else { return None };
-        keywords.enumerate().position(|(index, actual)| actual.map_or(index == position, |actual| actual == keyword))
+        actual_index(&keyword, Some(position), keywords)
     }
 
     /// Translates an operand of a callee to an operand of its caller.

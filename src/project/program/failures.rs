@@ -8,7 +8,7 @@ use camfort_semantics::flow::ends_program;
 use camfort_semantics::names::Resolved;
 use camfort_source::Span;
 use camfort_syntax::{
-    Argument, Expression, Identifier, NameTable, Reference, StatementId, StatementKind, Tree, string_contents,
+    Expression, Identifier, NameTable, Reference, StatementId, StatementKind, Tree, actual_index, string_contents,
 };
 
 /// The way in which a well-known subroutine ends the program.
@@ -110,11 +110,9 @@ impl FatalArgument {
         call: &'c Reference,
         position: Option<usize>,
     ) -> Option<(&'c Expression, FatalValue)> {
-        let is_selected = |&(index, actual): &(usize, &Argument)| match actual.keyword {
-            Some(keyword) => names.text(keyword.name) == self.argument,
-            None => position == Some(index) || self.argument.parse() == Ok(index + 1),
-        };
-        let (_, actual) = call.arguments().enumerate().find(is_selected)?;
+        let position = self.argument.parse::<usize>().map_or(position, |number| number.checked_sub(1));
+        let keywords = call.arguments().map(|actual| Some(names.text(actual.keyword?.name)));
+        let actual = call.arguments().nth(actual_index(&self.argument.as_str(), position, keywords)?)?;
         let value = if let Ok(integer) = self.value.parse() {
             FatalValue::Integer(integer)
         } else if let Some(text) = string_contents(&self.value) {

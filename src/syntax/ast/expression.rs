@@ -324,6 +324,20 @@ pub fn dummy_index<'n>(
     }
 }
 
+/// Returns the index of the actual argument that a dummy argument receives: the inverse of [`dummy_index`], for a
+/// caller that knows only this dummy argument. `position` is its position from 0, if that is known, and `keywords`
+/// yields the keyword of each actual argument.
+pub fn actual_index<N: PartialEq>(
+    name: &N,
+    position: Option<usize>,
+    keywords: impl Iterator<Item = Option<N>>,
+) -> Option<usize> {
+    keywords.enumerate().position(|(index, keyword)| match keyword {
+        Some(keyword) => keyword == *name,
+        None => position == Some(index),
+    })
+}
+
 /// An item of a list of arguments or subscripts.
 #[derive(Clone, PartialEq, Debug)]
 pub enum ArgumentValue {

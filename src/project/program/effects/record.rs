@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use camfort_semantics::names::{BaseType, ScopeKind, Symbol, SymbolId, SymbolKind};
-use camfort_syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId};
+use camfort_syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId, dummy_index};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -81,10 +81,9 @@ pub(crate) fn receiving_dummies<'d>(
     keyword: Option<&'d str>,
     positions: RangeInclusive<usize>,
 ) -> impl Iterator<Item = &'d DummyEffect> {
-    let receives = move |(position, dummy): &(usize, &DummyEffect)| {
-        keyword.map_or(positions.contains(position), |keyword| keyword == dummy.name)
-    };
-    dummies.iter().enumerate().filter(receives).map(|(_, dummy)| dummy)
+    let index = |position| dummy_index(keyword, position, dummies.iter().map(|dummy| dummy.name.as_str()));
+    let ends = index(*positions.start()).zip(index(*positions.end()));
+    ends.into_iter().flat_map(|(first, last)| first..=last).filter_map(|index| dummies.get(index))
 }
 
 impl FileEffects {
