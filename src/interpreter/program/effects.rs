@@ -332,15 +332,12 @@ impl<'p> EffectSearch<'p> {
 }
 
 /// Returns whether a statement has a defined operation or is a defined assignment.
+/// A pure one is not among the implicit calls, but may still read module variables.
 fn has_defined_operation(file: &File, statement: StatementId) -> bool {
     let context = ExpressionContext { tree: &file.tree, resolved: &file.names, statement };
     let kind = &file.tree.statements[statement].kind;
     let mut is_defined = matches!(kind.executed_statement(),
         StatementKind::Assignment { target, value } if context.is_defined_assignment(target, value));
-    walk_expressions(&file.tree.names, kind, &mut |expression| match &expression.kind {
-        ExpressionKind::Unary(operator, operand) => is_defined |= context.is_defined_unary(*operator, operand),
-        ExpressionKind::Binary(operations) => is_defined |= context.has_defined_operation(operations),
-        _ => {}
-    });
+    walk_expressions(&file.tree.names, kind, &mut |expression| is_defined |= context.is_defined_operation(expression));
     is_defined
 }

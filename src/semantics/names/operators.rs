@@ -40,6 +40,14 @@ impl ExpressionContext<'_> {
         }
     }
 
+    /// Returns whether an expression certainly applies a defined operation to its direct operands.
+    pub fn is_defined_operation(&self, expression: &Expression) -> bool {
+        if let ExpressionKind::Unary(operator, operand) = &expression.kind {
+            return self.is_defined_unary(*operator, operand);
+        }
+        matches!(&expression.kind, ExpressionKind::Binary(operations) if self.has_defined_operation(operations))
+    }
+
     /// Returns whether any operation in a chain such as `a + b - c` is certainly a defined operation.
     pub fn has_defined_operation(&self, operations: &Operations) -> bool {
         let mut left = self.family(&operations.first);

@@ -115,13 +115,12 @@ impl<'t> CallFinder<'t> {
 
     /// Returns whether an expression applies a defined operation to its direct operands.
     fn operation_has_call(&mut self, context: ExpressionContext<'_>, expression: &Expression) -> bool {
-        let operators: Vec<OperatorName> = if let ExpressionKind::Unary(operator, operand) = &expression.kind
-            && context.is_defined_unary(*operator, operand)
-        {
+        if !context.is_defined_operation(expression) {
+            return false;
+        }
+        let operators: Vec<OperatorName> = if let ExpressionKind::Unary(operator, _) = &expression.kind {
             vec![OperatorName::unary(*operator)]
-        } else if let ExpressionKind::Binary(operations) = &expression.kind
-            && context.has_defined_operation(operations)
-        {
+        } else if let ExpressionKind::Binary(operations) = &expression.kind {
             operations.rest.iter().map(|(operator, _)| OperatorName::binary(*operator)).collect()
         } else {
             return false;
