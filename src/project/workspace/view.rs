@@ -375,6 +375,7 @@ impl<'p> FileView<'p> {
     /// Returns whether another version of the file has the same statements in each configuration of this version. The
     /// values of `__LINE__` and `__FILE__` may differ.
     pub fn is_same_program_as(&self, other: &FileView<'_>) -> bool {
+        // `__LINE__` is fixed here, because the project of the language server gives it its real value.
         let hash = |view: &FileView<'_>, configuration: &Configuration| {
             view.project.fingerprint(&view.tree().source, configuration, view.path(), view.bytes(), Some(0))
         };

@@ -100,7 +100,9 @@ impl Collector<'_, '_> {
             if symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::DerivedType)) {
                 let constructed = self.component_changes(call.statement, symbol.and_then(|symbol| symbol.type_));
                 record.changes.extend(constructed.map(|change| Change { bounds: BoundsChange::Unknown, ..change }));
-            } else if let Some(caller) = self.procedure(call.statement).filter(|_| call.is_called) {
+            } else if call.is_called
+                && let Some(caller) = self.procedure(call.statement)
+            {
                 record.procedures[caller]
                     .calls
                     .push((call.callee, self.positions.position_after_jumps(call.statement)));
@@ -223,11 +225,14 @@ impl Collector<'_, '_> {
                 (Subject::Variable(variable), self.is_reliable(base) && reference.parts.len() == 1)
             }
             _ => {
-                if let Some(procedure) = self.procedure(id).filter(|_| symbol.is_dummy && header == id) {
-                    let bounds = self.bounds_change(write).filter(|_| symbol.is_allocatable || symbol.is_pointer);
-                    let entry =
-                        bounds.map(|bounds| Change { bounds, ..self.change(id, Subject::Named(name.to_owned())) });
-                    record.procedures[procedure].reshaped_dummies.extend(entry);
+                if symbol.is_dummy
+                    && header == id
+                    && (symbol.is_allocatable || symbol.is_pointer)
+                    && let Some(procedure) = self.procedure(id)
+                    && let Some(bounds) = self.bounds_change(write)
+                {
+                    let change = Change { bounds, ..self.change(id, Subject::Named(name.to_owned())) };
+                    record.procedures[procedure].reshaped_dummies.push(change);
                 }
                 return;
             }
@@ -242,7 +247,8 @@ impl Collector<'_, '_> {
             let span = Span { start: first.name.span.start, end: end.end() };
             change.object = scan.tree.excerpt(header, span).replace(' ', "").to_lowercase();
         }
-        change.bounds = self.bounds_change(write).filter(|_| header == id).unwrap_or(BoundsChange::Kept);
+        let bounds = if header == id { self.bounds_change(write) } else { None };
+        change.bounds = bounds.unwrap_or(BoundsChange::Kept);
         match (&write.kind, kind) {
             (WriteKind::Assigned(value), _)
                 if as_name(value)
@@ -340,8 +346,9 @@ impl Collector<'_, '_> {
     fn is_protected(&self, id: SymbolId) -> bool {
         let (resolved, symbol) = (self.scan.resolved, self.scan.resolved.symbol(id));
         let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) else { return false };
-        let module = self.scan.tree.module_name(unit).filter(|_| symbol.declaration_span.is_some());
-        module.is_some_and(|module| symbol.is_protected || self.scan.is_private(module, symbol.name))
+        let module = self.scan.tree.module_name(unit);
+        symbol.declaration_span.is_some()
+            && module.is_some_and(|module| symbol.is_protected || self.scan.is_private(module, symbol.name))
     }
 
     /// Returns whether a statement is in a unit that the record does not have yet.

@@ -21,9 +21,12 @@ impl<'t> Collector<'_, 't> {
         let (tree, id, target) = (self.scan.tree, write.statement, &*write.reference);
         let (Subject::Variable(variable), false) = (&change.subject, tree.is_masked(id)) else { return };
         let subscripts = target.parts.last().and_then(|part| part.lists.first()).map_or(&[][..], |list| &list.items);
-        let constructs = tree.constructs_around(id).filter(|_| tree.statements[id].kind.action().is_none());
-        let loops =
-            Vec::from_iter(constructs.map_while(|construct| Some((construct, self.counters(construct, subscripts)?))));
+        // `if (wet(i)) a(i) = 0` does not define all elements over which its loops run.
+        let mut loops = Vec::new();
+        if tree.statements[id].kind.action().is_none() {
+            let constructs = tree.constructs_around(id);
+            loops.extend(constructs.map_while(|construct| Some((construct, self.counters(construct, subscripts)?))));
+        }
         // Only single elements of a table can be followed through the local variables of a set-up routine.
         let is_entry = change.elements.iter().all(Option::is_some)
             || subscripts.iter().all(|subscript| subscript.expression().is_none());
@@ -138,8 +141,8 @@ impl<'t> Collector<'_, 't> {
                         value.unwrap_or_default(),
                     )
                 };
-                let actuals = procedure.arguments().filter(|_| procedure.arguments().any(is_written_array));
-                BoundsChange::Passed(actuals.map(actual).collect())
+                let is_passed = procedure.arguments().any(is_written_array);
+                BoundsChange::Passed(if is_passed { procedure.arguments().map(actual).collect() } else { Vec::new() })
             }
             (WriteKind::Assigned(value), None, _)
                 if is_deferred() && !context.is_scalar(value) && !tree.is_masked(id) =>
@@ -176,7 +179,8 @@ impl<'t> Collector<'_, 't> {
                         .arguments()
                         .filter_map(Argument::expression)
                         .for_each(|operand| self.add_whole_arrays(id, operand, arrays));
-                } else if let Some(symbol) = symbol.filter(|_| reference.parts.iter().all(|part| part.lists.is_empty()))
+                } else if let Some(symbol) = symbol
+                    && reference.parts.iter().all(|part| part.lists.is_empty())
                 {
                     let component = components(tree, resolved, resolved.symbol(symbol).type_, reference).pop();
                     arrays.extend(component.map_or_else(|| self.variable(symbol), |found| Some(found?.0)));

@@ -149,7 +149,7 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
                 return (value, reals, &symbol.elements, owner).hash(&mut self.hasher);
             }
             SymbolKind::Variable if symbol.use_associated || symbol.in_common => {
-                let variable = self.collector.variable(id).filter(|_| !has_aliases(symbol));
+                let variable = if has_aliases(symbol) { None } else { self.collector.variable(id) };
                 self.add_operand(variable, self.collector.subscript_hash(statement, reference));
             }
             SymbolKind::Variable => return self.add_local(statement, id),

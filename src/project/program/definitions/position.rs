@@ -179,7 +179,8 @@ impl<'t> ControlPositions<'t> {
                 let [first, end] =
                     [lines.start, lines.end].map(|offset| spans.partition_point(|entry| entry.0.start < offset));
                 let inside = spans[first..end].iter().filter(|entry| lines.encloses(entry.0)).map(|entry| entry.1);
-                Some(inside.clone().min().filter(|_| !has_else(lines))?..inside.max()? + 1)
+                let range = inside.clone().min()?..inside.max()? + 1;
+                if has_else(lines) { None } else { Some(range) }
             };
             tree.source.conditionals.iter().filter_map(statements).collect()
         })

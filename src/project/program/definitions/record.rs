@@ -80,9 +80,13 @@ impl Place {
             text.line_at(start - text.base) == self.line && text.path == self.path
         };
         let usual = Some(StatementId::from_raw(self.index)).filter(|id| tree.statements.get(*id).is_some());
-        let mut matches = tree.statements.indices().filter(is_here);
-        let found = || usual.filter(is_here).or_else(|| matches.next().filter(|_| matches.next().is_none()));
-        (texts.root().path == self.file).then(found)?
+        if texts.root().path != self.file {
+            return None;
+        }
+        usual.filter(is_here).or_else(|| match Vec::from_iter(tree.statements.indices().filter(is_here))[..] {
+            [only] => Some(only),
+            _ => None,
+        })
     }
 }
 

@@ -125,15 +125,17 @@ impl<'s> Search<'s> {
             _ => false,
         };
         let mut paths = VecDeque::from(self.paths(&variable.word(), mention, &|_| false));
-        if let Some(group) = variable.group().filter(|_| mention != Mention::Assigned) {
+        if let Some(group) = variable.group()
+            && mention != Mention::Assigned
+        {
             paths.extend(self.paths(group, Mention::Any, &is_other_layout));
         }
         let (mut names, mut groups, mut seen) = (vec![variable.name.clone()], Vec::new(), FxHashSet::default());
         let in_next_file = move || {
             let path = paths.pop_front()?;
             let Some(file) = self.record(path) else { return Some(Vec::new()) };
-            for (alias, name) in file.aliases.iter().filter(|_| variable.group().is_none()) {
-                if names.contains(name) && !names.contains(alias) {
+            for (alias, name) in &file.aliases {
+                if variable.group().is_none() && names.contains(name) && !names.contains(alias) {
                     paths.extend(self.paths(alias, mention, &|_| false));
                     names.push(alias.clone());
                 }
@@ -175,6 +177,8 @@ impl<'s> Search<'s> {
     }
 
     /// Returns whether a callee may change an actual argument. `visited` holds the dummy arguments on the way.
+    ///
+    /// [`crate::program::effects`] answers this after parsing every file. This search reads only the callees.
     fn may_change(
         self,
         file: &FileRecord,
@@ -187,18 +191,23 @@ impl<'s> Search<'s> {
             let may_be_call = callee.form != CalleeForm::ArrayOrFunction || library_procedure(&callee.name).is_some();
             return may_be_call && library_may_change(&callee.name, argument.position, argument.keyword.is_some());
         };
-        procedures.iter().any(|procedure| {
-            procedure.dummies.is_none()
-                || dummies_for(procedure, callee, argument).any(|dummy| {
-                    let (file, configuration) = (&procedure.file, procedure.configuration);
-                    dummy.is_changed
-                        || visited.insert((procedure.path.clone(), configuration, dummy.name.clone()))
-                            && dummy
-                                .passed_as
-                                .iter()
-                                .any(|passed| self.may_change(file, configuration, passed, visited))
-                })
-        })
+
+        for procedure in &procedures {
+            if procedure.dummies.is_none() {
+                return true;
+            }
+            for dummy in dummies_for(procedure, callee, argument) {
+                if dummy.is_changed {
+                    return true;
+                }
+                let is_new = visited.insert((procedure.path.clone(), procedure.configuration, dummy.name.clone()));
+                let is_changed = |passed| self.may_change(&procedure.file, procedure.configuration, passed, visited);
+                if is_new && dummy.passed_as.iter().any(is_changed) {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
     /// Returns the procedures that a call may invoke, or `None` if the project may lack one of them.

@@ -76,7 +76,7 @@ impl Search<'_> {
             if change.may_concern_all() && (!self.is_definition(variable, &change) || changes.iter().any(is_rival)) {
                 let has_formula =
                     changes.iter().any(|change| assignment(change).is_some_and(|assigned| assigned.formula.is_closed));
-                return Err(change.obstacle(changed_elsewhere(variable)).filter(|_| has_formula));
+                return Err(if has_formula { change.obstacle(changed_elsewhere(variable)) } else { None });
             }
             changes.push(change);
         }
@@ -92,7 +92,7 @@ impl Search<'_> {
     pub(super) fn relation(self, variable: &Variable, changes: &[Found]) -> Answer<Relation> {
         if let Some(other) = changes.iter().find(|change| !self.is_definition(variable, change)) {
             let has_definition = changes.iter().any(|change| self.is_definition(variable, change));
-            return Err(other.obstacle(changed_elsewhere(variable)).filter(|_| has_definition));
+            return Err(if has_definition { other.obstacle(changed_elsewhere(variable)) } else { None });
         }
         let (assignments, initial_values): (Vec<&Found>, Vec<&Found>) =
             changes.iter().partition(|change| assignment(change).is_some());
@@ -107,11 +107,13 @@ impl Search<'_> {
             false => RelationKind::Constant,
         };
         let differs = |initial: &&&Found| sequences[0].iter().any(|change| hash(change) != hash(initial));
-        let initial = initial_values.iter().find(differs).filter(|_| kind != RelationKind::Initial);
+        let initial = if kind == RelationKind::Initial { None } else { initial_values.iter().find(differs) };
         // In a library, a constant that replaces another may be a change of state, such as `is_first = .false.`.
         let is_set_up =
             || !variable.is_component() && (kind == RelationKind::Formula || self.index.has_main_program(self.project));
-        if let Some(initial) = initial.filter(|_| !is_set_up() || !self.is_always_executed(&assignments)) {
+        if let Some(initial) = initial
+            && !(is_set_up() && self.is_always_executed(&assignments))
+        {
             return Err(initial.obstacle(still_initial(variable)));
         }
         let replacement = initial.map(|&initial| (assignments.iter().copied().cloned().collect(), initial.clone()));
@@ -157,28 +159,33 @@ impl Search<'_> {
         operands.dedup();
         for operand in operands {
             let reason = || format!("'{}' may change after '{}' is computed from it", operand.name, variable.name);
-            let is_change = |change: &Found| {
-                // The statements that read a namelist group are among the changes.
-                !matches!(change.value, ValueChange::Listed(_)) && self.changes_value(change)
-                    || matches!(change.bounds, BoundsChange::Allocated(..) | BoundsChange::Unknown)
-            };
-            let changes = Vec::from_iter(self.changes(operand, Mention::Any).filter(is_change));
+            let changes =
+                Vec::from_iter(self.changes(operand, Mention::Any).filter(|change| self.changes_operand(change)));
             let Some(first) = changes.first() else { continue };
             let all = copies.iter().chain(releases.unwrap_or_default()).copied().chain(&changes);
             let callers = self.callers(all.filter_map(Found::node)).ok_or_else(|| first.obstacle(reason()))?;
             let order = callers.order();
             for change in &changes {
                 let related_releases =
-                    releases.map(|releases| releases.iter().filter(|release| may_go_with(release, change)));
+                    releases.map(|releases| releases.iter().filter(|release| is_released_with(release, change)));
                 let releases =
                     related_releases.map(|releases| releases.filter_map(|release| callers.event(release)).collect());
                 let sites = FormulaSites::new(&order, formula_sites(&callers, copies), releases);
                 let is_harmless = copies.iter().all(|copy| keeps_step_with(change, operand, copy))
                     && callers.event(change).is_some_and(|event| sites.hold_after(event));
-                is_harmless.then_some(()).ok_or_else(|| change.obstacle(reason()))?;
+                if !is_harmless {
+                    return Err(change.obstacle(reason()));
+                }
             }
         }
         Ok(())
+    }
+
+    /// Returns whether a statement may give an operand another value or other bounds.
+    fn changes_operand(self, change: &Found) -> bool {
+        // The statements that read a namelist group are among the changes.
+        !matches!(change.value, ValueChange::Listed(_)) && self.changes_value(change)
+            || matches!(change.bounds, BoundsChange::Allocated(..) | BoundsChange::Unknown)
     }
 
     /// Returns whether every run of the program executes one of some assignments. Without a main program, a procedure
@@ -188,12 +195,12 @@ impl Search<'_> {
         let events = assignments.iter().filter_map(|change| callers.event(change));
         let owners = events.filter(|event| event.position.is_unconditional()).map(|event| event.procedure);
         let is_library = !self.index.has_main_program(self.project);
-        reaches_start(&callers, &callers.order(), owners.collect(), is_library, &mut Vec::new())
+        is_always_reached(&callers, &callers.order(), owners.collect(), is_library, &mut Vec::new())
     }
 }
 
 /// Returns whether the start of the program always leads to one of some procedures, in all its configurations.
-fn reaches_start(
+fn is_always_reached(
     callers: &Callers,
     order: &CallOrder<'_>,
     procedures: Vec<usize>,
@@ -202,6 +209,7 @@ fn reaches_start(
 ) -> bool {
     procedures.iter().any(|&number| {
         let node = &callers.nodes[number];
+        // A procedure with `#if` branches has several versions, and each of them must be among the procedures.
         let is_listed = |other: &&usize| {
             Arc::ptr_eq(&callers.nodes[**other].file, &node.file) && callers.nodes[**other].path == node.path
         };
@@ -215,7 +223,7 @@ fn reaches_start(
         let certain = calls.iter().filter(|(_, position)| position.is_unconditional()).map(|(caller, _)| *caller);
         node.is_main
             || is_library && calls.is_empty() && !order.is_untimed(number)
-            || reaches_start(callers, order, certain.collect(), is_library, visited)
+            || is_always_reached(callers, order, certain.collect(), is_library, visited)
     })
 }
 
@@ -224,11 +232,15 @@ fn still_initial(variable: &Variable) -> String {
 }
 
 /// Returns whether a statement may release an array for good whenever a change of one of its bounds is executed.
-fn may_go_with(release: &Found, change: &Found) -> bool {
-    let (start, end) = (release.position.index, change.position.index);
-    let has_call_between =
-        release.node().is_some_and(|node| node.project_calls().any(|call| start < call.index && call.index < end));
-    release.position.accompanies(&change.position) && !has_call_between
+fn is_released_with(release: &Found, change: &Found) -> bool {
+    // In `deallocate(a); call set_up; n = 2*n`, the callee may allocate the array again, with the old bound.
+    release.position.accompanies(&change.position) && !has_call_between(release, change)
+}
+
+/// Returns whether the procedure of the statement `start` calls a procedure of the project between it and `end`.
+fn has_call_between(start: &Found, end: &Found) -> bool {
+    let is_between = |index| start.position.index < index && index < end.position.index;
+    start.node().is_some_and(|node| node.project_calls().any(|call| is_between(call.index)))
 }
 
 fn changed_elsewhere(variable: &Variable) -> String {
@@ -284,9 +296,7 @@ fn agreeing_sequences<'f>(variable: &Variable, definitions: &[&'f Found]) -> Res
         // The local variables of a procedure may have other values in another of its branches.
         let has_local_rival = !is_closed && !std::ptr::eq(sequence, first) && key(start).1 == key(first[0]).1;
         // A callee would see the value of an earlier assignment.
-        let is_interrupted = start.node().is_some_and(|node| {
-            node.project_calls().any(|call| start.position.index < call.index && call.index < end.position.index)
-        });
+        let is_interrupted = has_call_between(start, end);
         let may_be_left = !end.position.accompanies(&start.position);
         let is_uniform = sequence.iter().all(|change| hash(change) == hash(start));
         if hashes(sequence) != hashes(first) || has_local_rival || !is_uniform && (is_interrupted || may_be_left) {

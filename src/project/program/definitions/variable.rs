@@ -37,12 +37,16 @@ impl Variable {
             let (module, name) = path.split_once("::")?;
             return Some(Variable { owner: Owner::Module(module.to_owned()), name: name.to_owned() });
         }
+        if !symbol.in_common {
+            return None;
+        }
+
         let has_symbol = |group: &&NamedGroup| group.entities.iter().any(|member| member.name.name == symbol.name);
-        let (statement, group) =
-            symbol.in_common.then_some(&tree.statements)?.iter_enumerated().find_map(|(id, statement)| {
-                let StatementKind::Common(groups) = &statement.kind else { return None };
-                Some((statement, groups.iter().find(has_symbol).filter(|_| resolved.scope_of(id) == symbol.scope)?))
-            })?;
+        let (statement, group) = tree.statements.iter_enumerated().find_map(|(id, statement)| {
+            let StatementKind::Common(groups) = &statement.kind else { return None };
+            let group = groups.iter().find(has_symbol)?;
+            (resolved.scope_of(id) == symbol.scope).then_some((statement, group))
+        })?;
         let (texts, text) = (&tree.source.texts, |name| tree.names.text(name).to_owned());
         let layout = match texts.text_at(statement.span.start).path.file_name() {
             Some(header) if !texts.is_in_root(statement.span) => header.to_string_lossy().into_owned(),
