@@ -1,4 +1,8 @@
 //! The possible callees of a call, and the side effects of callees that are not inlined.
+//!
+//! These effects are added up over the lowered code, which takes the changes of each statement from
+//! `camfort-semantics`. The summaries of `camfort-project` cannot take their place: they say neither whether a callee
+//! reads input or stops, nor which variables in COMMON it changes.
 
 use std::sync::Arc;
 

@@ -1,4 +1,7 @@
 //! The data flow of a procedure's integer variables.
+//!
+//! The definitions come from `camfort-semantics`, except for the arguments of functions. In `x = f(i)` with an
+//! undeclared `f`, these rules must allow for a change of `i`.
 
 use camfort_semantics::flow::{Definition, DefinitionKind, UnitFlow, Use, unit_flow};
 use camfort_semantics::names::PartClass;

@@ -2,6 +2,9 @@
 //!
 //! It also finds the statements that may define a local variable or a named constant. Those for a shared variable come
 //! from the index in [`camfort_project::program::definitions`].
+//!
+//! The effects in `camfort-semantics` cannot take the place of this search. They list the changes that a unit executes,
+//! but a table also gets values from declarations and DATA, and `c(1) = 0.5` must leave `c(2)` known.
 
 use std::cell::OnceCell;
 

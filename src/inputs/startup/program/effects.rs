@@ -1,4 +1,8 @@
 //! Computes the variables that nodes and procedures may change. This models the code that symbolic execution skips.
+//!
+//! The lowered code takes the changes of each statement from `camfort-semantics`, and this module adds them up over
+//! callees. The summaries of `camfort-project` cannot take its place: they list neither COMMON, nor saved locals, nor
+//! components, and `call mpi_bcast(n, …)` must not count as a change of the value that was read.
 
 use std::rc::Rc;
 

@@ -1,4 +1,7 @@
 //! The variables that the statements of a unit may change, including changes by callees.
+//!
+//! `camfort-semantics` lists the changes of each statement, as far as one file shows. This module removes the arguments
+//! that the callees leave unchanged, and lists the variables that a call can reach without receiving them.
 
 use std::collections::BTreeSet;
 

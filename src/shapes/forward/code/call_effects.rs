@@ -1,4 +1,7 @@
 //! The variables that the callees of a statement may change.
+//!
+//! A shared variable changes only if both the symbolic summary of a callee and its summary in `camfort-project` allow
+//! that. The latter alone would not do, because it does not cover COMMON.
 
 use std::collections::BTreeSet;
 
