@@ -221,6 +221,7 @@ impl Inputs {
 
     pub(crate) fn observe_threshold(&mut self, constant: Number) {
         let thresholds = &mut self.thresholds;
+        // Inputs near a constant such as `huge(x)` would overflow.
         if constant.float.abs() < 1e30 && thresholds.len() < MAX_CONSTANTS && !thresholds.contains(&constant) {
             thresholds.push(constant);
         }

@@ -99,7 +99,9 @@ impl Inputs {
         let draw = |count: usize| (mix(seed, input.key) % count as u64) as i64;
         match (input.kind, self.class(id)) {
             (InputKind::Logical, _) => draw(2),
+            // The further choice is a string that matches none of the known ones.
             (InputKind::Text, _) => draw(role.map_or(0, |role| role.strings.len()) + 1),
+            // Code that never asks `present(x)` or `allocated(x)` relies on it. Otherwise a third of the runs lack `x`.
             (InputKind::Status, _) => i64::from(!role.is_some_and(|role| role.is_queried) || draw(3) > 0),
             (InputKind::LowerBound, _) => 1,
             // Arrays of one rank then conform without any constraint.
@@ -108,12 +110,14 @@ impl Inputs {
             (InputKind::Integer, Class::Halo | Class::Lower) => 1 + draw(2),
             (InputKind::Integer | InputKind::Constant(_), Class::Upper) => 3 + draw(3),
             (InputKind::Constant(value), _) => value,
+            // An entry of an index table, as in `a(list(i))`, is 2 or 3 and so within all usual bounds.
             (InputKind::Integer, Class::Subscript(_)) if input.is_element => 2 + draw(2),
             // Time levels and tracer numbers differ from each other in a real run.
             (InputKind::Integer, Class::Subscript(rank)) => {
                 1 + (rank as i64 + (seed % 3) as i64) % 3 + rank as i64 / 3 * 3
             }
             (InputKind::Integer, Class::Other) => match role.map_or(&[][..], |role| &role.constants) {
+                // A small value would never pass `btest(flags, 12)`.
                 [] if role.is_some_and(|role| role.is_bit_field) && self.scenario.reals != Reals::Sparse => {
                     mix(self.scenario.real_seed, input.key) as i64
                 }
@@ -181,6 +185,7 @@ impl Inputs {
                 constants.iter().flat_map(|&value| [0, 1, -1, 3].map(|offset| value.saturating_add(offset))).collect()
             }
         };
+        // A size that passes `if (n > 1000000)` is too large to be run.
         values.retain(|&value| !self.is_size(id) || value <= MAX_TILE_SIZE);
         values
     }
@@ -273,10 +278,12 @@ impl Inputs {
     pub(crate) fn observe_comparison(&mut self, terms: &[(InputId, i64)], difference: i64) -> Option<(InputId, i64)> {
         let mut boundary = None;
         for &(input, coefficient) in terms {
+            // A named constant may shrink, but is never set in order to reach a branch.
             if self.true_value(input).is_some() {
                 continue;
             }
             let constant = self.value(input).saturating_sub(difference.checked_div(coefficient).unwrap_or(0));
+            // A long run must exceed the 64 in `if (n > 64)`.
             if self.class(input) == Class::Upper {
                 self.observe_tile_size(constant);
             }

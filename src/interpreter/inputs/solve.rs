@@ -63,6 +63,7 @@ impl Inputs {
             for index in 0..self.constraints.len() {
                 let constraint = &self.constraints[index];
                 let shortfall = constraint.least.saturating_sub(self.sum(&constraint.terms));
+                // A preference, such as two iterations of a loop, yields to a value that the scenario has chosen.
                 let is_overruled = || constraint.terms.iter().any(|&(input, _)| self.scenario.is_pinned(input));
                 if shortfall <= 0 || !constraint.is_required && (!with_preferences || is_overruled()) {
                     continue;

@@ -142,6 +142,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let symbol = argument
                 .reference()
                 .and_then(|reference| self.file.names.symbol_at(self.statement, reference.parts[0].name.name));
+            // A named constant and an INTENT(IN) argument have cells too, but no callee may change them.
             let is_variable = symbol.map(|symbol| self.file.names.symbol(symbol)).is_some_and(|symbol| {
                 matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown)
                     && symbol.intent != Some(Intent::In)
@@ -247,6 +248,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             .map(|actual| self.value_of(actual.referent))
             .collect::<Result<Vec<_>>>()?;
         self.nested(|machine| {
+            // In `f(x) = c*x`, only `x` is local. All other names are those of the enclosing procedure.
             let host = Some(machine.frame);
             machine.enter(Frame { host, ..Frame::without_unit(file) });
             machine.statement = definition;
@@ -358,6 +360,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         if !is_function {
             return Ok(None);
         }
+        // An empty result has no element that shows its type.
         let type_ = match results.first() {
             Some(first) => first.data.type_(),
             None => self.empty_result(callee)?.declared_type,

@@ -84,6 +84,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let (lower, upper) = if step.value > 0 { (first, limit) } else { (limit, first) };
         self.observe_range(lower, upper, true);
         let extent = self.forms.difference(upper, lower).plus(1);
+        // With fewer than two iterations, `do i = 2, n-1` cannot show a dependence between them.
         if is_stated && extent.value < 2 && extent.form.is_exact {
             W::observe(self, Event::ShortLoop(extent));
         }
@@ -163,6 +164,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match iteration {
             Iteration::Counted(variable, counter) => {
                 let next = counter.next();
+                // After `do i = 1, n`, the variable is `n + 1`. The store converts it to its kind.
                 self.store(variable, 0, Data::Integer(next.unwrap_or(counter.end()), 8).into())?;
                 Ok(next.is_some())
             }
@@ -175,6 +177,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Iteration::Concurrent(header, remaining, hidden) => {
                 let Some(indices) = remaining.next() else { return Ok(false) };
                 self.set_indices(&indices);
+                // Each iteration gets new LOCAL variables, so no value passes from one to the next.
                 for (symbol, is_initialised) in self.private_variables(header) {
                     let Some(&(_, Some(outer))) = hidden.iter().rfind(|(candidate, _)| *candidate == symbol) else {
                         continue;
@@ -255,6 +258,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 combinations = combinations.into_iter().flat_map(extend).collect();
             }
 
+            // If a mask is evaluated, its outcomes are the decisions of this statement.
             if header.mask.is_none() || combinations.is_empty() {
                 self.record_loop(!combinations.is_empty());
             }

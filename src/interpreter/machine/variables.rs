@@ -27,6 +27,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let slot = if is_static(entity) {
             self.static_slot(self.program.home(entity))?
         } else {
+            // An internal procedure may be the first to use a variable of its host, whose frame must then hold it.
             let owner = self.file.unit_of_scope(entity.symbol().scope);
             let mut frames = std::iter::successors(Some(self.frame), |&frame| self.frames[frame].host);
             let Some(frame) = frames.find(|&frame| self.frames[frame].unit == owner) else {
@@ -73,19 +74,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn static_slot(&mut self, entity: Entity<'p>) -> Result<SlotId> {
-        match self.statics.insert(entity.key(), None) {
+        // An entry is `None` while its entity is being created.
+        match self.statics.get(&entity.key()).copied() {
+            Some(Some(known)) => return Ok(known),
             // An initial value may inquire about its own entity, as in `a(2, 2) = reshape([1, 2, 3, 4], shape(a))`.
             Some(None) if entity.declaration().shape.is_some() && std::ptr::eq(entity.file, self.file) => {
                 let declaration = Declaration { values: &[], ..entity.declaration() };
                 return self.nested(|machine| machine.initialised_variable(entity, &declaration));
             }
             Some(None) => return self.not_modelled(format!("the circular declaration of '{}'", entity.name())),
-            Some(known) => {
-                self.statics.insert(entity.key(), known);
-                return Ok(known.expect("the previous arm handles None"));
-            }
             None => {}
         }
+        self.statics.insert(entity.key(), None);
 
         let declaration = entity.declaration();
         let statement = declaration.statement.or(entity.owner().map(|owner| entity.file.tree.units[owner.id].last));
@@ -98,6 +98,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             W::observe(machine, Event::Static(entity, slot));
             Ok(slot)
         });
+        // A later use must fail for the same reason, and not as a circular declaration.
         if result.is_err() {
             self.statics.remove(&entity.key());
         }
@@ -291,6 +292,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     None => self.integer(kind),
                 };
                 match value {
+                    // A kind that depends on an input was invented, as `wp` from a missing module is.
                     Ok(kind) if !kind.form.has_terms() => kind.value,
                     _ => W::missing_kind(self, &context.text(kind.span))?,
                 }
@@ -333,6 +335,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return Ok(slot);
         }
         let initial = self.initial_value(declaration)?;
+        // `w(*) = [1, 2, 1]` takes its shape from its value, and a `character(*)` constant its length.
         let is_implied = |shape: &ArraySpec| matches!(shape.dimensions[..], [DimensionSpec::Star(None)]);
         let bounds = match &initial {
             Some(value) if declaration.shape.is_some_and(is_implied) => super::memory::bounds_from_one(value.shape()),
@@ -344,6 +347,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (type_, _) => type_,
         };
 
+        // `real :: work(100)` may be too short for a larger grid. A table with initial values is not such a buffer.
         if initial.is_none() {
             for &(_, upper) in &bounds {
                 W::observe(self, Event::Buffer(upper));
@@ -385,6 +389,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn apply_data(&mut self, entity: Entity<'p>) -> Result<()> {
         for &id in entity.file.declaring_statements(entity.symbol().scope, entity.symbol().name) {
             let StatementKind::Data(sets) = &entity.file.tree.statements[id].kind else { continue };
+            // `data a, b /1, 2/` creates `b` while it initialises `a`, and must not start again for `b`.
             if !self.applied_data.insert(entity.file.site(id)) {
                 continue;
             }

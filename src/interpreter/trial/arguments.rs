@@ -56,6 +56,7 @@ impl<'p> Machine<'p> {
             self.record_dummy_shape(view, shape, &source);
         }
         match (view, symbol.intent) {
+            // On entry, INTENT(OUT) deallocates an allocatable, and gives components their default values.
             (Some(_), Some(Intent::Out)) if storage == Storage::Allocatable => self.associate(slot, None, Trace::NONE),
             (Some(view), Some(Intent::Out))
                 if let Type::Derived(key) = view.type_

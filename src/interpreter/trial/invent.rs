@@ -83,6 +83,7 @@ impl<'p> Machine<'p> {
         let is_shared = self.world.environment.shares_variable(entity);
         let moved = self.world.environment.find_move(&entity.qualified_name());
         let is_local = !entity.symbol().use_associated && !moved.is_some_and(|moved| moved.is_input);
+        // A variable such as `real :: g = 9.81` keeps its initial value if nothing can change it.
         let is_constant = declaration.is_initialised()
             && match entity.owner() {
                 Some(owner) if is_local => !self.program.effects(owner).changed_locals.contains(&entity.id),
@@ -98,6 +99,7 @@ impl<'p> Machine<'p> {
         let key = hash_text(entity.qualified_name());
         let source = Source { unshared: (!is_shared).then_some(key), ..Source::new(entity.name(), key) };
         let slot = self.invent_root(entity, declaration, source)?;
+        // On the first call, `logical, save :: first = .true.` has its initial value and not an invented one.
         if is_local
             && self.world.inputs.scenario.is_first_call
             && let Some((region, _)) = self.memory.slots[slot].input
@@ -270,6 +272,7 @@ impl<'p> Machine<'p> {
     ) -> Result<Slot<'p>> {
         let mut bounds = Vec::new();
         for (dimension, (lower, upper)) in declared.into_iter().enumerate() {
+            // Both versions invent the bounds of the part that they share, and each adds its halo to these.
             let [below, above] = source.margins(dimension);
             let lower = match lower {
                 None if slot.storage != Storage::Fixed => {
@@ -279,6 +282,7 @@ impl<'p> Machine<'p> {
             };
             let upper = match upper {
                 Some(upper) => upper,
+                // A dimension that the other version lacks gets one element.
                 None if source.is_added(dimension) => lower,
                 None => self.invent_upper_bound(&source, dimension, lower.plus(below), slot.storage).plus(above),
             };
@@ -351,6 +355,7 @@ impl<'p> Machine<'p> {
         if element.surplus == Some(Surplus::Slice) {
             self.world.execution.sliced_array = Some(Rc::clone(&source.name));
         }
+        // A new INTENT(OUT) argument has no value until a call sets it, and the caller has none for a new halo.
         if (source.is_undefined && source.salt.is_none() || element.surplus.is_some())
             && !matches!(type_, Type::Derived(_))
         {
@@ -373,6 +378,8 @@ impl<'p> Machine<'p> {
 
         let position = element.position;
         let is_element = !element.subscripts.is_empty();
+        // A real result comes from its call alone. An integer or logical one is an input too, which a later run can
+        // set.
         let mut trace = match source.salt {
             Some((_, call)) if id.is_none() && source.origin != Origin::Undeclared => call,
             salt => {

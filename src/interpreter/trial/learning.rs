@@ -37,6 +37,7 @@ impl Machine<'_> {
             }
             Event::ShortLoop(extent) => inputs.observe_short_loop(self.forms.terms(extent.form), extent.value),
             Event::Subscript(index) => {
+                // Only a plain index counts, such as the time level in `u(i,now)`.
                 if let &[(input, 1)] = self.forms.terms(index.form)
                     && index.form.is_exact
                 {
@@ -111,9 +112,11 @@ impl Machine<'_> {
                 }
                 self.world.boundary = inputs.observe_comparison(self.forms.terms(difference.form), difference.value);
             }
+            // After `if (t < 273.15)`, some runs take reals near that constant.
             ((Data::Real(constant, _), _), [true, false]) | ((_, Data::Real(constant, _)), [false, true]) => {
                 inputs.observe_threshold(*constant)
             }
+            // Random letters would never pass `if (scheme == 'upwind')`. Either operand may be the input.
             ((Data::Text(first), Data::Text(second)), _) => {
                 for (variable, constant) in [(left.trace, second), (right.trace, first)] {
                     for input in self.traces.nearest_inputs(variable, STRING_SEARCH) {

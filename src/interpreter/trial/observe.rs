@@ -70,6 +70,7 @@ impl Machine<'_> {
             }
         }
 
+        // The elements of a new halo or dimension have no counterparts, so only their hash is kept.
         for Output { element, value, .. } in observation.surplus {
             let execution = &mut self.world.execution;
             execution.surplus_digest = mix(execution.surplus_digest, mix(element.key, value.data.fingerprint().exact));
@@ -147,6 +148,7 @@ impl Machine<'_> {
                 self.observe_record(record, &source.object(&source.element(&view, index)), observation)?;
             } else if cell.is_written {
                 self.spend(1)?;
+                // If the other version does not assign the element, its input is the value to compare with.
                 let (initial, _) = self.invent_data(&input_source, &input_source.element(&view, index), view.type_);
                 observation.push(Output {
                     element: source.element(&view, index),
@@ -189,6 +191,7 @@ impl Machine<'_> {
             for position in 0..type_.components.len() {
                 let slot = match machine.memory.records[record].slots[position] {
                     Some(slot) => slot,
+                    // Components are created on first use, so this one still has its input value.
                     None if is_input => continue,
                     None => machine.component(record, position)?,
                 };

@@ -165,6 +165,7 @@ impl<'p> Machine<'p> {
             Some(effects) if effects.is_impure || effects.is_incomplete => SideEffects::Ordered,
             None if !callee.is_pure() => SideEffects::Ordered,
             Some(effects) if !effects.changed.is_empty() => SideEffects::Known,
+            // A subroutine that changes no argument has no result by which a missing call would show.
             _ if result.is_none() && targets.is_empty() => SideEffects::Known,
             _ => SideEffects::None,
         };
@@ -176,6 +177,7 @@ impl<'p> Machine<'p> {
         };
         let name = callee.body.map_or_else(|| callee.name.to_string(), |body| self.world.environment.shared_name(body));
         let call = self.record_call((&name, kind), observation.outputs, context, side_effects);
+        // The call is recorded first, so that the message of `call fatal(text)` is compared too.
         if effects.as_ref().map_or_else(|| always_aborts(&callee.name), |effects| effects.never_returns) {
             return Err(self.halt(HaltKind::Stop(1)));
         }
@@ -283,6 +285,7 @@ impl<'p> Machine<'p> {
         self.world.salts.extend(changed.iter().map(|&storage| (storage, call.salt)));
         let is_known = is_known && !effects.is_some_and(|effects| effects.may_change_others);
         let changes_all = !is_known && self.world.inputs.scenario.stress == Some(Stress::ChangedByCalls);
+        // A variable that is created later needs this change too.
         if changes_all {
             self.world.unknown_change = Some(call.salt);
         }
@@ -322,6 +325,7 @@ impl<'p> Machine<'p> {
         }
 
         let mut view = self.view_of(referent)?;
+        // In `call f(a(3))`, the callee may use the rest of the array.
         if takes_sequence && view.parent.is_some() {
             view = self.rest_of_array(&view);
         }
@@ -356,6 +360,7 @@ impl<'p> Machine<'p> {
         for index in 0..self.world.roots.len() {
             let root = &self.world.roots[index];
             let Some(storage) = root.storage else { continue };
+            // A variable that only one version has cannot be compared, unless the other has it under another name.
             let may_be_shared = root.source.unshared.is_none() || root.source.trail.is_some();
             let is_observed = is_mentioned(storage) || !is_known && may_be_shared;
             if !is_observed {
@@ -408,6 +413,7 @@ impl<'p> Machine<'p> {
                     self.world.calls.taken.insert(index);
                 }
                 let Call { salt, label, .. } = earlier[index];
+                // Arguments that differ by rounding give results with the same exact values, but other bits.
                 (if agreement == Agreement::Same { salt } else { Fingerprint { bits: hash.bits, ..salt } }, label)
             }
             // The first version made no such call, so the results must differ from all of its results.

@@ -102,6 +102,7 @@ impl<'p> Machine<'p> {
             operand = self.typed_operand(operand, Type::Logical)?;
         }
         for value in operand.elements_mut().iter_mut().filter(|value| is_testable(&value.data, probe)) {
+            // A slip may show for only one truth value or sign, as in `abs(x)` for `x`, so each is a separate case.
             let case = match (probe.role, &value.data) {
                 (OperandRole::Clause, Data::Logical(holds)) => *holds,
                 (OperandRole::Signed, Data::Real(number, _)) => Invention::is_negative(self, *number),
@@ -152,6 +153,7 @@ impl<'p> Machine<'p> {
         evaluation.cases.outcomes[1] = true;
         evaluation.is_real = type_.is_some_and(Type::is_floating);
 
+        // The slip goes into a copy, so that the other uses of the variable keep their value.
         let Some(step) = self.slip_in(id, true) else { return Ok(referent) };
         Ok(match referent {
             Referent::Whole(slot) if type_.is_some() => {
@@ -187,6 +189,7 @@ impl<'p> Machine<'p> {
     fn changed(&mut self, data: &Data, step: i64) -> Result<Data> {
         let salt = hash_text("slip");
         let real = |number: Number, kind: u8| {
+            // The change is relative, so that rounding cannot absorb it at any magnitude.
             let unit = if number.float == 0.0 { 1.0 } else { number.float };
             let exact = number.exact + Exact::from_hash(salt);
             Number { float: number.float + step as f64 * unit / 4.0, exact }.rounded(kind)

@@ -102,6 +102,7 @@ impl<'p> Machine<'p> {
             steps.iter().map(|(place, loops)| Some((self.program.locate(place)?, *loops))).collect::<Option<Vec<_>>>()
         };
         let sequences = Vec::from_iter(relation.sequences.iter().filter_map(locate_all));
+        // Inside the set-up, `rdx = 1/dx` may not have run yet. Nor can a definition use its own result.
         let is_running = |&((file, id), _): &(Located<'p>, usize)| {
             let unit = file.tree.unit_of[id].map(|unit| (file.id, unit));
             unit.is_some_and(|unit| unit == self.world.entry.key() || self.callees.contains(&unit))
@@ -175,6 +176,7 @@ impl<'p> Machine<'p> {
         }
 
         let Some((position, shape)) = self.position_in_section(&view, subscripts, element)? else { return Ok(None) };
+        // A call that changes the array gives it a new salt, and the cached values are then out of date.
         let key = (region, file.site(id), self.world.regions[region].source.salt.map(|(_, call)| call));
         let values = match self.world.defined_arrays.get(&key) {
             Some(values) => Rc::clone(values),

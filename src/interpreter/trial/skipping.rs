@@ -181,6 +181,8 @@ impl<'p> Machine<'p> {
 
         self.change_variables(Some(&effects), is_known, &call)?;
         for (referent, view, source, is_assigned) in targets {
+            // As INTENT(OUT), the target of a skipped `n = f(x)` gets a new value, although calls usually keep
+            // integers.
             let intent = is_assigned.then_some(Intent::Out);
             let dummy =
                 Dummy { name: "", intent, is_array: false, is_used: true, may_change: true, may_be_allocated: true };
@@ -247,6 +249,7 @@ impl<'p> Machine<'p> {
 
             let parts = whole_parts(&reference.parts);
             let name = Vec::from_iter(parts.iter().map(|part| file.text(part.name.name))).join("%");
+            // `write (line, *) x` assigns to its internal file.
             let is_assigned = access.requires_variable()
                 || access == Access::OutputUnit && symbol.type_.is_some_and(|type_| type_.is_character());
             let is_passed = matches!(access, Access::Argument | Access::Selector | Access::Called)
