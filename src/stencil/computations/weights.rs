@@ -19,8 +19,8 @@ use super::subscript::ReadId;
 use super::unit::UnitContext;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
 use crate::formula::{
-    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, Formula, GridRead, Node, Obstacle, Operation, Sample,
-    StatedNames, index_text,
+    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, ElementSubscript, Formula, GridRead, Node, Obstacle,
+    Operation, Sample, ShiftedIndex, StatedNames,
 };
 use crate::indices::{Distance, IndexSum};
 
@@ -162,14 +162,17 @@ impl SplicedFormula {
             let next = (fields.len(), &site.read.spelling);
             let (field, spelling) = *fields.entry((&site.read.array, lines)).or_insert(next);
             let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
-            let subscripts = only_read
-                .map_or_else(|| ["?".into(), "?".into()], |read| subscript_texts(unit, [site.position, root], read));
+            let (subscripts, written_subscripts) = match only_read {
+                Some(read) => sample_subscripts(unit, [site.position, root], read),
+                None => (vec![ElementSubscript::Unknown], vec![ElementSubscript::Unknown]),
+            };
             samples.push(Sample {
                 array: spelling.as_str().into(),
                 field,
                 offsets,
                 origins,
                 subscripts,
+                written_subscripts,
                 is_in_inner_loop,
             });
             if let Some(definition) = self.definitions.get(&site.read.array) {
@@ -177,34 +180,43 @@ impl SplicedFormula {
             }
         }
 
-        let spellings = self.formula.nodes.iter().filter_map(|node| {
-            let (Operation::Symbol(name) | Operation::Named(name, _)) = &node.operation else { return None };
-            let text = unit.values.tree.source.texts.bytes(node.span);
-            (text != name.as_bytes() && text.eq_ignore_ascii_case(name.as_bytes()))
-                .then(|| String::from_utf8_lossy(text).into())
-        });
-        GridFormula { samples, definitions, index_hashes, spellings: spellings.collect(), formula: self.formula }
+        let spellings = self.formula.nodes.iter().filter_map(|node| capitalised_name(unit, node)).collect();
+        GridFormula { samples, definitions, index_hashes, spellings, formula: self.formula }
     }
 }
 
-/// Returns the [subscripts](Sample::subscripts) of a read, given the positions of its statement and of the root.
-fn subscript_texts(unit: &UnitContext<'_>, positions: [FlowPosition; 2], read: &ClassifiedRead) -> [Box<str>; 2] {
-    let context = unit.values.expression_context(positions[0]);
-    let written = |dimension| written_subscript(unit, positions, read, dimension).unwrap_or_else(|| "?".to_owned());
-    let value = |(dimension, coordinate): (usize, &Coordinate)| match *coordinate {
-        Coordinate::Relative(Axis::Variable(symbol), offset) => {
-            index_text(context.tree.names.text(context.resolved.symbol(symbol).name), offset)
-        }
-        Coordinate::Relative(..) | Coordinate::Absolute(_) | Coordinate::Other(..) => coordinate
-            .value()
-            .and_then(|sum| sum.as_constant())
-            .map_or_else(|| written(dimension), |index| index.to_string()),
-    };
-    let lists = [
-        Vec::from_iter(read.coordinates.iter().enumerate().map(value)),
-        (0..read.coordinates.len()).map(written).collect(),
-    ];
-    lists.map(|texts| texts.join(",").into())
+/// Returns the name of a node as the source spells it, if that has capital letters.
+fn capitalised_name(unit: &UnitContext<'_>, node: &Node) -> Option<Box<str>> {
+    let name = node.name()?.as_bytes();
+    let text = unit.values.tree.source.texts.bytes(node.span);
+    (text != name && text.eq_ignore_ascii_case(name)).then(|| String::from_utf8_lossy(text).into())
+}
+
+/// Returns the subscripts of a read by their values and as they are written, given the positions of its statement and
+/// of the root.
+fn sample_subscripts(
+    unit: &UnitContext<'_>,
+    positions: [FlowPosition; 2],
+    read: &ClassifiedRead,
+) -> (Vec<ElementSubscript>, Vec<ElementSubscript>) {
+    let mut values = Vec::new();
+    let mut written = Vec::new();
+    for (dimension, coordinate) in read.coordinates.iter().enumerate() {
+        let text = written_subscript(unit, positions, read, dimension);
+        let subscript = text.as_deref().map_or(ElementSubscript::Unknown, ElementSubscript::from_source);
+        values.push(shifted_index(unit, coordinate).map_or_else(|| subscript.clone(), ElementSubscript::Derived));
+        written.push(subscript);
+    }
+    (values, written)
+}
+
+/// Returns the value of a subscript, if it is a number or an offset from a loop variable.
+fn shifted_index(unit: &UnitContext<'_>, coordinate: &Coordinate) -> Option<ShiftedIndex> {
+    if let Coordinate::Relative(Axis::Variable(symbol), offset) = *coordinate {
+        let name = unit.values.tree.names.text(unit.values.resolved.symbol(symbol).name);
+        return Some(ShiftedIndex { variable: Some(name.into()), offset });
+    }
+    Some(ShiftedIndex { variable: None, offset: coordinate.value()?.as_constant()? })
 }
 
 /// Returns the source text of one subscript, if it is a single index that has the same meaning at the root.

@@ -11,15 +11,16 @@ use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 use smallvec::smallvec;
 
-use super::{ArrayWeights, ElementId, Formula, MAX_NODES, Node, NodeId, Operation, Sample, base_name, index_text};
+use super::subscripts::{ElementSubscript, ShiftedIndex, element_symbol, symbol_subscripts};
+use super::{ArrayWeights, ElementId, Formula, MAX_NODES, Node, NodeId, Operation, Sample, base_name};
 
 /// The only assignment to an array.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ArrayDefinition {
     /// The right side. Its array elements are symbols.
     pub formula: Formula,
-    /// The subscripts on the left side, in lower case and without blanks.
-    pub subscripts: Vec<String>,
+    /// The subscripts on the left side. One such as `2*k` or `:` is `None`.
+    pub subscripts: Vec<Option<ShiftedIndex>>,
 }
 
 /// The only definition of each array that was searched for one, by its [fields](Sample::field). It is `None` if the
@@ -38,28 +39,35 @@ impl ArrayDefinition {
 
     /// Returns the text that a reference in the definition has for the element with the given subscripts: `dz(k+1)` for
     /// `dz(m)` in the definition of `rdz(m)`, given `k+1`. The subscripts are `?` if one cannot be translated.
-    fn translated(&self, reference: &str, subscripts: &str) -> String {
-        let index = |text| self.translated_subscript(text, subscripts);
-        let list = reference.strip_suffix(')').and_then(|rest| rest.split_once('('));
-        let indices: Option<Vec<String>> = list.and_then(|(_, list)| list.split(',').map(index).collect());
-        format!("{}({})", base_name(reference), indices.map_or("?".to_owned(), |indices| indices.join(",")))
+    fn translated(&self, reference: &str, element: &[ElementSubscript]) -> String {
+        let translate = |subscript| self.translated_subscript(subscript, element);
+        let subscripts = symbol_subscripts(reference).and_then(|list| list.into_iter().map(translate).collect());
+        element_symbol(&base_name(reference), &subscripts.unwrap_or_else(|| vec![ElementSubscript::Unknown]))
     }
 
-    fn translated_subscript(&self, text: &str, subscripts: &str) -> Option<String> {
-        if let ("", _) = split_index(text)? {
-            return Some(text.to_owned());
+    fn translated_subscript(
+        &self,
+        subscript: ElementSubscript,
+        element: &[ElementSubscript],
+    ) -> Option<ElementSubscript> {
+        if subscript.is_constant() {
+            return Some(subscript);
         }
-        let (dimension, distance) = self.distance_from_left(text)?;
-        let (name, start) = split_index(subscripts.split(',').nth(dimension)?)?;
-        Some(index_text(name, start.checked_add(distance)?))
+        let (dimension, distance) = self.distance_from_left(&subscript)?;
+        let start = element.get(dimension)?.index()?;
+        Some(ElementSubscript::Derived(ShiftedIndex { offset: start.offset.checked_add(distance)?, ..start.clone() }))
     }
 
     /// Returns the position that a reference in the definition has for one `element` of the defined array, if all its
     /// subscripts follow the left side. The result has no field yet.
     fn placed(&self, reference: &str, element: &Sample) -> Option<Sample> {
-        let (array, list) = reference.strip_suffix(')')?.split_once('(')?;
-        let mut sample = Sample { array: array.into(), subscripts: ["?".into(), "?".into()], ..Sample::default() };
-        for subscript in list.split(',') {
+        let mut sample = Sample {
+            array: base_name(reference).into(),
+            subscripts: vec![ElementSubscript::Unknown],
+            written_subscripts: vec![ElementSubscript::Unknown],
+            ..Sample::default()
+        };
+        for subscript in &symbol_subscripts(reference)? {
             let (dimension, distance) = self.distance_from_left(subscript)?;
             sample.origins.push(*element.origins.get(dimension)?);
             sample.offsets.push(element.offsets.get(dimension)?.checked_add(distance)?);
@@ -69,11 +77,11 @@ impl ArrayDefinition {
 
     /// Returns the dimension of the left side (from 0) that has the same variable as a subscript, and the constant by
     /// which the subscript exceeds it.
-    fn distance_from_left(&self, subscript: &str) -> Option<(usize, i64)> {
-        let (name, offset) = split_index(subscript).filter(|(name, _)| !name.is_empty())?;
+    fn distance_from_left(&self, subscript: &ElementSubscript) -> Option<(usize, i64)> {
+        let index = subscript.index().filter(|index| index.variable.is_some())?;
         self.subscripts.iter().enumerate().find_map(|(dimension, left)| {
-            let (_, left_offset) = split_index(left).filter(|(left_name, _)| *left_name == name)?;
-            Some((dimension, offset.checked_sub(left_offset)?))
+            let left = left.as_ref().filter(|left| left.variable == index.variable)?;
+            Some((dimension, index.offset.checked_sub(left.offset)?))
         })
     }
 }
@@ -86,16 +94,10 @@ fn add_sample(samples: &mut IndexVec<ElementId, Sample>, sample: Sample) -> Elem
     samples.push(Sample { field, ..sample })
 }
 
-/// Splits a subscript such as `k+1` into its name, which is empty for a number, and its offset.
-fn split_index(text: &str) -> Option<(&str, i64)> {
-    let has_name = text.starts_with(char::is_alphabetic);
-    if !has_name {
-        return Some(("", text.parse().ok()?));
-    }
-    match text.find(|character: char| !character.is_alphanumeric() && character != '_') {
-        Some(end) => Some((&text[..end], text[end..].parse().ok()?)),
-        None => Some((text, 0)),
-    }
+/// Returns whether a symbol has subscripts that are not all numbers.
+fn may_vary(symbol: &str) -> bool {
+    symbol.contains('(')
+        && !symbol_subscripts(symbol).is_some_and(|list| list.iter().all(ElementSubscript::is_constant))
 }
 
 impl ArrayWeights<'_> {
@@ -174,7 +176,7 @@ impl ArrayWeights<'_> {
             let mut copy = Node { span, is_foreign: true, ..node.with_operands(|operand| operand + start) };
             if let Operation::Symbol(text) = &node.operation {
                 if self.needs_subscripts(text) {
-                    let translated = definition.translated(text, &sample.subscripts[0]);
+                    let translated = definition.translated(text, &sample.subscripts);
                     let mut element = self.samples.position(|other| other.is_named(&translated));
                     // In `near(k) = 2/(h(k) + h(k+1))`, the widths need their values on the trial grids.
                     if element.is_none() && self.names.is_grid(text) && !node.is_outdated {
@@ -182,7 +184,7 @@ impl ArrayWeights<'_> {
                     }
                     copy.operation = element.map_or_else(|| Operation::Symbol(translated.into()), Operation::Element);
                     copy.identity = 0;
-                } else if is_frozen && text.contains('(') && definition.translated(text, "?").ends_with("(?)") {
+                } else if is_frozen && may_vary(text) {
                     // `rho(i)` and `rho(i+1)` become the one symbol `rho`, but `dl(1)` keeps its subscript.
                     copy.operation = Operation::Symbol(base_name(text).into());
                     copy.identity = 0;

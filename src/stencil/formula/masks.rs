@@ -36,7 +36,9 @@ impl ArrayWeights<'_> {
         for (mask, id) in masks {
             let [off, on] = [false, true].map(|value| self.reads_in(&self.with_settings(&[(mask, value)])));
             let open_value = match (self.is_open(&off, &on), self.is_open(&on, &off)) {
+                // Both settings read the same elements, so the mask selects only a coefficient.
                 (true, true) => continue,
+                // `merge(a(i-1), a(i+1), u(i) > 0)` exchanges one neighbour for another.
                 (false, false) => return Err(Obstacle::Mask(self.formula.nodes[id].span)),
                 (_, is_open_if_on) => is_open_if_on,
             };
@@ -160,6 +162,7 @@ impl ArrayWeights<'_> {
                     Some(i128::from(value).into())
                 }
                 (Operation::Number, _) => Some(Rational::ONE),
+                // The setting decides `w = merge(1.0, 0.0, wet(i))`. A plain `w = 1.0` may still stay symbolic.
                 (Operation::Named(_, definition), _) if self.structure.roles[id].has_selection => number(definition),
                 (Operation::Sum(terms), _) => terms.iter().map(number).sum(),
                 (Operation::Product(factors), _) => {

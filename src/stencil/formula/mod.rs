@@ -26,6 +26,7 @@ mod names;
 mod naming;
 mod spacing;
 mod structure;
+mod subscripts;
 mod unknowns;
 mod verdict;
 mod weights;
@@ -37,6 +38,7 @@ pub use fingerprint::text_hash;
 pub use names::StatedNames;
 pub use naming::{NamedWeights, OperatorCache};
 pub use structure::Reading;
+pub use subscripts::{ElementSubscript, ShiftedIndex};
 pub use unknowns::UnknownValue;
 pub use verdict::{Comparison, Disagreement};
 pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Occurrence, Sample, WrittenGroup};
@@ -270,7 +272,18 @@ pub enum Obstacle {
     #[error("a condition chooses between different weights, and neither setting is the open interior")]
     Mask(Span),
     #[error("the factor '{0}' {1}")]
-    Factor(String, &'static str, Span),
+    Factor(String, FactorDoubt, Span),
+}
+
+/// The reason why a stated factor may not have the power that its name shows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum FactorDoubt {
+    #[error("also occurs inside a function")]
+    InsideFunction,
+    #[error("has subscripts that cannot be compared")]
+    UnknownSubscripts,
+    #[error("has another value here than at the assignment")]
+    Outdated,
 }
 
 impl Obstacle {

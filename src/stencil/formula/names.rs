@@ -6,6 +6,7 @@ use camfort_math::operator::OperatorSum;
 use oxc_index::IndexSlice;
 
 use super::structure::name_in;
+use super::subscripts::element_symbol;
 use super::{ElementId, Node, Sample, base_name};
 
 /// The names that an operator states.
@@ -78,16 +79,14 @@ impl<'f> StatedNames<'f> {
         if is_whole_stated {
             return None;
         }
-        Some(sample.map_or(name.into(), |sample| format!("{name}({})", sample.subscripts[0]).into()))
+        Some(sample.map_or(name.into(), |sample| element_symbol(name, &sample.subscripts).into()))
     }
 }
 
 impl Sample {
     /// Returns whether a factor such as `dz(k+1)` denotes this element.
     pub(super) fn is_named(&self, factor: &str) -> bool {
-        factor.strip_suffix(')').and_then(|rest| rest.split_once('(')).is_some_and(|(array, subscripts)| {
-            array.eq_ignore_ascii_case(&self.array)
-                && self.subscripts.iter().any(|spelling| spelling.eq_ignore_ascii_case(subscripts))
-        })
+        let forms = [&self.subscripts, &self.written_subscripts];
+        forms.into_iter().any(|subscripts| element_symbol(&self.array, subscripts).eq_ignore_ascii_case(factor))
     }
 }

@@ -79,8 +79,9 @@ impl<'f> ArrayWeights<'f> {
             (coefficient.into_raw(), literal.to_bits(), operation, flags, constant, renumber(*identity))
         }));
 
+        // The subscripts matter only for a factor such as `dz(k+1)`, which is never inferred.
         let samples = Vec::from_iter(self.samples.iter().map(
-            |Sample { array, field, offsets, origins, subscripts: _, is_in_inner_loop }| {
+            |Sample { array, field, offsets, origins, subscripts: _, written_subscripts: _, is_in_inner_loop }| {
                 (array, field, offsets, Vec::from_iter(origins.iter().copied().map(&mut renumber)), is_in_inner_loop)
             },
         ));
@@ -123,6 +124,7 @@ impl<'f> ArrayWeights<'f> {
         let mut names = Vec::from_iter(BTreeSet::from_iter(divisors.iter().chain(&reciprocals).copied()));
         let spacing_of = |term: &Term| self.spacing_of(term, [&reciprocals, &divisors]);
         let multipliers = self.missing_numbers(plain);
+        // Only a derivative has a spacing: the divisor in `0.5*(a(i) + a(i+1))/rho` is not one.
         if multipliers.is_empty() && (names.is_empty() || plain.sum.terms.iter().all(|term| term.derivative() == 0)) {
             return None;
         }
@@ -185,6 +187,7 @@ impl<'f> ArrayWeights<'f> {
         for base in self.structure.bases() {
             let other = self.best_candidate(vocabulary, base, budget);
             best = best.into_iter().chain(other).min_by_key(rank);
+            // No other candidate can have a better rank.
             if best.as_ref().is_some_and(|best| best.sum.terms.len() == 1 && has_unit_factors(&best.sum)) {
                 break;
             }
@@ -297,6 +300,7 @@ impl<'f> ArrayWeights<'f> {
                 multipliers.push(name);
             }
         }
+        // Weights such as those of `1.5*c*(a(i) + a(i+1))` have a number already, so `c` is not taken for one.
         let [name] = multipliers[..] else { return None };
         (is_factor_name(name) && magnitude(term) > Rational::ONE && merged.weights.are_coprime_integers())
             .then_some(name)

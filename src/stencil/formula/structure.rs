@@ -14,7 +14,8 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use super::fingerprint::Values;
 use super::masks::branches;
 use super::{
-    ConstantKind, ElementId, Formula, Node, NodeId, Obstacle, Operation, POWER, START, Sample, StatedNames, base_name,
+    ConstantKind, ElementId, FactorDoubt, Formula, Node, NodeId, Obstacle, Operation, POWER, START, Sample,
+    StatedNames, base_name,
 };
 
 /// The maximum number of parts for which every reading is tried.
@@ -62,14 +63,14 @@ impl Role {
     fn inherited(node: &Node, roles: &IndexSlice<NodeId, [Role]>) -> Self {
         let operands = node.operation.operands();
         let any = |property: fn(&Role) -> bool| operands.iter().any(|&operand| property(&roles[operand]));
-        let stated_powers = [0, 1].map(|side: usize| {
-            if let Operation::Product(factors) = &node.operation {
-                // A division exchanges the two signs.
-                factors.iter().any(|&(id, exponent)| roles[id].stated_powers[side ^ usize::from(exponent < 0)])
-            } else {
-                operands.iter().any(|&id| roles[id].stated_powers[side])
-            }
-        });
+        let mut stated_powers = [false; 2];
+        for (index, &operand) in operands.iter().enumerate() {
+            let [same, other] = roles[operand].stated_powers;
+            // A division exchanges the two signs.
+            let is_divisor = matches!(&node.operation, Operation::Product(factors) if factors[index].1 < 0);
+            stated_powers[0] |= if is_divisor { other } else { same };
+            stated_powers[1] |= if is_divisor { same } else { other };
+        }
         Role {
             varies: any(|role| role.varies),
             has_varying_sum: any(|role| role.has_varying_sum),
@@ -191,6 +192,7 @@ impl Structure {
                     role.fields = bit(samples[*element].field);
                     role.has_grid = names.is_grid(&samples[*element].array);
                 }
+                // `exp(dx)` is not a power of `dx`.
                 Operation::Opaque(..) => role.stated_powers = [false; 2],
                 Operation::Named(name, definition) => {
                     (role.is_stated, role.is_number) = (stated_powers(node) != [false; 2], any(|role| role.is_number));
@@ -306,8 +308,8 @@ impl Structure {
     ) -> Option<Obstacle> {
         let node = &formula.nodes[id];
         let is_stated = |factor: NodeId| self.roles[factor].has_stated_name();
-        let obstacle = |factor: &Node, clause| {
-            Some(Obstacle::Factor(base_name(name_in(factor, samples)?).into(), clause, node.span))
+        let obstacle = |factor: &Node, doubt| {
+            Some(Obstacle::Factor(base_name(name_in(factor, samples)?).into(), doubt, node.span))
         };
 
         // `sqrt(dx)` and `abs(dx)` hide a power of `dx`.
@@ -315,20 +317,21 @@ impl Structure {
             && [POWER, "sqrt", "dsqrt", "abs", "dabs"].contains(&&**name)
         {
             let base = copied_node(formula, *operands.first()?).filter(|&copied| is_stated(copied))?;
-            return obstacle(&formula.nodes[base], "also occurs inside a function");
+            return obstacle(&formula.nodes[base], FactorDoubt::InsideFunction);
         }
 
+        // After `rdz(m) = 1/dz(2*m)`, it is unknown whether `rdz(k)` holds a stated `dz(k)`.
         let text = names.element_text(node, samples);
         let is_unplaced =
             matches!(&node.operation, Operation::Symbol(symbol) if node.is_foreign && names.is_grid(symbol));
         if is_unplaced || text.as_ref().is_some_and(|text| text.contains('?') || self.roles[id].varies) {
-            return obstacle(node, "has subscripts that cannot be compared");
+            return obstacle(node, FactorDoubt::UnknownSubscripts);
         }
 
         // After `c = 1/dx; dx = 2*dx`, the `dx` in `c` is not the one that the operator names.
         let is_named = !matches!(node.operation, Operation::Named(..)) || self.roles[id].is_stated;
         if node.is_outdated && is_named && is_stated(id) {
-            return obstacle(node, "has another value here than at the assignment");
+            return obstacle(node, FactorDoubt::Outdated);
         }
         None
     }
@@ -366,6 +369,7 @@ impl Structure {
                 self.has_divisor_sum |=
                     usage.divides && terms.len() > 1 && terms.iter().all(|&term| self.roles[term].fields != 0);
                 self.has_sum |= usage.is_differentiated && terms.iter().filter(|&&term| varies(term)).count() > 1;
+                // In `x/(dx + dy)`, neither term is a divisor.
                 terms.iter().for_each(|&term| add(term, Usage { divides: usage.divides && terms.len() == 1, ..usage }));
             }
             Operation::Product(factors) => {
@@ -393,6 +397,7 @@ impl Structure {
             | Operation::Named(..) => {}
         }
 
+        // `infer` chooses the spacing among these names, so those of another file are omitted.
         let has_name = matches!(node.operation, Operation::Symbol(_) | Operation::Element(_) | Operation::Named(..));
         if has_name && !self.roles[id].varies && !node.is_foreign {
             if usage.divides {

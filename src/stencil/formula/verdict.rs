@@ -34,6 +34,7 @@ impl ArrayWeights<'_> {
     /// If the operator is too large, or the budget is exhausted.
     pub fn comparison<'o>(&self, sum: &'o OperatorSum, budget: &mut Budget) -> Result<Comparison<'o>, Obstacle> {
         let trial_count = if sum.operators().any(|operator| operator.grid.is_some()) { TRIAL_COUNT } else { 1 };
+        // If `points=` allows a higher order than `order=`, the weights may be tuned literals such as 0.7708824.
         let uses_all_literals = sum.operators().any(|operator| operator.free_count() > 0);
         let rank = self.reads[0].offsets.len();
 

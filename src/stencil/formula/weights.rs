@@ -12,7 +12,7 @@ use smallvec::SmallVec;
 use super::derivatives::{Derivatives, Factor, Setting};
 use super::fingerprint::Values;
 use super::structure::Structure;
-use super::{ElementId, Formula, Obstacle, Reading, StatedNames, base_name};
+use super::{ElementId, ElementSubscript, Formula, Obstacle, Reading, StatedNames, base_name};
 
 /// The maximum number of steps for deriving the weights of one array in all readings, and comparing them.
 pub const MAX_WEIGHT_STEPS: u64 = 10_000_000;
@@ -31,9 +31,10 @@ pub struct Sample {
     pub offsets: Point,
     /// For each offset, a number that identifies its origin. Two arrays with the same origin run along each other.
     pub origins: SmallVec<[u64; 4]>,
-    /// The subscripts in lower case, by their values and as they are written: `i,k+1` and `i,kp`. One that is unknown
-    /// is `?`.
-    pub subscripts: [Box<str>; 2],
+    /// The subscripts by their values, where these are known: `i,k+1` for `a(i,kp)`.
+    pub subscripts: Vec<ElementSubscript>,
+    /// The subscripts as they are written. An operator may use either form.
+    pub written_subscripts: Vec<ElementSubscript>,
     /// Whether the reference is in an inner loop. It may then be missing from the reads of its array.
     pub is_in_inner_loop: bool,
 }
@@ -235,6 +236,7 @@ impl<'f> ArrayWeights<'f> {
         let mut has_gradient = false;
         for variable in monomial.variables().chain(monomial.infinitesimal) {
             match factors[variable as usize] {
+                // `(q(i+1) - q(i))**2` vanishes if it is linearised about a uniform state.
                 Factor::Slope(field, _) if self.is_field_of_array(field) => return Err(Obstacle::OwnGradient),
                 Factor::Slope(..) => has_gradient |= monomial.exponent(variable) >= 0,
                 Factor::Field(field, _) => fields.push(field),

@@ -12,7 +12,7 @@ use super::{Detail, Splice};
 use crate::computations::function::{NoLibrary, ReadSummaries};
 use crate::computations::subscript::ArrayReference;
 use crate::computations::unit::UnitContext;
-use crate::formula::{ArrayDefinition, Formula, Node, NodeId, Operation, base_name};
+use crate::formula::{ArrayDefinition, Formula, Node, NodeId, Operation, ShiftedIndex, base_name};
 use crate::indices::{Distance, ValueContext};
 
 /// The maximum number of arrays in a chain of definitions.
@@ -96,6 +96,7 @@ fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, user: Option<&Splice<
     let ValueContext { tree, flow, .. } = unit.values;
     let statement = &tree.statements[flow.statements[at]];
     let (target, ..) = assignment_of(&statement.kind)?;
+    // The real build may give other values.
     if tree.source.is_replaceable(statement.span) {
         return None;
     }
@@ -105,7 +106,11 @@ fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, user: Option<&Splice<
     let value = splice.assignment(at, Distance::new())?;
 
     let context = unit.values.expression_context(at);
-    let subscripts = target.parts[0].lists.iter().flat_map(|list| &list.items).map(|item| context.text(item.span));
+    let subscripts = target.parts[0]
+        .lists
+        .iter()
+        .flat_map(|list| &list.items)
+        .map(|item| ShiftedIndex::from_source(&context.text(item.span)));
     Some(ArrayDefinition { formula: splice.into_value(value, user.is_none())?, subscripts: subscripts.collect() })
 }
 
