@@ -90,6 +90,8 @@ pub enum AnalysisDepth {
     Computations,
     /// Like `Inference`, but a computation that is evidently pointwise and has no specification may list no arrays.
     StencilInference,
+    /// Like `Inference`, but without the parts of roots.
+    RootInference,
     /// All computations, with their inferred specifications.
     Inference,
 }
@@ -166,66 +168,79 @@ impl Stencils {
             paper: paper_mode,
             depth,
         };
-        if !is_analysed {
-            return file;
-        }
-        let specified_statements: BTreeSet<_> =
-            file.specifications.attached.iter().map(|attachment| attachment.statement).collect();
-        let any_build = context.summaries.in_any_build();
-        let library = if paper_mode { &context.summaries } else { &any_build };
-        // A specification above a construct also concerns the pointwise statements in it.
-        let has_construct = file.specifications.attached.iter().any(|attachment| attachment.construct_end.is_some());
-        let selection = match depth {
-            AnalysisDepth::Lines => Selection::SpecifiedLines,
-            AnalysisDepth::Specified => Selection::SpecifiedUnits,
-            AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
-            AnalysisDepth::Computations => Selection::Roots,
-            AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
-        };
-        let operators =
-            file.specifications.attached.iter().filter(|comment| comment.specification.operator().is_some());
-        let operator_statements = BTreeSet::from_iter(operators.map(|comment| comment.statement));
-        let has_operator = &|statement| operator_statements.contains(&statement);
-        let request = Request { paper_mode, selection, is_wanted, has_operator, library };
-        file.computations =
-            computations::computations(analysed_view.tree(), analysed_view.names(), &specified_statements, request);
-        let builds = (!paper_mode && !file.computations.is_empty())
-            .then(|| (Variations::new(&analysed_view), OpenMpBuild::new(view, &specified_statements, request)));
-        let withdraw_build_dependent = |computation: &mut Computation| {
-            let Some((variations, openmp_build)) = &builds else { return };
-            variations.withdraw_dependent(computation);
-            openmp_build.iter().for_each(|build| build.withdraw_changed(computation));
-        };
-        file.computations.iter_mut().for_each(withdraw_build_dependent);
-        if matches!(depth, AnalysisDepth::StencilInference | AnalysisDepth::Inference) {
-            file.inference = infer::infer(file.view.tree(), &file.computations, &self.options, &self.drafts);
-        }
-        let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
-        apply_descriptions(&mut file.computations, descriptions, &withdraw_build_dependent);
-        // Unrolling and the search of other files are slow, so they are only for the operators that need them.
-        if let Some((variations, _)) = builds.as_ref()
-            && depth != AnalysisDepth::Lines
-        {
-            let mut open_claims = open_operator_claims(file.check_input(&file.scopes()), &mut self.solver());
-            let statements = open_claims.iter().map(|&(_, statement)| statement).collect();
-            let project = context.project;
-            let definitions = &self.definitions;
-            let obstacles = RefCell::default();
-            let library = &ProgramLibrary { summaries: library, project, definitions, obstacles };
-            let mut computations =
-                detailed_computations(analysed_view.tree(), analysed_view.names(), &statements, library);
-            let withdraw_build_dependent = |computation: &mut Computation| variations.withdraw_dependent(computation);
-            computations.iter_mut().for_each(withdraw_build_dependent);
-            open_claims
-                .retain(|&(_, statement)| computations.iter().any(|computation| computation.statement == statement));
-            let claims = open_claims.into_iter().map(|(claim, _)| claim).collect();
-            file.detail = DetailedClaims { claims, computations, obstacles: library.obstacles.take() };
-            if !file.detail.claims.is_empty() {
-                let descriptions = describe_as_specified(file.check_input(&file.scopes()), true);
-                apply_descriptions(&mut file.detail.computations, descriptions, &withdraw_build_dependent);
-            }
+        if is_analysed {
+            self.add_computations(&mut file, context, is_wanted);
         }
         file
+    }
+
+    /// Adds the computations that the depth of a file selects, and their inferred specifications if it selects these.
+    fn add_computations(
+        &self,
+        file: &mut StencilFile<'_>,
+        context: &Context<'_, FileReadSummaries>,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) {
+        let view = file.view.clone();
+        let paper_mode = self.options.paper;
+        let comments = file.specifications.attached.iter();
+        let specified_statements = BTreeSet::from_iter(comments.clone().map(|comment| comment.statement));
+        let operators = comments.filter(|comment| comment.specification.operator().is_some());
+        let operator_statements = BTreeSet::from_iter(operators.map(|comment| comment.statement));
+        let has_operator = &|statement| operator_statements.contains(&statement);
+        let any_build = context.summaries.in_any_build();
+        let library = if paper_mode { &context.summaries } else { &any_build };
+        let request = Request { paper_mode, selection: file.selection(), is_wanted, has_operator, library };
+        file.computations = computations::computations(view.tree(), view.names(), &specified_statements, request);
+
+        // A comment must hold in every build, so it cannot describe `a(i+HALO)` if the build chooses the macro.
+        let builds = (!paper_mode && !file.computations.is_empty()).then(|| Builds {
+            variations: Variations::new(&view),
+            openmp: OpenMpBuild::new(file.configured_view, &specified_statements, request),
+        });
+        let withdraw = |computation: &mut Computation| builds.iter().for_each(|builds| builds.withdraw(computation));
+        file.computations.iter_mut().for_each(withdraw);
+
+        // Inference comes first, because a comment can change how the reads of its arrays are described.
+        if matches!(
+            file.depth,
+            AnalysisDepth::StencilInference | AnalysisDepth::RootInference | AnalysisDepth::Inference
+        ) {
+            file.inference = infer::infer(view.tree(), &file.computations, &self.options, &self.drafts);
+        }
+        let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
+        apply_descriptions(&mut file.computations, descriptions, &withdraw);
+
+        if let Some(builds) = &builds
+            && file.depth != AnalysisDepth::Lines
+        {
+            let library = ProgramLibrary {
+                summaries: library,
+                project: context.project,
+                definitions: &self.definitions,
+                obstacles: RefCell::default(),
+            };
+            self.add_detail(file, &library, &builds.variations);
+        }
+    }
+
+    /// Describes some statements again, with their loops unrolled and with the values of tables from other files. That
+    /// is slow, so it is done only for the operators that need it.
+    fn add_detail(&self, file: &mut StencilFile<'_>, library: &ProgramLibrary<'_>, variations: &Variations<'_>) {
+        let mut open_claims = open_operator_claims(file.check_input(&file.scopes()), &mut self.solver());
+        let statements = open_claims.iter().map(|&(_, statement)| statement).collect();
+        let mut computations = detailed_computations(file.view.tree(), file.view.names(), &statements, library);
+        let withdraw = |computation: &mut Computation| variations.withdraw_dependent(computation);
+        computations.iter_mut().for_each(withdraw);
+
+        // A statement to which the detail adds nothing keeps its first description.
+        open_claims.retain(|&(_, statement)| computations.iter().any(|computation| computation.statement == statement));
+        let claims = open_claims.into_iter().map(|(claim, _)| claim).collect();
+        file.detail = DetailedClaims { claims, computations, obstacles: library.obstacles.take() };
+        if !file.detail.claims.is_empty() {
+            let descriptions = describe_as_specified(file.check_input(&file.scopes()), true);
+            apply_descriptions(&mut file.detail.computations, descriptions, &withdraw);
+        }
     }
 
     /// Returns the lookup of the region variables in the modules of a project.
@@ -278,6 +293,22 @@ impl Stencils {
     }
 }
 
+/// The ways in which other builds of a file differ from the analysed one.
+struct Builds<'v> {
+    variations: Variations<'v>,
+    openmp: Option<OpenMpBuild<'v>>,
+}
+
+impl Builds<'_> {
+    /// Withdraws the descriptions that depend on the build.
+    fn withdraw(&self, computation: &mut Computation) {
+        self.variations.withdraw_dependent(computation);
+        if let Some(build) = &self.openmp {
+            build.withdraw_changed(computation);
+        }
+    }
+}
+
 /// Replaces the descriptions of some arrays, and calls `on_change` with each computation that has one.
 fn apply_descriptions(
     computations: &mut [Computation],
@@ -310,6 +341,20 @@ pub struct StencilFile<'v> {
 }
 
 impl StencilFile<'_> {
+    /// Returns the computations that the depth of the analysis needs.
+    fn selection(&self) -> Selection {
+        // A specification above a construct concerns all statements in it.
+        let has_construct = self.specifications.attached.iter().any(|attachment| attachment.construct_end.is_some());
+        match self.depth {
+            AnalysisDepth::Lines => Selection::SpecifiedLines,
+            AnalysisDepth::Specified => Selection::SpecifiedUnits,
+            AnalysisDepth::Computations => Selection::Roots,
+            AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
+            AnalysisDepth::RootInference if !has_construct => Selection::RootFormulas,
+            AnalysisDepth::StencilInference | AnalysisDepth::RootInference | AnalysisDepth::Inference => Selection::All,
+        }
+    }
+
     /// Returns the resolver for the file's region variables.
     pub fn scopes(&self) -> RegionScopes<'_> {
         let (tree, resolved) = (self.view.tree(), self.view.names());

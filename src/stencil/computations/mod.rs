@@ -89,8 +89,10 @@ pub enum Selection {
     SpecifiedLines,
     /// The roots of the program units that hold a specification.
     SpecifiedUnits,
-    /// All roots.
+    /// All roots. One without a specification has a formula only if it may combine elements of one array.
     Roots,
+    /// Like `All`, but a part is omitted unless it shares its line with a root.
+    RootFormulas,
     /// Like `All`, but the arrays of a root are omitted if it [is pointwise](Computation::is_pointwise).
     Stencils,
     /// All roots, and the parts of those that are not pointwise.
@@ -203,15 +205,16 @@ fn unit_computations(
             _ if has_operator(lines::first_on_line(tree, statement)) => true,
             Selection::SpecifiedLines => false,
             Selection::Roots if !specified_statements.contains(&statement) => describe::may_combine_elements(&by_array),
-            Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
-                !describe::is_pointwise(unit, root)
-            }
+            Selection::SpecifiedUnits
+            | Selection::Roots
+            | Selection::RootFormulas
+            | Selection::Stencils
+            | Selection::All => !describe::is_pointwise(unit, root),
         };
         let formula = describe::plain_formula(unit, root, needs_formula);
         Computation { loops, ..describe::describe(unit, grids, root, &by_array, formula) }
     };
 
-    let is_alone_on_line = |statement| statements_on_line(tree, statement) == (statement..statement + 1);
     let mut search = FlowSearch::new(unit);
     let mut computations = Vec::new();
     if selection != Selection::SpecifiedLines {
@@ -219,7 +222,7 @@ fn unit_computations(
             let statement = flow.statements[root.position];
             let is_pointwise = !paper_mode
                 && !specified_statements.contains(&statement)
-                && is_alone_on_line(statement)
+                && is_alone_on_line(tree, statement)
                 && !has_specifiable_operands(&tree.statements[statement].kind)
                 && describe::is_pointwise(unit, root);
             let computation = match is_pointwise && selection == Selection::Stencils {
@@ -237,17 +240,38 @@ fn unit_computations(
         }
     }
 
+    add_non_roots(unit, &mut search, specified_statements, selection, &describe, &mut computations);
+    computations.sort_by_key(Computation::id);
+    if !paper_mode {
+        lines::join_lines(tree, &mut computations);
+    }
+    computations
+}
+
+/// Adds to the roots of a unit the other computations that have a comment, or may get one.
+fn add_non_roots(
+    unit: &UnitContext<'_>,
+    search: &mut FlowSearch<'_, '_>,
+    specified_statements: &BTreeSet<StatementId>,
+    selection: Selection,
+    describe: &dyn Fn(&Root) -> Computation,
+    computations: &mut Vec<Computation>,
+) {
+    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let range = flow.statements.first().zip(flow.statements.last());
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
     let mut parts = BTreeSet::<StatementId>::new();
     if !paper_mode {
-        if selection >= Selection::Stencils {
+        if selection >= Selection::RootFormulas {
             parts.extend(computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts));
         }
-        statements.extend(&parts);
+        if selection >= Selection::Stencils {
+            statements.extend(&parts);
+        }
         // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.
-        let sharing_roots = computations.iter().filter(|root| !root.is_assignment || !is_alone_on_line(root.statement));
+        let sharing_roots =
+            computations.iter().filter(|root| !root.is_assignment || !is_alone_on_line(tree, root.statement));
         statements.extend(sharing_roots.map(|root| root.statement));
         statements = whole_lines(tree, &statements);
     }
@@ -258,21 +282,20 @@ fn unit_computations(
             .into_iter()
             .filter(|&is_assignment| !roots.contains(&ComputationId { statement, is_assignment }));
         let non_roots =
-            missing.filter_map(|is_assignment| unit.non_root(&mut search, flow.position(statement)?, is_assignment));
+            missing.filter_map(|is_assignment| unit.non_root(search, flow.position(statement)?, is_assignment));
         for root in non_roots {
             let has_reads = !root.contributions.is_empty();
             let is_part = root.is_assignment && parts.contains(&statement);
+            // A part such as `half = 0.5` has nothing to annotate, but a comment above it must still be checked.
             if has_reads || root.is_assignment && (!is_part || specified_statements.contains(&statement)) {
                 computations.push(Computation { is_part, ..describe(&root) });
             }
         }
     }
+}
 
-    computations.sort_by_key(Computation::id);
-    if !paper_mode {
-        lines::join_lines(tree, &mut computations);
-    }
-    computations
+fn is_alone_on_line(tree: &Tree, statement: StatementId) -> bool {
+    statements_on_line(tree, statement) == (statement..statement + 1)
 }
 
 /// Returns all statements on the lines of some statements.

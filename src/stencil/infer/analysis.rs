@@ -142,7 +142,7 @@ impl Infer {
         };
 
         // The explanation of a failure draws on all computations.
-        let quick_result = self.options.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
+        let quick_result = self.quick_depth().map(analyse);
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
@@ -152,6 +152,17 @@ impl Infer {
             self.annotated_units.get_or_compute(view.path(), |_| Some(annotated_units(&inference)));
         }
         (inference, checked_file)
+    }
+
+    /// Returns a depth that omits computations which cannot get a comment, if the options allow one.
+    fn quick_depth(&self) -> Option<AnalysisDepth> {
+        if self.options.omits_pointwise {
+            return Some(AnalysisDepth::StencilInference);
+        }
+        // At this level, all comments stand on roots. A chain of parts such as `t = t + a(i+1)` takes quadratic time.
+        let needs_only_roots =
+            self.options.stencils.annotation == Annotation::All && self.options.requested_arrays.is_empty();
+        needs_only_roots.then_some(AnalysisDepth::RootInference)
     }
 
     /// Returns the units that a further configuration must analyse, or `None` for all. A statement that the primary
