@@ -11,7 +11,7 @@ use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::region::DecodedIndex;
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
-use camfort_source::{LineColumn, SourceForm, SourceTexts, Span};
+use camfort_source::{LineColumn, SourceForm, SourceTexts};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
 use super::attach::{AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, whole_span};
@@ -179,6 +179,7 @@ impl Analysis for Assist {
         let input = file.check_input(&scopes);
         let mut findings = checked_file.findings;
         self.stencils.options.levels.apply(&mut findings);
+
         let tree = view.tree();
         let style = CommentStyle::new(tree, &self.stencils.options);
         let lines = |inference: Option<&_>| style.insertions(tree, inference, &checked_file.covered);
@@ -240,63 +241,59 @@ fn computations(
         .collect();
     let is_in_input_file =
         |computation: &&Computation| tree.source.texts.is_in_root(tree.statements[computation.statement].span);
-    let describe = |computation: &Computation| {
-        let inference = inferences.get(&computation.id()).or(selected.get(&computation.id())).copied();
-        AssistedComputation {
+
+    let mut computations = Vec::new();
+    for computation in input.computations.iter().filter(is_in_input_file) {
+        // The editor shows all arrays of a root, but offers the comment that `infer` would write, if there is one.
+        let complete = inferences.get(&computation.id()).copied();
+        let annotated = selected.get(&computation.id()).copied();
+        let array = |description| assisted_array(&tree.source.texts, description, complete.or(annotated));
+        computations.push(AssistedComputation {
             location: input.statement_location(computation.statement),
             unit: tree.unit_path(computation.unit),
-            arrays: arrays(&tree.source.texts, computation, inference),
-            insertions: lines(selected.get(&computation.id()).copied().or(inference)),
-            is_annotated_by_default: selected.contains_key(&computation.id()),
-        }
-    };
-    let mut computations: Vec<_> = input.computations.iter().filter(is_in_input_file).map(describe).collect();
-    // Of a one-line IF, the assignment comes first.
+            arrays: computation.arrays.iter().map(array).collect(),
+            insertions: lines(annotated.or(complete)),
+            is_annotated_by_default: annotated.is_some(),
+        });
+    }
+
+    // Both computations of `if (m(i) > 0) b(i) = a(i-1)` have one location. The assignment is to come first.
     computations.reverse();
     computations.sort_by(|previous, next| previous.location.cmp(&next.location));
     computations
 }
 
-fn arrays(
+/// Converts one array of a computation for display.
+fn assisted_array(
     texts: &SourceTexts,
-    computation: &Computation,
+    description: &Result<ArrayAccess, UndescribedArray>,
     inference: Option<&InferredComputation>,
-) -> Vec<AssistedArray> {
-    let lines = |name: &'_ str| {
-        let lines = inference.into_iter().flat_map(|inference| &inference.specifications);
-        Vec::from_iter(lines.filter(|line| line.variables.iter().any(|variable| variable == name)))
-    };
-    let reason = |name: &str| {
-        let unspecified_arrays = inference.map_or(&[][..], |inference| &inference.unspecified);
-        unspecified_arrays.iter().find(|entry| entry.variable == name).map(|entry| entry.reason.explanation())
-    };
-    let describe = |array: &Result<ArrayAccess, UndescribedArray>| match array {
-        Ok(access) => {
-            let reads = access.reads.iter().map(|read| AssistedRead {
-                location: Location::from_span(texts, read.span),
-                offsets: read.offsets.iter().map(|&index| DecodedIndex::decode(index?).offset()).collect(),
-                text: offsets_text(&access.constant_names, &read.offsets),
-            });
-            AssistedArray {
-                name: access.spelling.clone(),
-                reads: reads.collect(),
-                read_once: access.read_once,
-                specifications: lines(&access.spelling).into_iter().map(|line| line.text.clone()).collect(),
-                weights: lines(&access.spelling)
-                    .into_iter()
-                    .filter_map(|line| line.weights())
-                    .flat_map(|weights| weight_grid(&weights))
-                    .collect(),
-                reason: reason(&access.spelling),
-            }
+) -> AssistedArray {
+    let access = match description {
+        Ok(access) => access,
+        Err(undescribed) => {
+            let reason = Some(undescribed.reason.explanation());
+            return AssistedArray { name: undescribed.spelling.clone(), reason, ..AssistedArray::default() };
         }
-        Err(undescribed) => AssistedArray {
-            name: undescribed.spelling.clone(),
-            reason: Some(undescribed.reason.explanation()),
-            ..AssistedArray::default()
-        },
     };
-    computation.arrays.iter().map(describe).collect()
+
+    let name = &access.spelling;
+    let all_lines = inference.iter().flat_map(|inference| &inference.specifications);
+    let lines = all_lines.filter(|line| line.variables.contains(name));
+    let mut unspecified = inference.iter().flat_map(|inference| &inference.unspecified);
+    let reads = access.reads.iter().map(|read| AssistedRead {
+        location: Location::from_span(texts, read.span),
+        offsets: read.offsets.iter().map(|&index| DecodedIndex::decode(index?).offset()).collect(),
+        text: offsets_text(&access.constant_names, &read.offsets),
+    });
+    AssistedArray {
+        name: name.clone(),
+        reads: reads.collect(),
+        read_once: access.read_once,
+        specifications: lines.clone().map(|line| line.text()).collect(),
+        weights: lines.filter_map(|line| line.weights()).flat_map(|weights| weight_grid(&weights)).collect(),
+        reason: unspecified.find(|array| array.variable == *name).map(|array| array.reason.explanation()),
+    }
 }
 
 /// Converts an attached specification for display, or returns `None` if it is not in the input file.
@@ -385,12 +382,9 @@ fn foldable_ranges(tree: &Tree, specifications: &Specifications) -> Vec<(u32, u3
     let statements = tree.source.statements.iter().map(|statement| statement.span);
     let specification_spans = specifications.attached.iter().map(|attachment| whole_span(&attachment.text));
     let declaration_spans = specifications.regions.all().iter().map(|(declaration, _)| whole_span(&declaration.text));
-    let lines = |span: Span| {
-        let (_, start, end) = texts.locate(span);
-        (start.line, end.line)
-    };
     let spans = statements.chain(specification_spans).chain(declaration_spans).filter(|span| texts.is_in_root(*span));
-    let mut blocks: Vec<(u32, u32)> = spans.map(lines).filter(|(first, last)| first < last).collect();
+    let ranges = spans.map(|span| texts.locate(span)).map(|(_, start, end)| (start.line, end.line));
+    let mut blocks: Vec<(u32, u32)> = ranges.filter(|(first, last)| first < last).collect();
     blocks.sort_unstable();
     blocks
 }

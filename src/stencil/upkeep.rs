@@ -82,13 +82,15 @@ impl CommentedText {
                 }
             }
         }
-        let comment = |specifications: &[SpecificationText]| {
+
+        let mut comments = Vec::new();
+        for specifications in specification_texts(&lines).chunk_by(|_, next| next.position > 0) {
             let first = &specifications[0];
-            let specifications = specifications.to_vec();
             let anchor = lines[first.comments.start].statements_before;
-            Some(Comment { lines: CommentLines::new(&texts, first)?, specifications, anchor })
-        };
-        let comments = specification_texts(&lines).chunk_by(|_, next| next.position > 0).filter_map(comment).collect();
+            if let Some(lines) = CommentLines::new(&texts, first) {
+                comments.push(Comment { lines, specifications: specifications.to_vec(), anchor });
+            }
+        }
         CommentedText { texts, form, comments, code_lines }
     }
 
@@ -108,16 +110,6 @@ impl CommentedText {
     /// Returns the text without its specifications and region declarations. Prose that only looks like a specification
     /// stays.
     pub fn without_specifications(&self) -> Vec<u8> {
-        // A malformed specification still has its `::`, and a word of the language that prose would not use so.
-        let is_malformed = |text: &[u8]| {
-            let text = String::from_utf8_lossy(text).to_ascii_lowercase().replace(' ', "");
-            let has_mark =
-                |head: &str| ["dim=", "depth=", "readonce", "pointed"].iter().any(|mark| head.contains(mark));
-            text.split_once("::").is_some_and(|(head, rest)| has_mark(if head == "region" { rest } else { head }))
-        };
-        let is_specification = |text: &SpecificationText| {
-            parse(&text.text).is_ok() || text.marker == Marker::Equals && is_malformed(&text.text)
-        };
         let comments = self.comments.iter().filter(|comment| comment.specifications.iter().any(is_specification));
         apply_changes(self.bytes(), &Vec::from_iter(comments.map(|comment| deletion(&comment.lines))))
     }
@@ -128,13 +120,18 @@ impl CommentedText {
         let mut changes = Vec::new();
         for Comment { lines, specifications, .. } in &self.comments {
             let is_stale = |array| claims.contains(&StaleClaim { line: lines.first_line, array });
-            let remainder = |(text, unchanged): (&SpecificationText, &String)| {
+            let mut texts = Vec::new();
+            for (text, unchanged) in specifications.iter().zip(&lines.specifications) {
                 let variables = parsed(text).map_or_else(Vec::new, |specification| specification.variables);
-                let kept: Vec<_> =
-                    variables.iter().filter(|name| !is_stale(Some((text.position, name.key())))).collect();
-                if kept.len() == variables.len() { Some(unchanged.clone()) } else { with_variables(unchanged, &kept) }
-            };
-            let texts: Vec<String> = specifications.iter().zip(&lines.specifications).filter_map(remainder).collect();
+                let kept = Vec::from_iter(variables.iter().filter(|name| !is_stale(Some((text.position, name.key())))));
+                if kept.len() == variables.len() {
+                    texts.push(unchanged.clone());
+                } else {
+                    texts.extend(with_variables(unchanged, &kept));
+                }
+            }
+
+            // A stale claim without an array stands for the whole comment.
             if is_stale(None) {
                 changes.push(deletion(lines));
             } else if texts != lines.specifications {
@@ -148,15 +145,9 @@ impl CommentedText {
     /// arranged together, as if they had been inferred at once.
     pub fn with_merged(&self, insertions: &[LineInsertion], options: &StencilOptions) -> Vec<u8> {
         let edited = self.with_bytes(apply_insertions(self.bytes(), insertions));
+        // Each inserted line moves the later ones down by one.
         let new_lines: BTreeSet<u32> =
             insertions.iter().zip(0..).map(|(line, count)| line.before_line + count).collect();
-        let is_mergeable = |previous: &Comment, next: &Comment| {
-            let (previous, next) = (&previous.lines, &next.lines);
-            previous.first_line + previous.line_count == next.first_line
-                && previous.prefix == next.prefix
-                && previous.has_inferred_form()
-                && next.has_inferred_form()
-        };
         let layout = options.layout(self.texts.root());
         let mut changes = Vec::new();
         for group in edited.comments.chunk_by(is_mergeable) {
@@ -181,18 +172,17 @@ impl CommentedText {
             (old_claims.iter().map(key).collect(), new_claims.iter().map(key).collect());
         old_claims.retain(|claim| !new_keys.contains(&key(claim)));
         new_claims.retain(|claim| !old_keys.contains(&key(claim)));
-        let change = |old: Claim| {
+
+        let mut changes = Vec::new();
+        for old in old_claims {
             let later_claims = &new_claims[new_claims.partition_point(|new| new.anchor < old.anchor)..];
             let mut nearby_claims = later_claims.iter().take_while(|new| new.anchor <= old.anchor + MAX_MOVE);
             let new = nearby_claims.find(|new| new.array.eq_ignore_ascii_case(&old.array)).map(|new| new.text.clone());
-            (new.as_ref() != Some(&old.text)).then_some(ChangedClaim {
-                line: old.line,
-                array: old.array,
-                old: old.text,
-                new,
-            })
-        };
-        old_claims.into_iter().filter_map(change).collect()
+            if new.as_ref() != Some(&old.text) {
+                changes.push(ChangedClaim { line: old.line, array: old.array, old: old.text, new });
+            }
+        }
+        changes
     }
 
     /// Returns the lower-case names of the arrays that have lost their specification in a revised text, by the line of
@@ -211,35 +201,55 @@ impl CommentedText {
 
     /// Returns the claims in source order.
     fn claims(&self) -> Vec<Claim> {
-        let mut claims = Vec::new();
-        for group in self.comments.chunk_by(|previous, next| previous.anchor == next.anchor) {
-            let first = claims.len();
-            for Comment { lines, specifications, anchor } in group {
-                for mut specification in specifications.iter().filter_map(parsed) {
-                    let names = std::mem::take(&mut specification.variables);
-                    let text = specification.to_string().trim_end_matches([' ', ':']).to_owned();
-                    for array in names.into_iter().map(|name| name.text) {
-                        match claims[first..]
-                            .iter_mut()
-                            .find(|claim: &&mut Claim| claim.array.eq_ignore_ascii_case(&array))
-                        {
-                            Some(claim) => claim.text.extend([" and ", &text]),
-                            None => claims.push(Claim {
-                                anchor: *anchor,
-                                line: lines.first_line,
-                                array,
-                                text: text.clone(),
-                            }),
-                        }
-                    }
-                }
-            }
-        }
-        claims
+        self.comments.chunk_by(|previous, next| previous.anchor == next.anchor).flat_map(statement_claims).collect()
     }
 }
 
+/// Returns one claim for each array that the comments above one statement name.
+fn statement_claims(comments: &[Comment]) -> Vec<Claim> {
+    let mut claims: Vec<Claim> = Vec::new();
+    for Comment { lines, specifications, anchor } in comments {
+        for specification in specifications.iter().filter_map(parsed) {
+            let text = specification.head();
+            for array in specification.variables.into_iter().map(|name| name.text) {
+                match claims.iter_mut().find(|claim| claim.array.eq_ignore_ascii_case(&array)) {
+                    // An array may have both an `atLeast` and an `atMost`.
+                    Some(claim) => claim.text.extend([" and ", &text]),
+                    None => claims.push(Claim { anchor: *anchor, line: lines.first_line, array, text: text.clone() }),
+                }
+            }
+        }
+    }
+    claims
+}
+
+/// Returns whether a comment is a specification, even a malformed one, and not prose such as `!= region of interest`.
+fn is_specification(comment: &SpecificationText) -> bool {
+    if parse(&comment.text).is_ok() {
+        return true;
+    }
+    // Documentation uses the other markers too.
+    if comment.marker != Marker::Equals {
+        return false;
+    }
+
+    // A malformed specification still has its `::`, and a word of the language that prose would not use so.
+    let text = String::from_utf8_lossy(&comment.text).to_ascii_lowercase().replace(' ', "");
+    let Some((head, rest)) = text.split_once("::") else { return false };
+    let region = if head == "region" { rest } else { head };
+    ["dim=", "depth=", "readonce", "pointed"].iter().any(|mark| region.contains(mark))
+}
+
+/// Returns whether two comments are adjacent, and can be rearranged without losing anything that their author chose.
+fn is_mergeable(Comment { lines: previous, .. }: &Comment, Comment { lines: next, .. }: &Comment) -> bool {
+    previous.first_line + previous.line_count == next.first_line
+        && previous.prefix == next.prefix
+        && previous.has_inferred_form()
+        && next.has_inferred_form()
+}
+
 /// The number of lines of code by which a new claim may follow a deleted one, to count as its replacement.
+/// A claim moves if a line such as `t = 0.5*dt` was inserted below its comment. Only the report depends on this limit.
 const MAX_MOVE: u32 = 8;
 
 fn parsed(text: &SpecificationText) -> Option<Specification> {

@@ -53,7 +53,7 @@ fn caught(rank: usize, right: &Reads, variants: &[Reads]) -> Vec<bool> {
     let inferred = analyse::<Infer>(&project.view(Path::new("right.f90"), unspecified_source.as_bytes()), options);
     let specifications = &inferred.inference.computations[0].specifications;
     assert_eq!(specifications.len(), 1, "{specifications:?}");
-    let (text, lines) = program(rank, &specifications[0].text, variants);
+    let (text, lines) = program(rank, &specifications[0].text(), variants);
     let result = analyse::<Check>(&project.view(Path::new("variants.f90"), text.as_bytes()), CheckOptions::default());
     assert_eq!(result.verdicts.specification_count, variants.len());
     let mut reported_lines = BTreeSet::new();

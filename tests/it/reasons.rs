@@ -68,12 +68,12 @@ fn a_statement_that_is_not_understood_leaves_its_neighbours_alone() {
     let view = project.view(Path::new("s.f90"), text.as_bytes());
     assert_eq!(view.unparsed_statements().len(), 1);
     let result = analyse::<Infer>(&view, InferOptions::default());
-    let specifications: Vec<&str> = result
+    let specifications: Vec<String> = result
         .inference
         .computations
         .iter()
         .flat_map(|computation| &computation.specifications)
-        .map(|specification| specification.text.as_str())
+        .map(|specification| specification.text())
         .collect();
     assert_eq!(specifications, ["stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"]);
 }

@@ -33,20 +33,21 @@ pub fn inactive_specifications(tree: &Tree) -> Vec<Span> {
 /// Returns whether any branch of a file, or of a file that it may include, may have a comment that `check` examines: a
 /// specification, a misspelt one, or an `allow` comment. No branch is parsed for this.
 pub fn may_have_checked_comments(view: &FileView<'_>) -> bool {
-    let is_checked = |comment: &[u8]| {
+    has_checked_comment(view.bytes())
+        || view.branch_model().included_texts().is_none_or(|mut texts| texts.any(has_checked_comment))
+}
+
+/// Tests every byte that could be a comment sign in either source form.
+fn has_checked_comment(text: &[u8]) -> bool {
+    let after_line_ends = memchr::memchr_iter(line_end(text), text).map(|end| end + 1);
+    let is_fixed_form_sign = |&start: &usize| matches!(text.get(start), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
+    let fixed_form_signs = [0].into_iter().chain(after_line_ends).filter(is_fixed_form_sign);
+    let mut comments = memchr::memchr_iter(b'!', text).chain(fixed_form_signs).map(|sign| &text[sign..]);
+    comments.any(|comment| {
         recognise(&comment[1..]).is_some()
             || misspelt_keyword(&comment[1..]).is_some()
             || Suppressions::is_allow_comment(comment)
-    };
-    let has_checked_comment = |text: &[u8]| {
-        let after_line_ends = memchr::memchr_iter(line_end(text), text).map(|end| end + 1);
-        let is_fixed_form_sign = |&start: &usize| matches!(text.get(start), Some(b'c' | b'C' | b'*' | b'd' | b'D'));
-        let fixed_form_signs = [0].into_iter().chain(after_line_ends).filter(is_fixed_form_sign);
-        let mut signs = memchr::memchr_iter(b'!', text).chain(fixed_form_signs);
-        signs.any(|sign| is_checked(&text[sign..]))
-    };
-    has_checked_comment(view.bytes())
-        || view.branch_model().included_texts().is_none_or(|mut texts| texts.any(has_checked_comment))
+    })
 }
 
 /// Returns the lines of the comments in an included file that some includer compiles in some configuration.
@@ -69,6 +70,7 @@ pub(crate) fn comment_sign_offset(form: SourceForm, line: &[u8]) -> Option<usize
     let blanks = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
     match (form, line.first()?) {
         (SourceForm::Fixed, b'c' | b'C' | b'*') => Some(0),
+        // In column 6, the sign marks a continuation line.
         (SourceForm::Fixed, _) if line.starts_with(b"     !") => None,
         _ => (line.get(blanks) == Some(&b'!')).then_some(blanks),
     }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use camfort_diagnostics::edit::LineChange;
 use camfort_source::{SourceTexts, Span};
 
-use crate::spec::{CommentLayout, SpecificationLine, SpecificationText, merged_specifications, parse};
+use crate::spec::{CommentLayout, Specification, SpecificationLine, SpecificationText, merged_specifications, parse};
 
 /// The source lines of the comment that contains a specification.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -52,7 +52,7 @@ impl CommentLines {
 
     /// Returns whether the comment is in the form that `infer` writes, so that it can be rearranged.
     pub fn has_inferred_form(&self) -> bool {
-        self.remarks.is_empty() && self.specifications.iter().all(|text| printed_form(text).is_some())
+        self.remarks.is_empty() && self.specifications.iter().all(|text| parse_inferred_form(text).is_some())
     }
 
     /// Returns the change that replaces this specification with `text`, and keeps the comment on one line.
@@ -65,8 +65,8 @@ impl CommentLines {
     /// Returns the change that replaces the whole comment with some specifications. They are merged if they are all in
     /// the form that `infer` writes. Each remark stays, at the end of a new line or on its own.
     pub fn rewritten(&self, specifications: &[String], layout: CommentLayout) -> LineChange {
-        let printed_forms: Option<Vec<String>> = specifications.iter().map(|text| printed_form(text)).collect();
-        let merged = printed_forms.map(|texts| merged_specifications(texts.iter().map(String::as_str)));
+        let parsed: Option<Vec<Specification>> = specifications.iter().map(|text| parse_inferred_form(text)).collect();
+        let merged = parsed.as_deref().map(merged_specifications);
         let mut lines = layout.lines(&self.prefix, merged.as_deref().unwrap_or(specifications));
         let indentation = &self.prefix[..self.prefix.len() - self.prefix.trim_ascii_start().len()];
         for (index, remark) in self.remarks.iter().enumerate() {
@@ -79,11 +79,10 @@ impl CommentLines {
     }
 }
 
-/// Returns a specification as it is printed, if its text differs from that only in blanks and it has no region
-/// variable.
-fn printed_form(text: &str) -> Option<String> {
+/// Parses a specification, if its text differs from the printed one only in blanks and it has no region variable.
+fn parse_inferred_form(text: &str) -> Option<Specification> {
     let SpecificationLine::Specification(specification) = parse(text.as_bytes()).ok()?.line else { return None };
     let printed = specification.to_string();
     let is_same = printed.replace(' ', "") == text.replace(' ', "");
-    (is_same && specification.region.variables().is_empty()).then_some(printed)
+    (is_same && specification.region.variables().is_empty()).then_some(specification)
 }

@@ -154,43 +154,15 @@ fn read_comment(
         result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
         return;
     }
-    let ParsedSpecification { mut line, old_spellings } = match parse(&text.text) {
+    let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
+    let ParsedSpecification { line, old_spellings } = match parse_in_scope(&scopes, &text, unit, order) {
         Ok(parsed) => parsed,
-        Err(mut error) => {
-            if error.length == 0 && text.is_followed() {
-                error.found = "';'".to_owned();
-            }
-            // An error at the end of the text gets an empty span after the last character.
-            let span = span_of(&text, error.offset, error.length);
-            result.findings.push(finding(tree, &rules::MALFORMED_SPECIFICATION, span, error.to_string()));
-            return;
-        }
+        Err(finding) => return result.findings.push(*finding),
     };
-    if let SpecificationLine::Specification(specification) = &line
-        && let Some(operator) = specification.operator()
-    {
-        let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
-        if let Err(error) = operator.validate() {
-            return result.findings.push(finding(
-                tree,
-                &rules::MALFORMED_SPECIFICATION,
-                whole_span(&text),
-                error.to_string(),
-            ));
-        } else if operator.operators().next().is_none() {
-            // The word `value` is not reserved, so a region variable takes precedence.
-            let variable = Region::Variable(SpelledName { text: "value".to_owned(), offset: 0 });
-            if !scopes.sources(&variable, unit, order).is_empty()
-                && let Ok(parsed) = parse_without_operators(&text.text)
-            {
-                line = parsed.line;
-            }
-        }
-    }
+
     match line {
         SpecificationLine::Declaration(declaration) => {
             let declared_region = DeclaredRegion { declaration, text, unit, order, old_spellings };
-            let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
             match scopes.declaration_denotation(&declared_region, budget) {
                 Ok(denotation) => result.regions.push(declared_region, denotation),
                 Err(finding) => result.findings.push(*finding),
@@ -213,12 +185,42 @@ fn read_comment(
                 let message = stranded_message(tree, resolved, next, &specification)
                     .unwrap_or_else(|| reason.message().to_owned());
                 result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
+                // An update deletes orphans, but a comment above an unparsed statement may be right.
                 if reason != AttachmentError::NotParsed {
                     result.orphans.push((result.findings.len() - 1, text));
                 }
             }
         },
     }
+}
+
+/// Parses a comment in `unit` that follows `order` others, or returns the finding for a malformed one.
+fn parse_in_scope(
+    scopes: &RegionScopes<'_>,
+    text: &SpecificationText,
+    unit: Option<UnitId>,
+    order: usize,
+) -> Result<ParsedSpecification, Box<Finding>> {
+    let malformed = |span, message| Box::new(finding(scopes.tree, &rules::MALFORMED_SPECIFICATION, span, message));
+    let parsed = parse(&text.text).map_err(|mut error| {
+        // The parser sees one specification, so it takes a `;` for the end of the line.
+        if error.length == 0 && text.is_followed() {
+            error.found = "';'".to_owned();
+        }
+        malformed(span_of(text, error.offset, error.length), error.to_string())
+    })?;
+    let SpecificationLine::Specification(specification) = &parsed.line else { return Ok(parsed) };
+    let Some(operator) = specification.operator() else { return Ok(parsed) };
+    operator.validate().map_err(|error| malformed(whole_span(text), error.to_string()))?;
+
+    // The word `value` is not reserved, so a region variable takes precedence in `stencil value :: a`.
+    if operator.operators().next().is_none()
+        && !scopes.sources(&Region::Variable(SpelledName::new("value")), unit, order).is_empty()
+        && let Ok(as_region) = parse_without_operators(&text.text)
+    {
+        return Ok(ParsedSpecification { line: as_region.line, ..parsed });
+    }
+    Ok(parsed)
 }
 
 /// Checks that a specification can be attached to the line that a statement begins. Returns the last statement of the

@@ -149,6 +149,8 @@ impl<'t> RegionScopes<'t> {
             let rule = &rules::REGION_VARIABLE_REDEFINED;
             return Err(Box::new(finding(self.tree, rule, declared_region.name_span(), message)));
         }
+
+        // One huge region must not make the later declarations of its file fail.
         budget.ensure(MIN_EXPANSION_STEPS);
         let to_finding = |error: DenoteError| Box::new(denote_finding(self.tree, text, &error));
         let variables = self.variable_regions(&declaration.region, *unit, *order, budget);
@@ -297,7 +299,7 @@ impl<'t> Exports<'t> {
         }
         // Cyclic declarations have no meaning.
         self.cache.insert(key.clone(), None);
-        let is_too_deep = limits::reached!(VARIABLES_DEEP, depth >= VARIABLES_DEEP);
+        let is_too_deep = limits::reached!(MAX_VARIABLE_DEPTH, depth >= MAX_VARIABLE_DEPTH);
         let denotation = if is_too_deep { None } else { self.evaluate_declaration(module, name, depth, budget) };
         self.cache.insert(key, denotation.clone());
         denotation
@@ -326,7 +328,7 @@ impl<'t> Exports<'t> {
 
 /// The maximum length of a chain of module region variables in which each is defined in terms of the next. The limit
 /// bounds the recursion depth.
-const VARIABLES_DEEP: usize = 100;
+const MAX_VARIABLE_DEPTH: usize = 100;
 
 /// A region variable that a module declares.
 #[derive(Debug)]

@@ -109,11 +109,11 @@ fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Propo
             for name in &specification.variables {
                 let proposal = proposals.entry(line).or_default().entry(name.to_ascii_lowercase()).or_default();
                 let Some(operator) = &specification.operator else {
-                    proposal.regions.push(specification.head().to_owned());
+                    proposal.regions.push(specification.head.clone());
                     continue;
                 };
                 for alternatives in operator.alternatives.iter().filter(|alternatives| alternatives.array() == name) {
-                    proposal.regions.push(alternatives.region.head().to_owned());
+                    proposal.regions.push(alternatives.region.head.clone());
                     proposal.operators.push(operator.sum.clone());
                     proposal.plain_operators.push(alternatives.plain.clone());
                 }
@@ -154,6 +154,7 @@ fn withdraw_disputed(
             let Some(line) = insertion_line(view, computation) else { continue };
             let voters = votes.iter().filter(|(view, _)| view.is_active(view.path(), line));
             let proposals: Vec<Option<&Proposal>> = voters.map(|(_, proposals)| proposals.get(&line)).collect();
+            // A combination of branches that was not analysed may disagree on any array.
             let is_all_disputed = untested.contains(&computation.span)
                 || paper_mode && proposals.windows(2).any(|pair| pair[0] != pair[1]);
 

@@ -25,7 +25,7 @@ use crate::computations::{
 };
 use crate::formula::OperatorCache;
 use crate::index_record::index_records;
-use crate::spec::{Approximation, ComputationKind, Specification, union_to_region, union_to_short_region};
+use crate::spec::{Approximation, ComputationKind, Region, Specification, union_to_region, union_to_short_region};
 
 /// The features of the specification language that inferred specifications may use.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -110,12 +110,12 @@ impl ReadPattern {
         let expressions =
             [Some(union_to_region(&region, &name)?), union_to_short_region(&region, &name, &self.implied)];
         let expression = expressions.into_iter().flatten().min_by_key(|expression| expression.to_string().len())?;
-        let text =
-            Specification { kind, read_once, approximation, region: expression, variables: Vec::new() }.to_string();
+        let specification = Specification { kind, read_once, approximation, region: expression, variables: Vec::new() };
         let variables = Vec::new();
         let constant_names = constant_names.clone();
         Some(InferredSpecification {
-            text,
+            head: specification.head(),
+            is_plain_pointed: specification.region == Region::Pointed,
             variables,
             kind,
             read_once,
@@ -152,12 +152,12 @@ fn array_lines(
     language: Language,
     operators: Option<&OperatorCache>,
 ) -> Vec<InferredSpecification> {
-    let with_array = |draft: &InferredSpecification| InferredSpecification {
-        text: draft.text.clone() + &access.spelling,
-        variables: vec![access.spelling.clone()],
-        ..draft.clone()
-    };
-    let mut lines: Vec<_> = drafts.iter().flatten().map(with_array).collect();
+    let mut lines: Vec<_> = drafts.iter().flatten().cloned().collect();
+    for line in &mut lines {
+        line.variables.push(access.spelling.clone());
+    }
+
+    // An operator cannot state the fixed index of `a(i+1,1) - a(i,1)`, which `language.fixed` requests.
     if let [line] = &mut lines[..]
         && line.approximation == Approximation::Exact
         && !(language.paper || language.regions || language.fixed && line.has_fixed_index())
@@ -171,9 +171,9 @@ fn array_lines(
 /// Returns the specification that states an operator in place of the region of one array.
 pub(super) fn with_operator(region: InferredSpecification, operator: ArrayOperator) -> InferredSpecification {
     let ArrayOperator { kind, sum, plain } = operator;
-    let text = format!("{kind} {sum} :: {}", region.variables[0]);
     InferredSpecification {
-        text,
+        head: format!("{kind} {sum}"),
+        is_plain_pointed: false,
         kind,
         operator: Some(InferredOperator {
             sum,
@@ -185,9 +185,9 @@ pub(super) fn with_operator(region: InferredSpecification, operator: ArrayOperat
 
 /// Merges the specifications that differ only in their arrays, and sorts the result.
 pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<InferredSpecification> {
-    lines.sort_by(|left, right| left.head().cmp(right.head()).then(right.region.rank().cmp(&left.region.rank())));
+    lines.sort_by(|left, right| left.head.cmp(&right.head).then(right.region.rank().cmp(&left.region.rank())));
     lines.dedup_by(|next, first| {
-        let is_same = next.head() == first.head();
+        let is_same = next.head == first.head;
         if is_same {
             move_arrays(next, first);
         }
@@ -196,7 +196,6 @@ pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<Inferre
 
     for line in &mut lines {
         line.variables.sort_by_cached_key(|name| (name.to_ascii_lowercase(), name.clone()));
-        line.text = format!("{} :: {}", line.head(), line.variables.join(", "));
     }
     lines.sort_by_cached_key(InferredSpecification::sort_key);
     lines
@@ -313,16 +312,15 @@ pub fn specifications_of(
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
     let access = access.inferred.as_deref().unwrap_or(access);
     let drafts = ReadPattern::for_array(computation, index, access, language).drafts();
-    let lines = array_lines(computation, index, access, &drafts, language, None);
-    let text = |line: InferredSpecification| {
-        let sum = line
-            .operator
-            .as_ref()
-            .zip(stated)
-            .and_then(|(inferred, stated)| with_factors_of(computation, index, &inferred.sum, stated));
-        sum.map_or(line.text, |sum| format!("{} {sum} :: {}", line.kind, access.spelling))
-    };
-    lines.into_iter().map(text).collect()
+    let mut lines = array_lines(computation, index, access, &drafts, language, None);
+    for line in &mut lines {
+        if let (Some(inferred), Some(stated)) = (&line.operator, stated)
+            && let Some(sum) = with_factors_of(computation, index, &inferred.sum, stated)
+        {
+            line.head = format!("{} {sum}", line.kind);
+        }
+    }
+    lines.iter().map(InferredSpecification::text).collect()
 }
 
 /// Returns the span of the read to report when an array gets no specification: the first read with only absolute

@@ -17,7 +17,7 @@ pub fn describe_reads(view: &FileView<'_>, reads: &[(StatementId, &str)]) -> Vec
         computations
             .flat_map(|computation| &computation.specifications)
             .filter(|specification| specification.variables.iter().any(|name| name.eq_ignore_ascii_case(array)))
-            .map(|specification| Note::Inferred(specification.text.clone()))
+            .map(|specification| Note::Inferred(specification.text()))
             .collect()
     };
     reads.iter().map(notes).collect()

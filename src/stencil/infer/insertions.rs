@@ -137,12 +137,12 @@ pub fn without_covered(
     specification: &InferredSpecification,
     covered_arrays: Option<&BTreeSet<String>>,
 ) -> Option<String> {
-    let Some(covered_arrays) = covered_arrays else { return Some(specification.text.clone()) };
+    let Some(covered_arrays) = covered_arrays else { return Some(specification.text()) };
     let names = specification.variables.iter().map(String::as_str);
     let uncovered_names: Vec<&str> =
         names.filter(|name| !covered_arrays.contains(&name.to_ascii_lowercase())).collect();
     if uncovered_names.is_empty() {
         return None;
     }
-    Some(format!("{} :: {}", specification.head(), uncovered_names.join(", ")))
+    Some(format!("{} :: {}", specification.head, uncovered_names.join(", ")))
 }

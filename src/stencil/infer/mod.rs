@@ -35,7 +35,6 @@ use std::collections::BTreeMap;
 
 use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
-use super::spec::is_plain_pointed;
 pub use super::spec::{Approximation, ComputationKind};
 use camfort_math::operator::{OperatorSum, Weights};
 use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
@@ -155,7 +154,6 @@ impl InferredComputation {
             if let Some(operator) = &mut specification.operator {
                 operator.alternatives.retain(|alternatives| !is_removed(alternatives.array()));
             }
-            specification.text = format!("{} :: {}", specification.head(), specification.variables.join(", "));
             !specification.variables.is_empty()
         });
         names
@@ -183,8 +181,10 @@ pub struct BoundarySubscript {
 /// One specification.
 #[derive(Clone, Debug)]
 pub struct InferredSpecification {
-    /// The specification without comment sign and marker: `stencil readOnce, pointed(dim=1) :: a`.
-    pub text: String,
+    /// The text before the list of arrays: `stencil readOnce, pointed(dim=1)`.
+    head: String,
+    /// Whether the text has `pointed` without arguments as its whole region.
+    is_plain_pointed: bool,
     /// The names of the arrays as spelt in the source, sorted.
     pub variables: Vec<String>,
     /// Whether this line is a `stencil` or an `access`.
@@ -229,15 +229,15 @@ impl Alternatives {
 }
 
 impl InferredSpecification {
-    /// Returns the text before the list of arrays.
-    fn head(&self) -> &str {
-        self.text.rsplit_once(" :: ").map_or(&self.text, |(head, _)| head)
+    /// Returns the specification without comment sign and marker: `stencil readOnce, pointed(dim=1) :: a`.
+    pub fn text(&self) -> String {
+        format!("{} :: {}", self.head, self.variables.join(", "))
     }
 
     /// Returns the key by which the specification lines above one statement are sorted.
     pub(super) fn sort_key(&self) -> (bool, String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());
-        (is_plain_pointed(self.head()), first, self.approximation, self.kind)
+        (self.is_plain_pointed, first, self.approximation, self.kind)
     }
 
     /// Returns the weights of the operator if every symbolic factor is 1, or `None` for a region.

@@ -36,6 +36,7 @@ pub fn operator_of(
     cache: Option<&OperatorCache>,
 ) -> Option<ArrayOperator> {
     let formula = computation.formula_for(index).ok()?;
+    // The weight of a single element in place, such as `rho(i)`, is not part of a stencil.
     let is_one_element = access.reads.iter().all(|read| read.offsets == access.reads[0].offsets);
     if is_one_element && !access.reads_neighbour() {
         return None;

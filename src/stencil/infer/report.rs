@@ -217,7 +217,7 @@ impl<'i> ComputationRecord<'i> {
             region.schemes().iter().map(|scheme| range_records(scheme, &line.constant_names)).collect()
         };
         let specifications = specifications.iter().map(|line| SpecificationRecord {
-            text: &line.text,
+            text: line.text(),
             kind: kind_name(line.kind),
             variables: &line.variables,
             read_once: line.read_once,
@@ -281,7 +281,7 @@ fn kind_name(kind: ComputationKind) -> &'static str {
 #[serde(rename_all = "camelCase")]
 struct SpecificationRecord<'i> {
     /// Without comment sign and marker.
-    text: &'i str,
+    text: String,
     #[cfg_attr(feature = "schema", schemars(extend("enum" = ["stencil", "access"])))]
     kind: &'static str,
     #[cfg_attr(feature = "schema", schemars(length(min = 1)))]

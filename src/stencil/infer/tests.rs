@@ -48,7 +48,7 @@ fn lines(assignment: &str) -> Vec<String> {
 /// Returns the specifications of a computation, with regions in place of operators.
 fn texts(mut computation: InferredComputation) -> Vec<String> {
     computation.use_regions(|_| true);
-    computation.specifications.into_iter().map(|specification| specification.text).collect()
+    computation.specifications.into_iter().map(|specification| specification.text()).collect()
 }
 
 #[test]
@@ -164,7 +164,7 @@ proptest! {
         for specification in &computation.specifications {
             prop_assert_eq!(specification.approximation, Approximation::Exact);
             prop_assert_eq!(specification.read_once, distinct_reads.len() == reads.len());
-            let line = parse(specification.text.as_bytes()).expect("what is inferred is a specification").line;
+            let line = parse(specification.text().as_bytes()).expect("what is inferred is a specification").line;
             let SpecificationLine::Specification(parsed_specification) = line else { panic!("it is not a specification") };
             let pointed = &is_fixed.map(|is_fixed| if is_fixed { Component::Unconstrained } else { Component::Within(Interval::ORIGIN) });
             let environment = RegionEnvironment { pointed, ..RegionEnvironment::EMPTY };
@@ -173,7 +173,7 @@ proptest! {
             let codes = || (-4..=4).chain((-4..=4).filter_map(along_second)).chain([seven]);
             for (x, y) in codes().flat_map(|x| codes().map(move |y| (x, y))) {
                 let (is_specified, read) = (region.contains(&[x, y]), is_read(x, y));
-                prop_assert!(is_specified == read, "{} at ({}, {})", specification.text, x, y);
+                prop_assert!(is_specified == read, "{} at ({}, {})", specification.text(), x, y);
             }
         }
     }
@@ -193,8 +193,9 @@ fn a_cached_operator_is_not_reused_for_another_formula() {
         "b(i) = p*a(i+1) - q*a(i)",
     ];
     let (cache, language) = (DraftCache::default(), Language::default());
-    let texts =
-        |computation: InferredComputation| Vec::from_iter(computation.specifications.into_iter().map(|line| line.text));
+    let texts = |computation: InferredComputation| {
+        Vec::from_iter(computation.specifications.into_iter().map(|line| line.text()))
+    };
     for assignment in assignments.repeat(2) {
         assert_eq!(texts(inferred_with(language, assignment, &cache)), texts(inferred(assignment)), "{assignment}");
     }

@@ -131,21 +131,21 @@ pub fn denote(
     environment: &RegionEnvironment<'_>,
     budget: &mut Budget,
 ) -> Result<Denotation, DenoteError> {
-    let Denotation { union, open_products, product_count, names, .. } =
+    let Denotation { union, mut open_products, product_count, names, .. } =
         denote_declaration(region, rank, environment, budget)?;
     budget.spend((union.schemes().len() + open_products.len()).pow(2))?;
     if open_products.is_empty() {
         return Ok(Denotation { names, ..Denotation::new(union.drop_subsumed(), product_count) });
     }
-    let complete = |mut product: IntervalScheme| {
-        for (dimension, component) in
-            product.components.iter_mut().enumerate().filter(|(_, component)| component.is_unconstrained())
-        {
+
+    // No further factor can follow, so `pointed` now fills the dimensions that its product does not name.
+    for (dimension, component) in open_products.iter_mut().flat_map(|product| product.components.iter_mut().enumerate())
+    {
+        if component.is_unconstrained() {
             *component = environment.pointed.get(dimension).copied().unwrap_or(Component::Within(Interval::ORIGIN));
         }
-        product
-    };
-    let products = open_products.into_iter().map(complete).chain(union.schemes().iter().cloned());
+    }
+    let products = open_products.into_iter().chain(union.schemes().iter().cloned());
     Ok(Denotation { names, ..Denotation::new(UnionNormalForm::new(rank, products).drop_subsumed(), 0) })
 }
 
@@ -219,22 +219,24 @@ fn points_of(
     rank: usize,
     environment: &RegionEnvironment<'_>,
 ) -> Result<IntervalScheme, DenoteError> {
-    let component = |dimension: usize| {
-        let Some(direction) = sum.direction(dimension + 1) else { return Ok(Component::Unconstrained) };
+    let mut components = vec![Component::Unconstrained; rank];
+    for (dimension, component) in components.iter_mut().enumerate() {
+        let Some(direction) = sum.direction(dimension + 1) else { continue };
         let is_free = environment.free_dimensions.contains(&dimension);
         let direction = if is_free && direction == Direction::Usual { Direction::Free } else { direction };
+        // In `diff(dim=1) + diff(dim=2)`, each term has offset 0 in the dimension of the other.
         let operator = term.operators.iter().find(|operator| operator.dimension == dimension + 1);
         let (first, last) =
             operator.map_or(Ok((0, 0)), |operator| operator.extent()).map_err(|_| DenoteError::TooLarge)?;
-        Ok(Component::Within(
-            environment.without_redundant_along(&Interval::from_offsets(direction, first, last), dimension),
-        ))
-    };
-    (0..rank).map(component).collect::<Result<_, _>>().map(Scheme::new)
+        let interval = Interval::from_offsets(direction, first, last);
+        *component = Component::Within(environment.without_redundant_along(&interval, dimension));
+    }
+    Ok(Scheme::new(components))
 }
 
 /// Returns the products of two regions that have `pointed` without arguments as a factor.
 fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<IntervalScheme>, DenoteError> {
+    // A dropped product would matter again: with the factor `pointed`, the larger one need no longer contain it.
     if left.is_reduced && !right.open_products.is_empty() || right.is_reduced && !left.open_products.is_empty() {
         return Err(DenoteError::TooLarge);
     }
@@ -246,6 +248,7 @@ fn open_intersection(left: &Denotation, right: &Denotation) -> Result<Vec<Interv
         }
         for left in lefts {
             products.extend(rights.iter().filter_map(|right| left.intersection(right)));
+            // Removing duplicates in batches bounds the memory, without sorting after each step.
             if products.len() > 2 * MAX_PRODUCTS {
                 products = distinct_products(products)?;
             }
@@ -285,6 +288,8 @@ fn denote_constant(
     let mut names = BTreeMap::new();
     let interval = match constant.index_name() {
         Some(name) => {
+            // `fixed(at=n-1, dim=1)` is a number if `n` has a known value. Otherwise only its text identifies the
+            // index.
             let key = name.key();
             let (base, offset) = key.split_at(key.find(['+', '-']).unwrap_or(key.len()));
             let value = (environment.constants)(base).and_then(|value| value.checked_add(offset.parse().unwrap_or(0)));
@@ -359,6 +364,7 @@ fn limit_products(
     *is_reduced = true;
     budget.spend(schemes.len().pow(2))?;
     let union = UnionNormalForm::new(rank, schemes).drop_subsumed();
+    // With less room, a few more products would repeat this quadratic step.
     if union.schemes().len() > MAX_PRODUCTS / 2 {
         return Err(DenoteError::TooLarge);
     }

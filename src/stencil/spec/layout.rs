@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use camfort_source::SourceText;
 
 use super::comment::recognise;
-use super::tree::SpelledName;
+use super::tree::{Region, Specification, SpelledName};
 
 /// The line lengths that style guides commonly set.
 const USUAL_WIDTHS: [usize; 4] = [80, 100, 120, 132];
@@ -39,12 +39,10 @@ impl CommentLayout {
         let mut comments: Vec<String> = Vec::new();
         for specification in specifications {
             let (keyword, rest) = specification.split_once(' ').unwrap_or_default();
-            let has_room = |comment: &&mut String| {
-                self.joins
-                    && comment.split_once(' ').is_some_and(|(first_word, _)| first_word == keyword)
-                    && comment.len() + "; ".len() + rest.len() <= width
-            };
-            match comments.iter_mut().find(has_room) {
+            // After `;`, the keyword of the comment still applies: `stencil diff(dim=1) :: a; pointed :: c`.
+            let has_keyword = |comment: &str| comment.split_once(' ').is_some_and(|(word, _)| word == keyword);
+            let has_room = |comment: &str| comment.len() + "; ".len() + rest.len() <= width;
+            match comments.iter_mut().find(|comment| self.joins && has_keyword(comment) && has_room(comment)) {
                 Some(comment) => comment.extend(["; ", rest]),
                 None => comments.push(specification.clone()),
             }
@@ -54,6 +52,8 @@ impl CommentLayout {
     }
 }
 
+/// Returns the smallest usual width that the lines of a file keep. Specifications do not count, so that inserting them
+/// does not change the width.
 fn usual_width(text: &SourceText) -> usize {
     let is_specification = |line: &[u8]| line.trim_ascii_start().get(1..).and_then(recognise).is_some();
     let lines = (1..=text.line_count()).map(|number| text.line(number).trim_ascii_end());
@@ -63,18 +63,20 @@ fn usual_width(text: &SourceText) -> usize {
     USUAL_WIDTHS.into_iter().find(|&width| longest <= width).unwrap_or(widest)
 }
 
-/// Merges the printed specifications that differ only in their arrays. The result is sorted by the first array, but a
-/// plain `pointed` comes last.
-pub fn merged_specifications<'t>(texts: impl IntoIterator<Item = &'t str>) -> Vec<String> {
-    let mut names_by_head: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for (head, names) in texts.into_iter().filter_map(|text| text.rsplit_once(" :: ")) {
-        names_by_head.entry(head).or_default().extend(names.split(", "));
+/// Prints specifications, and merges those that differ only in their arrays. The result is sorted by the first array,
+/// but a plain `pointed` comes last.
+pub fn merged_specifications(originals: &[Specification]) -> Vec<String> {
+    let mut names_by_head: BTreeMap<(String, bool), Vec<&str>> = BTreeMap::new();
+    for original in originals {
+        let names = names_by_head.entry((original.head(), original.region == Region::Pointed)).or_default();
+        names.extend(original.variables.iter().map(|name| name.text.as_str()));
     }
+
     let mut specifications = Vec::new();
-    for (head, mut names) in names_by_head {
+    for ((head, is_plain_pointed), mut names) in names_by_head {
         names.sort_by_cached_key(|name| name.to_ascii_lowercase());
         names.dedup_by(|left, right| left.eq_ignore_ascii_case(right));
-        specifications.push((is_plain_pointed(head), names[0].to_ascii_lowercase(), head, names));
+        specifications.push((is_plain_pointed, names[0].to_ascii_lowercase(), head, names));
     }
     // For one array, the lower bound comes first, because `atLeast` sorts before `atMost`.
     specifications.sort();
@@ -82,17 +84,13 @@ pub fn merged_specifications<'t>(texts: impl IntoIterator<Item = &'t str>) -> Ve
 }
 
 /// Returns the text of a specification with another list of arrays, or `None` if that list is empty.
+/// The rest of the text stays as its author wrote it.
 pub fn with_variables(text: &str, variables: &[&SpelledName]) -> Option<String> {
     if variables.is_empty() {
         return None;
     }
     let (head, _) = text.rsplit_once("::")?;
     Some(format!("{head}:: {}", Vec::from_iter(variables.iter().map(|name| name.text.as_str())).join(", ")))
-}
-
-/// Returns whether the part of a printed specification before `::` has the region `pointed`.
-pub fn is_plain_pointed(head: &str) -> bool {
-    head.ends_with(" pointed") && !head.contains('(')
 }
 
 /// Breaks a comment into lines of at most `width` characters, where possible. `&` ends each continued line and starts
@@ -113,17 +111,18 @@ fn wrapped(mut rest: &str, width: usize) -> Vec<String> {
 /// a list of attributes or next to `::`. If there is none, returns the first such position.
 fn break_position(text: &str, width: usize) -> Option<usize> {
     let is_in_power = |end: usize| text[end..].starts_with('*') || text[..end].ends_with("**");
-    let positions = || {
-        text.match_indices([' ', '*', '+'])
-            .map(|(position, _)| position + 1)
-            .filter(|&end| end < text.len() && !is_in_power(end))
-    };
-    let fitting = || positions().take_while(|&end| text[..end].trim_end().len() <= width);
-    let is_awkward = |end: usize| {
-        let is_in_attributes = text[..end].ends_with(", ") && text[end..].matches(['(', ')']).next() == Some(")");
-        is_in_attributes || text[..end].ends_with(":: ") || text[end..].starts_with("::")
-    };
-    fitting().filter(|&end| !is_awkward(end)).last().or_else(|| fitting().last()).or_else(|| positions().next())
+    let ends = text.match_indices([' ', '*', '+']).map(|(position, _)| position + 1);
+    let mut positions = ends.filter(|&end| end < text.len() && !is_in_power(end));
+    let fitting = positions.clone().take_while(|&end| text[..end].trim_end().len() <= width);
+    let best = fitting.clone().filter(|&end| !is_awkward_break(text, end)).last();
+    best.or_else(|| fitting.last()).or_else(|| positions.next())
+}
+
+/// Returns whether a position is in a list such as `(depth=1, dim=2)`, or next to `::`.
+fn is_awkward_break(text: &str, position: usize) -> bool {
+    let (before, after) = text.split_at(position);
+    let is_in_attributes = before.ends_with(", ") && after.matches(['(', ')']).next() == Some(")");
+    is_in_attributes || before.ends_with(":: ") || after.starts_with("::")
 }
 
 #[cfg(test)]

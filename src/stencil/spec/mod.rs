@@ -27,7 +27,7 @@ pub use denote::{
     denote_declaration, shorter_region,
 };
 pub use glossary::{WORDS, Word, WordKind, word_page};
-pub use layout::{CommentLayout, is_plain_pointed, merged_specifications, with_variables};
+pub use layout::{CommentLayout, merged_specifications, with_variables};
 pub(crate) use operator::is_factor_name;
 pub use paper::to_paper_model;
 pub(crate) use parse::parse_without_operators;

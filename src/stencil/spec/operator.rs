@@ -51,7 +51,8 @@ pub(super) fn is_operator(input: Remaining<'_>) -> bool {
         before.trim_ascii_end().rsplit(|&byte| !is_word_byte(byte)).next().and_then(derivative_of).is_some()
     };
     let words = || text.split(|&byte| !is_word_byte(byte));
-    // The name of the operator may be misspelt.
+    // The name of the operator may be misspelt, as in `dif(dim=1)/dx`. The sign in `shifted(by=-1, dim=1)` does not
+    // count, because that text has a reserved word.
     let has_arithmetic = text.contains(&b'(') && text.iter().any(|byte| b"-/".contains(byte));
     memchr::memchr_iter(b'(', text).any(|opening| is_call(&text[..opening]))
         || (words().any(|word| word.eq_ignore_ascii_case(b"value")) || has_arithmetic) && !words().any(is_reserved)
@@ -75,6 +76,10 @@ struct Product {
 impl Product {
     fn scalar(factor: Rational, names: NamedFactors) -> Self {
         Product { term: Term { factor, names, operators: Vec::new() }, has_array: false }
+    }
+
+    fn named(name: &str) -> Self {
+        Product::scalar(Rational::ONE, [(name, 1)].into_iter().collect())
     }
 
     fn times(&self, other: &Product) -> Option<Product> {
@@ -118,6 +123,7 @@ impl<'a> SumParser<'a> {
                 return Ok((input, sum));
             }
             let (rest, mut products) = self.term(rest, depth)?;
+            // A sum in parentheses may still get its operator, as in `(1 - r)*value`.
             if depth == 0 && products.iter().any(|product| !product.has_array) {
                 return fail(blanks(rest)?.0, "'*' and 'value', 'interp' or 'diff' (each term needs one)");
             }
@@ -200,20 +206,15 @@ impl<'a> SumParser<'a> {
                 fail(input, &format!("{EXPECTED} (an operator has no modifiers or regions)"))
             }
             None if has_list => {
+                // `dif(dim=1)` is a misspelt operator, and not an element such as `dz(k)`.
                 let list = &rest[..memchr::memchr(b')', rest).unwrap_or(rest.len())];
                 if list.contains(&b'=') {
                     return fail(input, "'interp', 'diff', or an array with its subscripts");
                 }
                 let (rest, subscripts) = subscripts(rest)?;
-                Ok((
-                    rest,
-                    vec![Product::scalar(
-                        Rational::ONE,
-                        [(&*format!("{name}({subscripts})"), 1)].into_iter().collect(),
-                    )],
-                ))
+                Ok((rest, vec![Product::named(&format!("{name}({subscripts})"))]))
             }
-            None => Ok((rest, vec![Product::scalar(Rational::ONE, [(&*name, 1)].into_iter().collect())])),
+            None => Ok((rest, vec![Product::named(&name)])),
         }
     }
 }
@@ -252,11 +253,14 @@ fn attributes<'a>(
         let Some(attribute) = allowed.iter().copied().find(is_named) else { return fail(start, &expected) };
         let excludes = |other| ALTERNATIVES.iter().any(|pair| pair.contains(&attribute) && pair.contains(&other));
         allowed.retain(|&other| other != attribute && !excludes(other));
+
         let value = if attribute.ends_with('=') { blanks(expect(sign("="), "'='", rest)?.0)?.0 } else { rest };
         (input, ()) = set_attribute(&mut operator, attribute, value)?;
         if operator.dimension > highest.0 {
             *highest = (operator.dimension, value);
         }
+
+        // Only `dim=` is required, and the commas between attributes are optional.
         let may_end = operator.dimension > 0;
         if let (rest, Some(())) = opt(sign(")")).parse(input)?
             && may_end

@@ -117,6 +117,7 @@ fn syntax_error(text: &[u8], failure: ParseFailure) -> SyntaxError {
         [first, ..] if !first.is_ascii() => rest.iter().take_while(|byte| !byte.is_ascii()).count(),
         _ => word_length.max(1),
     };
+    // Joining the lines removes each `&` that has a continuation line.
     if rest == b"&" {
         let expected = "a comment with the same marker and '&' on the next line".to_owned();
         return SyntaxError { offset, length, expected, found: "none".to_owned() };
@@ -137,7 +138,7 @@ pub(super) fn sign<'a>(sign: &'static str) -> impl Parser<Remaining<'a>, Output 
     preceded(blanks, tag(sign)).map(|_| ())
 }
 
-/// Skips blanks and parses a word, which is returned with its position.
+/// Skips blanks and parses a word.
 pub(super) fn word(input: Remaining<'_>) -> Parse<'_, Remaining<'_>> {
     let starts_word = verify(take_while1(is_word_byte), |word: &[u8]| !word[0].is_ascii_digit());
     preceded(blanks, recognize(starts_word)).parse(input)
@@ -212,6 +213,7 @@ impl SpecificationParser {
         let in_access = kind == ComputationKind::Access;
         let (input, (read_once, approximation), region) = if self.has_operators && is_operator(input) {
             let (input, (sum, highest_dimension)) = operator_sum(input, in_access)?;
+            // The points are an upper bound: `diff(dim=1)` includes `a(i)`, but gives it the weight 0.
             let operator = Region::Operator { sum, dimension_offset: self.offset(highest_dimension) };
             (expect(sign("::"), "'+', '-' or '::'", input)?.0, (false, Approximation::AtMost), operator)
         } else {
@@ -285,6 +287,7 @@ impl SpecificationParser {
         if is_reserved(name) {
             return fail(start, "a region");
         }
+        // A region variable has no arguments, so `centred(depth=1, dim=1)` has a misspelt keyword.
         if peek(sign("(")).parse(rest).is_ok() {
             let operators = if context.allows_operators { vec!["interp", "diff"] } else { Vec::new() };
             let keywords = CONSTANT_FORMS.iter().map(|form| form.keyword).chain(operators);
@@ -308,6 +311,7 @@ impl SpecificationParser {
             let (rest, comma) = opt(sign(",")).parse(start)?;
             let (next, ()) = blanks(rest)?;
             let next_word = word(next).ok().map(|(_, word)| word);
+            // `along=` or `free` in an `access` gets a more helpful message from `attribute`.
             let is_misplaced = next_word
                 .and_then(RegionAttribute::from_word)
                 .is_some_and(|next| context.in_access && next.is_stencil_only());

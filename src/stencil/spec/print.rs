@@ -91,19 +91,24 @@ fn write_operation(
     Ok(())
 }
 
-impl Display for Specification {
-    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{} ", self.kind)?;
-        if self.read_once {
-            f.write_str("readOnce, ")?;
-        }
-        f.write_str(match self.approximation {
+impl Specification {
+    /// Returns the text before `::` and the list of arrays.
+    pub(crate) fn head(&self) -> String {
+        let multiplicity = if self.read_once { "readOnce, " } else { "" };
+        let bound = match self.approximation {
+            // The points of an operator are always an upper bound, so the language has no modifier for it.
             _ if self.operator().is_some() => "",
             Approximation::Exact => "",
             Approximation::AtLeast => "atLeast, ",
             Approximation::AtMost => "atMost, ",
-        })?;
-        write!(f, "{} :: ", self.region)?;
+        };
+        format!("{} {multiplicity}{bound}{}", self.kind, self.region)
+    }
+}
+
+impl Display for Specification {
+    fn fmt(&self, f: &mut Formatter<'_>) -> Result {
+        write!(f, "{} :: ", self.head())?;
         for (position, variable) in self.variables.iter().enumerate() {
             f.write_str(if position > 0 { ", " } else { "" })?;
             f.write_str(&variable.text)?;

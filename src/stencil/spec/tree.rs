@@ -210,17 +210,51 @@ pub fn union_to_short_region(
     names: IndexNames<'_>,
     implied: &[Option<Component<Interval>>],
 ) -> Option<Region> {
-    let (mut terms, mut saves): (Vec<IntervalScheme>, _) = (union.schemes().iter().flat_map(split).collect(), false);
+    let mut terms = without_implied(union, implied)?;
+    let common = extract_common_factors(&mut terms)?;
+    terms.sort_by(|left, right| {
+        let first_dimension = |term: &IntervalScheme| term.components.iter().position(|part| !part.is_unconstrained());
+        first_dimension(left).cmp(&first_dimension(right)).then_with(|| compare_products(left, right, names))
+    });
+    let term = |term| Some(flatten(convert_factors(term, names)?, Region::Product).unwrap_or(Region::Pointed));
+    let sum = terms.iter().map(term).collect::<Option<Vec<_>>>()?;
+
+    // `pointed + shifted(by=2, dim=1)*pointed` needs no parentheses, and is no longer than the factored form.
+    if let [Region::Pointed, other] = &sum[..]
+        && common.is_unconstrained()
+    {
+        let mut factors = if let Region::Product(factors) = other { factors.clone() } else { vec![other.clone()] };
+        factors.push(Region::Pointed);
+        return Some(Region::Sum(vec![Region::Pointed, Region::Product(factors)]));
+    }
+
+    // All factors of a single term are common ones, so nothing is left of that term.
+    let mut factors = Vec::from_iter((sum.len() > 1).then_some(Region::Sum(sum)));
+    factors.extend(convert_factors(&common, names)?.into_iter().chain([Region::Pointed]));
+    flatten(factors, Region::Product)
+}
+
+/// Returns the products of a union without the factors that `pointed` implies. Returns `None` as
+/// [`union_to_short_region`] does.
+fn without_implied(
+    union: &UnionNormalForm<Interval>,
+    implied: &[Option<Component<Interval>>],
+) -> Option<Vec<IntervalScheme>> {
+    let mut terms: Vec<IntervalScheme> = union.schemes().iter().flat_map(split).collect();
+    let mut is_shorter = false;
     for (component, implied) in terms.iter_mut().flat_map(|term| term.components.iter_mut().zip(implied)) {
         if *implied == Some(*component) {
-            saves |= !std::mem::replace(component, Component::Unconstrained).is_unconstrained();
+            is_shorter |= !component.is_unconstrained();
+            *component = Component::Unconstrained;
         } else if component.is_unconstrained() {
             return None;
         }
     }
-    if !saves {
-        return None;
-    }
+    is_shorter.then_some(terms)
+}
+
+/// Removes the factors that all terms share, and returns their product. Returns `None` if there is no term.
+fn extract_common_factors(terms: &mut [IntervalScheme]) -> Option<IntervalScheme> {
     let mut common = terms.first()?.clone();
     for (dimension, component) in common.components.iter_mut().enumerate() {
         if terms.iter().all(|term| term.components[dimension] == *component) {
@@ -229,20 +263,7 @@ pub fn union_to_short_region(
             *component = Component::Unconstrained;
         }
     }
-    terms.sort_by(|left, right| {
-        let first_dimension = |term: &IntervalScheme| term.components.iter().position(|part| !part.is_unconstrained());
-        first_dimension(left).cmp(&first_dimension(right)).then_with(|| compare_products(left, right, names))
-    });
-    let term = |term| Some(flatten(convert_factors(term, names)?, Region::Product).unwrap_or(Region::Pointed));
-    let sum = terms.iter().map(term).collect::<Option<Vec<_>>>()?;
-    if let ([Region::Pointed, other], true) = (&sum[..], common.is_unconstrained()) {
-        let mut factors = if let Region::Product(factors) = other { factors.clone() } else { vec![other.clone()] };
-        factors.push(Region::Pointed);
-        return Some(Region::Sum(vec![Region::Pointed, Region::Product(factors)]));
-    }
-    let mut factors = Vec::from_iter((sum.len() > 1).then_some(Region::Sum(sum)));
-    factors.extend(convert_factors(&common, names)?.into_iter().chain([Region::Pointed]));
-    flatten(factors, Region::Product)
+    Some(common)
 }
 
 fn convert_factors(product: &IntervalScheme, names: IndexNames<'_>) -> Option<Vec<Region>> {
