@@ -27,6 +27,10 @@ use crate::spec::ComputationKind;
 /// The rules of this module.
 pub static RULES: [&Rule; 2] = [&rules::NEAR_OPERATOR, &rules::BROKEN_SYMMETRY];
 
+/// The least number of elements in a suspect stencil. Two are no evidence: `a(i+1) + a(i)` and `a(i+1) - a(i)` are
+/// both ordinary.
+const MIN_READS: usize = 3;
+
 /// One array of a computation that has a formula.
 struct Stencil<'c> {
     tree: &'c Tree,
@@ -45,7 +49,39 @@ enum IndexTest {
     Position,
 }
 
+/// Each occurrence of a name without subscripts or components in a statement.
+#[derive(Default)]
+struct PlainNames {
+    all: Vec<Name>,
+    in_subscripts: Vec<Name>,
+}
+
+impl PlainNames {
+    fn new(tree: &Tree, statement: StatementId) -> Self {
+        let mut names = PlainNames::default();
+        walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
+            names.all.extend(reference.as_name().map(|name| name.name));
+            walk_indices(reference, &mut |index| {
+                names.in_subscripts.extend(as_reference(index).and_then(Reference::as_name).map(|name| name.name));
+            });
+        });
+        names
+    }
+
+    /// Returns how a condition with these names depends on some indices.
+    fn test_of(&self, indices: &[Name]) -> IndexTest {
+        let count = |names: &[Name]| names.iter().filter(|name| indices.contains(name)).count();
+        match count(&self.all) {
+            0 => IndexTest::None,
+            all if all > count(&self.in_subscripts) => IndexTest::Position,
+            _ => IndexTest::Mask,
+        }
+    }
+}
+
 /// Returns the findings for one configuration of a file, each with the text of its statement.
+///
+/// Parts are examined too: a stencil that is assigned to `t` has no weights in the root `b(i) = max(t, 0.0)`.
 pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
     let tree = view.tree();
     let resolved = view.names();
@@ -63,7 +99,7 @@ pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
 
 /// Returns the finding for the array at a position in a computation, if its stencil is suspect.
 pub fn slip_finding(tree: &Tree, computation: &Computation, index: usize) -> Option<Finding> {
-    let access = computation.arrays[index].as_ref().ok().filter(|access| access.reads.len() >= 3)?;
+    let access = computation.arrays[index].as_ref().ok().filter(|access| access.reads.len() >= MIN_READS)?;
     let stencil = Stencil { tree, computation, formula: computation.formula_for(index).ok()?, access };
     let budget = &mut Budget::new(MAX_SEARCH_STEPS);
     let weights = stencil.formula.weights(access, StatedNames::default()).ok()?;
@@ -101,6 +137,7 @@ impl Stencil<'_> {
         is_wider && (self.is_row(dimension) || self.index_test() != IndexTest::None)
     }
 
+    /// Returns whether the reads keep to fixed rows in a dimension (from 0), as those of `b(1,j) = a(2,j) - a(1,j)` do.
     fn is_row(&self, dimension: usize) -> bool {
         let is_invariant = |read: &ClassifiedRead| read.based_index(dimension).is_some_and(BasedIndex::is_invariant);
         let index = self.access.reads[0].offsets[dimension].map(DecodedIndex::decode);
@@ -111,35 +148,11 @@ impl Stencil<'_> {
 
     /// Returns how the conditions around the statement depend on its indices.
     fn index_test(&self) -> IndexTest {
-        let (tree, statement) = (self.tree, self.computation.statement);
-        // Returns each name in a statement, and again each name in its subscripts.
-        let names_in = |statement: StatementId| {
-            let mut names = Vec::new();
-            let mut indices = Vec::new();
-            walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
-                names.extend(reference.as_name().map(|name| name.name));
-                walk_indices(reference, &mut |index| {
-                    indices.extend(as_reference(index).and_then(Reference::as_name).map(|name| name.name));
-                });
-            });
-            (names, indices)
-        };
-
-        let (_, statement_indices) = names_in(statement);
-        let test = |(names, indices): (Vec<Name>, Vec<Name>)| {
-            let count = |names: &[Name]| names.iter().filter(|name| statement_indices.contains(name)).count();
-            match (count(&names), count(&indices)) {
-                (0, _) => IndexTest::None,
-                (all, in_subscripts) if all > in_subscripts => IndexTest::Position,
-                _ => IndexTest::Mask,
-            }
-        };
-        let choices = tree.constructs_around(statement).filter(|construct| construct.kind != ConstructKind::Do);
-        choices
-            .flat_map(|construct| &construct.headers)
-            .map(|&header| test(names_in(header)))
-            .max()
-            .unwrap_or(IndexTest::None)
+        let statement = self.computation.statement;
+        let indices = PlainNames::new(self.tree, statement).in_subscripts;
+        let choices = self.tree.constructs_around(statement).filter(|construct| construct.kind != ConstructKind::Do);
+        let headers = choices.flat_map(|construct| &construct.headers);
+        headers.map(|&header| PlainNames::new(self.tree, header).test_of(&indices)).max().unwrap_or(IndexTest::None)
     }
 
     /// Marks a reference whose offset in one dimension (from 0) should be another one.

@@ -10,15 +10,69 @@ use camfort_math::Budget;
 use camfort_math::operator::{CheckedArithmetic, MAX_POINTS, OperatorSum, Rational, Term, Weights};
 use camfort_source::limits;
 
-use super::Stencil;
+use super::{MIN_READS, Stencil};
 use crate::check::weight_table;
 use crate::formula::{Formula, MAX_WEIGHT_STEPS, Occurrence, StatedNames, WrittenGroup};
 use crate::rules;
 
 /// The number of moment conditions that a change must gain beyond its free numbers.
 const MIN_GAIN: u32 = 2;
-/// The maximum number of references in a group that is examined.
+/// The maximum number of references in a group that is examined. Each of them, and each pair, is tried as the slip.
 const MAX_REFERENCES: usize = 32;
+/// The number of terms of the Taylor series, from the value on, that a changed number may be chosen to cancel.
+const SOLVED_MOMENTS: u32 = 5;
+
+/// The kinds of slips.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Slip {
+    Offset,
+    Sign,
+    Number,
+}
+
+impl Slip {
+    fn noun(self) -> &'static str {
+        match self {
+            Slip::Offset => "offset",
+            Slip::Sign => "sign",
+            Slip::Number => "number",
+        }
+    }
+}
+
+/// The operator that a group becomes without its slip.
+struct Repair {
+    slip: Slip,
+    operator: OperatorSum,
+    weights: Weights,
+}
+
+impl Repair {
+    /// Returns the operator of the `changed` occurrences, if it is too good to be chance. The `original` weights meet
+    /// `old_count` moment conditions.
+    fn new(slip: Slip, changed: &[Occurrence], original: &Weights, old_count: u32) -> Option<Self> {
+        let weights = Weights::sum(changed.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)))?;
+        let [dimension] = weights.shifted_dimensions()[..] else { return None };
+        let term = Term::from_line(&weights, dimension)?;
+        let order = term.operators[0].accuracy()?;
+
+        // All terms of the series before the leading error vanish, apart from the derivative itself.
+        let new_count = (term.operators[0].derivative + order).saturating_sub(1);
+        // A number that is chosen freely can meet one condition, so that one is not evidence.
+        let free_numbers = u32::from(slip == Slip::Number);
+        if new_count < old_count + free_numbers + MIN_GAIN {
+            return None;
+        }
+        // Symmetry alone gives order 2: the ordinary `a(i-1) - 3*a(i) + a(i+1)` is one number away from `diff2`.
+        if slip == Slip::Number && order <= 2 {
+            return None;
+        }
+
+        // An odd factor such as 5/7, or a repair by which reads cancel, is a sign of chance.
+        let is_plain = [1, 2, 4].contains(term.factor.denom()) && weights.len() >= original.len();
+        is_plain.then_some(Repair { slip, operator: OperatorSum { terms: vec![term] }, weights })
+    }
+}
 
 /// Returns whether a group is one operator or a product of operators.
 pub(super) fn is_operator(group: &WrittenGroup) -> bool {
@@ -26,73 +80,69 @@ pub(super) fn is_operator(group: &WrittenGroup) -> bool {
 }
 
 impl Stencil<'_> {
+    /// Returns the finding for a group that one change turns into an operator.
     pub(super) fn near_operator(&self, group: &WrittenGroup) -> Option<Finding> {
-        let (occurrences, weights) = (&group.occurrences, &group.merged.weights);
-        let shifted_dimensions = weights.shifted_dimensions();
-        if weights.len() < 3
-            || limits::exceeds!(occurrences.len(), MAX_REFERENCES)
-            || shifted_dimensions.len() > 2
+        let weights = &group.merged.weights;
+        if weights.len() < MIN_READS
+            || limits::exceeds!(group.occurrences.len(), MAX_REFERENCES)
             || self.is_exempt(weights)
         {
             return None;
         }
 
-        let old_count = if let [dimension] = shifted_dimensions[..] {
-            condition_count(weights, dimension)?
-        } else {
-            u32::from(weights.total()? == Rational::ZERO)
+        let old_count = match weights.shifted_dimensions()[..] {
+            [dimension] => condition_count(weights, dimension)?,
+            // The slip may have moved a read off the line, as in `a(i-1,j) - 2*a(i,j) + a(i+1,j+1)`. Only the first
+            // condition, that the weights add up to 0, needs no line.
+            [_, _] => u32::from(weights.total()? == Rational::ZERO),
+            // A change in one dimension cannot bring these reads onto a line.
+            _ => return None,
         };
-        let improved = |changed: &[Occurrence], free_numbers: u32| {
-            let weights =
-                Weights::sum(changed.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)))?;
-            let [dimension] = weights.shifted_dimensions()[..] else { return None };
-            let term = Term::from_line(&weights, dimension)?;
-            let derivative = term.operators[0].derivative;
-            let order = term.operators[0].accuracy()?;
-            let is_gain = derivative + order > old_count + free_numbers + MIN_GAIN && (free_numbers == 0 || order > 2);
-            // An odd factor, or a repair by which reads cancel, is a sign of chance.
-            let is_plain = [1, 2, 4].contains(term.factor.denom()) && weights.len() >= group.merged.weights.len();
-            (is_gain && is_plain).then_some((OperatorSum { terms: vec![term] }, weights))
-        };
-        let finding = |change: &str, operator: &OperatorSum, repaired: &Weights| {
-            let message = format!("The weights of '{}' are one {change} away from {operator}", self.access.spelling);
-            let mut finding = self.finding(&rules::NEAR_OPERATOR, message);
-            finding.add_table(weight_table(&[("code", weights), ("operator", repaired)]));
-            finding
-        };
+        self.wrong_offset(group, old_count).or_else(|| self.wrong_weight(group, old_count))
+    }
 
+    /// Tries to move one read, first alone and then together with its mirror image.
+    fn wrong_offset(&self, group: &WrittenGroup, old_count: u32) -> Option<Finding> {
+        let occurrences = &group.occurrences;
         for (index, dimension, offset) in self.moves(group) {
-            // The mirror image of the read may have the same slip.
-            let old_offset = occurrences[index].offsets[dimension];
-            let is_image = |other: &Occurrence| {
-                other.offsets[dimension] == -old_offset
-                    && [other.weight, -other.weight].contains(&occurrences[index].weight)
-            };
             let mut candidates = vec![vec![(index, offset)]];
-            if old_offset > 0
-                && let Some(image) = occurrences.iter().position(is_image)
-            {
+            // Both reads of a pair may have the slip, as if `a(i+3) - a(i-3)` is written for `a(i+2) - a(i-2)`.
+            if let Some(image) = mirror_image(occurrences, index, dimension) {
                 candidates.push(vec![(index, offset), (image, -offset)]);
             }
+
             for moves in candidates {
                 let mut changed = occurrences.clone();
                 moves.iter().for_each(|&(index, offset)| changed[index].offsets[dimension] = offset);
-                let Some((operator, repaired)) = improved(&changed, 0) else { continue };
-                let mut finding = finding("offset", &operator, &repaired);
-                for (Occurrence { element, offsets, .. }, offset) in
-                    moves.into_iter().map(|(index, offset)| (&occurrences[index], offset))
-                {
+                let Some(repair) = Repair::new(Slip::Offset, &changed, &group.merged.weights, old_count) else {
+                    continue;
+                };
+                let mut finding = self.repair_finding(group, &repair);
+                for (index, offset) in moves {
+                    let Occurrence { element, offsets, .. } = &occurrences[index];
                     self.blame_offset(&mut finding, *element, dimension, [offsets[dimension], offset]);
                 }
                 return Some(finding);
             }
         }
+        None
+    }
 
-        rescalings(occurrences, weights).into_iter().find_map(|(changed, is_sign)| {
-            let (operator, repaired) = improved(&changed, u32::from(!is_sign))?;
-            let mut finding = finding(if is_sign { "sign" } else { "number" }, &operator, &repaired);
-            self.blame_token(&mut finding, group, &repaired).map(|()| finding)
+    /// Tries to change one sign or number. A change counts only if one token of the source makes it.
+    fn wrong_weight(&self, group: &WrittenGroup, old_count: u32) -> Option<Finding> {
+        rescalings(&group.occurrences, &group.merged.weights).into_iter().find_map(|(changed, slip)| {
+            let repair = Repair::new(slip, &changed, &group.merged.weights, old_count)?;
+            let mut finding = self.repair_finding(group, &repair);
+            self.blame_token(&mut finding, group, &repair.weights)?;
+            Some(finding)
         })
+    }
+
+    fn repair_finding(&self, group: &WrittenGroup, Repair { slip, operator, weights }: &Repair) -> Finding {
+        let message = format!("The weights of '{}' are one {} away from {operator}", self.access.spelling, slip.noun());
+        let mut finding = self.finding(&rules::NEAR_OPERATOR, message);
+        finding.add_table(weight_table(&[("code", &group.merged.weights), ("operator", weights)]));
+        finding
     }
 
     /// Returns the index of an occurrence, a dimension and a new offset, for every move within or next to the stencil.
@@ -109,8 +159,8 @@ impl Stencil<'_> {
         moves
     }
 
-    /// Returns whether weights are of a kind that is often chosen freely: a symmetric filter, or a boundary row that
-    /// leaves out a point.
+    /// Returns whether weights are of a kind that is often chosen freely: a symmetric filter such as
+    /// `a(i-1) + 4*a(i) + a(i+1)`, or a boundary row that leaves out a point, such as `b(1) = a(1) + a(2) - 2*a(4)`.
     fn is_exempt(&self, weights: &Weights) -> bool {
         let is_one_sign = weights.entries().all(|(_, weight)| weight > Rational::ZERO)
             || weights.entries().all(|(_, weight)| weight < Rational::ZERO);
@@ -145,41 +195,56 @@ impl Stencil<'_> {
 /// them best.
 fn condition_count(weights: &Weights, dimension: usize) -> Option<u32> {
     let (derivative, _, at) = weights.leading_term(dimension)?;
+    // A further condition counts only at an element, or halfway between two.
     let vanishes = |&k: &u32| *at.denom() <= 2 && weights.taylor_coefficient(dimension, at, k) == Some(Rational::ZERO);
     Some(derivative + (derivative + 1..MAX_POINTS).take_while(vanishes).count() as u32)
 }
 
-/// Returns the occurrences after one of them, or a pair with weights of one magnitude, is multiplied by a number, and
-/// whether that number is -1. Any other number makes one more moment vanish.
-fn rescalings(occurrences: &[Occurrence], weights: &Weights) -> Vec<(Vec<Occurrence>, bool)> {
+fn have_same_magnitude(left: &Occurrence, right: &Occurrence) -> bool {
+    left.weight == right.weight || left.weight == -right.weight
+}
+
+/// Returns the index of the occurrence that mirrors one with a positive offset. Each pair is thus found once.
+fn mirror_image(occurrences: &[Occurrence], index: usize, dimension: usize) -> Option<usize> {
+    let original = &occurrences[index];
+    let offset = original.offsets[dimension];
+    if offset <= 0 {
+        return None;
+    }
+    occurrences.iter().position(|other| other.offsets[dimension] == -offset && have_same_magnitude(other, original))
+}
+
+/// Returns the occurrences after one of them is multiplied by -1 or by a number that makes a moment vanish, with the
+/// changes of sign first. A pair can change too, because `8*(a(i+1) - a(i-1))` has one number for two weights.
+fn rescalings(occurrences: &[Occurrence], weights: &Weights) -> Vec<(Vec<Occurrence>, Slip)> {
     let [dimension] = weights.shifted_dimensions()[..] else { return Vec::new() };
-    let Some((first, last)) = weights.extent(dimension) else { return Vec::new() };
-    let middle = Rational::new((first + last).into(), 2);
-    let is_pair = |&(left, right): &(usize, usize)| {
-        [occurrences[right].weight, -occurrences[right].weight].contains(&occurrences[left].weight)
-    };
-    let pairs = (0..occurrences.len()).flat_map(|right| (0..=right).map(move |left| (left, right))).filter(is_pair);
+    let pairs = (0..occurrences.len()).flat_map(|right| (0..=right).map(move |left| (left, right)));
     let mut results = Vec::new();
-    for members in pairs.map(|(left, right)| BTreeSet::from([left, right])) {
+    for (left, right) in pairs.filter(|&(left, right)| have_same_magnitude(&occurrences[left], &occurrences[right])) {
+        let members = BTreeSet::from([left, right]);
         let part =
             Weights::sum(members.iter().map(|&index| (occurrences[index].offsets.clone(), occurrences[index].weight)));
-        let solution = |k| {
-            Rational::ONE.plus(
-                -weights
-                    .taylor_coefficient(dimension, middle, k)?
-                    .over(part.as_ref()?.taylor_coefficient(dimension, middle, k)?)?,
-            )
-        };
-        let solutions: BTreeSet<Rational> =
-            (0..5).filter_map(solution).filter(|factor| *factor > Rational::ZERO).collect();
-        for factor in [-Rational::ONE].into_iter().chain(solutions) {
+        let factors = (0..SOLVED_MOMENTS).filter_map(|k| cancelling_factor(weights, part.as_ref()?, dimension, k));
+        // A negative factor would change both a sign and a number, and 0 would delete a term.
+        let numbers = BTreeSet::from_iter(factors.filter(|factor| *factor > Rational::ZERO));
+
+        for factor in [-Rational::ONE].into_iter().chain(numbers) {
             let mut changed = occurrences.to_vec();
-            members
-                .iter()
-                .for_each(|&index| changed[index].weight = changed[index].weight.times(factor).unwrap_or_default());
-            results.push((changed, factor < Rational::ZERO));
+            for &index in &members {
+                changed[index].weight = changed[index].weight.times(factor).unwrap_or_default();
+            }
+            results.push((changed, if factor < Rational::ZERO { Slip::Sign } else { Slip::Number }));
         }
     }
-    results.sort_by_key(|&(_, is_sign)| !is_sign);
+    results.sort_by_key(|&(_, slip)| slip);
     results
+}
+
+/// Returns the factor for a `part` of some weights with which term `k` of their Taylor series about their middle
+/// vanishes. It solves `whole + (factor - 1)*part = 0`.
+fn cancelling_factor(whole: &Weights, part: &Weights, dimension: usize, k: u32) -> Option<Rational> {
+    let (first, last) = whole.extent(dimension)?;
+    let middle = Rational::new((first + last).into(), 2);
+    let moment = |weights: &Weights| weights.taylor_coefficient(dimension, middle, k);
+    Rational::ONE.plus(-moment(whole)?.over(moment(part)?)?)
 }

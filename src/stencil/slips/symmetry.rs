@@ -17,19 +17,11 @@ const MIN_DISTINCT_READS: usize = 6;
 const MAX_TERMS: usize = 64;
 
 impl Stencil<'_> {
+    /// Returns the finding for a group that becomes symmetric if one read is moved.
     pub(super) fn broken_symmetry(&self, group: &WrittenGroup) -> Option<Finding> {
         let occurrences = &group.occurrences;
-        let distinct_count = |occurrences: &[Occurrence]| {
-            BTreeSet::from_iter(occurrences.iter().map(|occurrence| &occurrence.offsets)).len()
-        };
-        let group_field = self.formula.samples[occurrences[0].element].field;
-        let partner_reads = |&field: &usize| {
-            let samples = self.formula.samples.iter().filter(|sample| sample.field == field && field != group_field);
-            Some(BTreeSet::from_iter(samples.map(|sample| &sample.offsets)).len()).filter(|&count| count > 1)
-        };
-        let read_count = distinct_count(occurrences) + group.fields.iter().filter_map(partner_reads).sum::<usize>();
         if occurrences.len() < MIN_TERMS
-            || read_count < MIN_DISTINCT_READS
+            || self.distinct_read_count(group) < MIN_DISTINCT_READS
             || limits::exceeds!(occurrences.len(), MAX_TERMS)
             || is_symmetric(occurrences)
             // A scheme is not symmetric next to a boundary.
@@ -39,12 +31,8 @@ impl Stencil<'_> {
             return None;
         }
 
-        let repairs = |&(index, dimension, offset): &(usize, usize, i64)| {
-            let mut changed = occurrences.clone();
-            changed[index].offsets[dimension] = offset;
-            distinct_count(&changed) >= distinct_count(occurrences) && is_symmetric(&changed) && is_central(&changed)
-        };
-        let repairs: Vec<(usize, usize, i64)> = self.moves(group).into_iter().filter(repairs).collect();
+        let mut repairs = self.moves(group);
+        repairs.retain(|&(index, dimension, offset)| restores_symmetry(occurrences, index, dimension, offset));
         let &(index, dimension, offset) = repairs.last()?;
 
         let message = format!("The reads of '{}' are one subscript away from being symmetric", self.access.spelling);
@@ -60,6 +48,33 @@ impl Stencil<'_> {
         }
         Some(finding)
     }
+
+    /// Counts the elements of a group, and those of the other stencils that multiply it. In
+    /// `(u(i) + u(i+1))*(q(i) + q(i+1))*dx(i)`, the reads of `u` count for `q`, but the coefficient `dx(i)` does not.
+    fn distinct_read_count(&self, group: &WrittenGroup) -> usize {
+        let group_field = self.formula.samples[group.occurrences[0].element].field;
+        let mut count = distinct_count(&group.occurrences);
+        for &field in group.fields.iter().filter(|&&field| field != group_field) {
+            let samples = self.formula.samples.iter().filter(|sample| sample.field == field);
+            let offsets = BTreeSet::from_iter(samples.map(|sample| &sample.offsets));
+            if offsets.len() > 1 {
+                count += offsets.len();
+            }
+        }
+        count
+    }
+}
+
+fn distinct_count(occurrences: &[Occurrence]) -> usize {
+    BTreeSet::from_iter(occurrences.iter().map(|occurrence| &occurrence.offsets)).len()
+}
+
+/// Returns whether some terms are symmetric about the assigned element after one gets another offset in a dimension
+/// (from 0). A move that leaves fewer distinct elements does not count.
+fn restores_symmetry(occurrences: &[Occurrence], index: usize, dimension: usize, offset: i64) -> bool {
+    let mut changed = occurrences.to_vec();
+    changed[index].offsets[dimension] = offset;
+    distinct_count(&changed) >= distinct_count(occurrences) && is_symmetric(&changed) && is_central(&changed)
 }
 
 /// Returns twice the offset of the middle of some terms in a dimension (from 0).
@@ -75,19 +90,21 @@ fn is_central(occurrences: &[Occurrence]) -> bool {
 
 /// Returns whether the mirror in each dimension maps the terms onto themselves, or onto their negatives.
 fn is_symmetric(occurrences: &[Occurrence]) -> bool {
-    let image = |mirror: Option<usize>, sign: i128| {
-        let reflect = |occurrence: &Occurrence| {
-            let mut offsets = occurrence.offsets.clone();
-            if let Some(dimension) = mirror {
-                offsets[dimension] = twice_middle(occurrences, dimension) - offsets[dimension];
-            }
-            (offsets, occurrence.weight * sign)
-        };
-        let mut terms: Vec<(Point, Rational)> = occurrences.iter().map(reflect).collect();
-        terms.sort_unstable();
-        terms
-    };
-    let original = image(None, 1);
+    let original = image(occurrences, None, 1);
     (0..occurrences[0].offsets.len())
-        .all(|dimension| [1, -1].into_iter().any(|sign| image(Some(dimension), sign) == original))
+        .all(|dimension| [1, -1].into_iter().any(|sign| image(occurrences, Some(dimension), sign) == original))
+}
+
+/// Returns the sorted terms, reflected about their middle in the dimension `mirror` and multiplied by `sign`.
+fn image(occurrences: &[Occurrence], mirror: Option<usize>, sign: i128) -> Vec<(Point, Rational)> {
+    let mut terms = Vec::new();
+    for occurrence in occurrences {
+        let mut offsets = occurrence.offsets.clone();
+        if let Some(dimension) = mirror {
+            offsets[dimension] = twice_middle(occurrences, dimension) - offsets[dimension];
+        }
+        terms.push((offsets, occurrence.weight * sign));
+    }
+    terms.sort_unstable();
+    terms
 }
