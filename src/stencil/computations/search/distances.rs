@@ -8,8 +8,11 @@ use rustc_hash::FxHashMap;
 use crate::computations::contribution::SharedDistance;
 use crate::indices::add_distances;
 
-/// The index of an iteration distance in [`Distances`]. Index 0 means the same iteration.
+/// The index of an iteration distance in [`Distances`].
 pub(super) type DistanceId = u32;
+
+/// The distance between a definition and a use in one iteration of every loop.
+pub(super) const SAME_ITERATION: DistanceId = 0;
 
 /// The interned iteration distances. A distance is the number of iterations of each loop between a definition and its
 /// use.
@@ -26,7 +29,7 @@ impl Distances {
 
     pub(super) fn intern(&mut self, distance: &[(LoopId, Option<i64>)]) -> DistanceId {
         if distance.is_empty() {
-            return 0;
+            return SAME_ITERATION;
         }
         if let Some(&cached_id) = self.ids.get(distance) {
             return cached_id;
@@ -44,7 +47,7 @@ impl Distances {
 
     /// Returns the sum of two iteration distances, loop by loop.
     pub(super) fn sum(&mut self, left: DistanceId, right: DistanceId) -> DistanceId {
-        if right == 0 {
+        if right == SAME_ITERATION {
             return left;
         }
         if let Some(&cached_sum) = self.sums.get(&(left, right)) {

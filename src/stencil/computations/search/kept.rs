@@ -40,6 +40,7 @@ impl FlowSearch<'_, '_> {
     /// The distances of the edges already account for a cycle of updates.
     pub(super) fn record_cycle(&mut self, level: usize) {
         let PathSummary { last_addition, updates_from } = self.path_summaries[self.state.path.len() - 1];
+        // The cycle has no total such as `s = s + a(i)`, and does not consist only of updates such as `s = s/2`.
         if last_addition < Some(level) && updates_from > level {
             self.state.keeping_nodes.insert(self.state.path[level].node);
         }
@@ -56,6 +57,7 @@ impl FlowSearch<'_, '_> {
                 pending.extend(self.followed_definitions(node).unwrap_or_default().edges.iter().map(|edge| edge.node));
             }
         }
+
         let (values, root_position) = (&self.unit.values, root.position);
         let innermost = values.flow.loops.innermost(root_position);
         for contribution in root.contributions.iter_mut().filter(|read| positions.contains(&read.position)) {

@@ -26,6 +26,7 @@ mod kept;
 mod levels;
 mod node;
 mod passed_to_unknown;
+mod plain;
 mod reaching;
 mod state;
 #[cfg(test)]
@@ -48,22 +49,21 @@ use super::lower::{LoweredStatement, SubroutineCall, passed_reads};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::indices::Index;
-use distances::{DistanceId, Distances};
+use distances::{DistanceId, Distances, SAME_ITERATION};
 use kept::PathSummary;
-use levels::Pruning;
 use node::{FlowNode, FlowNodeId, Nodes};
 use reaching::{FlowEdge, Inflow, reaching_definitions};
-use state::{DISTANCES, SearchState};
+use state::{MAX_DISTANCES, SearchState};
 
 /// The maximum number of statements that the search visits in one program unit. Once it is reached, the search for a
 /// root is abandoned.
-const VISITS: usize = 2_000_000;
+const MAX_VISITS: usize = 2_000_000;
 /// The maximum number of times that the search for one root returns to a statement that it has already visited.
-const REPEATS: usize = 500;
+const MAX_REPEATS: usize = 500;
 /// The maximum number of definitions examined per unit.
-const HOPS: usize = 16 * VISITS;
+const MAX_EXAMINED_DEFINITIONS: usize = 16 * MAX_VISITS;
 /// The maximum number of reaching definitions computed per unit. Computing one is slower than examining it.
-const FOUND: usize = 1 << 21;
+const MAX_COMPUTED_DEFINITIONS: usize = 1 << 21;
 /// The maximum number of cached reaching definitions. Further ones are recomputed each time.
 const MAX_CACHED_DEFINITIONS: usize = 1 << 18;
 
@@ -186,6 +186,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
             consumer = NodeIndex::new(consumer.index() + 1);
         }
         self.computed_count = computed_before;
+
+        // The components come in reverse topological order, and the first nodes of the graph are the assignments.
         let mut order = Vec::with_capacity(assignments.len());
         for mut cycle in kosaraju_scc(&graph) {
             cycle.sort_unstable();
@@ -194,13 +196,14 @@ impl<'a, 't> FlowSearch<'a, 't> {
         order
     }
 
+    /// Returns the root at a node that defines `variable`. The path is explicit, so no chain can overflow the stack.
     fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> Root {
         let position = self.nodes.get(node).position();
         let statement = Rc::clone(&self.statement_reads(node).statement);
         let mut root = Root { position, statement, is_root: true, is_assignment: true, ..Root::default() };
         let mut visited = Vec::new();
-        self.state.record_visit(node, 0);
-        self.enter(&mut root, node, variable, 0);
+        self.state.record_visit(node, SAME_ITERATION);
+        self.enter(&mut root, node, variable, SAME_ITERATION);
         while let Some(step) = self.state.path.last_mut() {
             let Some(next) = step.pending.checked_sub(1) else {
                 self.state.leave();
@@ -217,13 +220,18 @@ impl<'a, 't> FlowSearch<'a, 't> {
                 self.enter(&mut root, edge.node, Some(edge.variable), distance);
             }
         }
+
         self.mark_kept_reads(&mut root);
         self.mark_passed_to_unknown(&mut root);
+        // At the limits of the unit, some statements were not visited even once, so their arrays are missing.
         if root.is_incomplete
-            && (self.visit_count > VISITS || self.examined_count > HOPS || self.computed_count > FOUND)
+            && (self.visit_count > MAX_VISITS
+                || self.examined_count > MAX_EXAMINED_DEFINITIONS
+                || self.computed_count > MAX_COMPUTED_DEFINITIONS)
         {
             root.contributions.extend_from_slice(self.possibly_missed());
         }
+
         root.contributions.sort_by(|left, right| contribution_key(left).cmp(&contribution_key(right)));
         root.contributions.dedup_by(|left, right| contribution_key(left) == contribution_key(right));
         root.unparsed.sort_unstable();
@@ -256,6 +264,8 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if pending.is_empty() {
             return visited;
         }
+
+        // A node is not absorbed either if it uses the value of an excluded one.
         let mut reached_by: FxHashMap<FlowNodeId, Vec<FlowNodeId>> = FxHashMap::default();
         for &node in &visited {
             let inflow = self.reaching_definitions(node).unwrap_or_default();
@@ -282,12 +292,13 @@ impl<'a, 't> FlowSearch<'a, 't> {
     /// assignment need not be searched.
     fn follow(&mut self, root: &mut Root, edge: FlowEdge, distance: DistanceId) -> Option<DistanceId> {
         self.examined_count += 1;
-        let is_carried = distance != 0;
+        let is_carried = distance != SAME_ITERATION;
         let distance = self.distances.sum(distance, edge.distance);
         if self.state.can_skip(edge.node, distance) {
             return None;
         }
         if let Some(level) = self.state.prune_history(edge) {
+            // The edge closes a cycle through an earlier iteration, as in `x = merge(a(i), x, wet(i))`.
             if level > 0 && distance != self.state.path[level].distance {
                 self.record_cycle(level);
             }
@@ -297,7 +308,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         // An incomplete root only needs the names of its arrays, and one visit to each statement finds them.
         if !self.state.visits[edge.node].is_empty() {
             self.state.repeat_count += 1;
-            root.is_incomplete |= limits::exceeds!(self.state.repeat_count, REPEATS);
+            root.is_incomplete |= limits::exceeds!(self.state.repeat_count, MAX_REPEATS);
             if root.is_incomplete {
                 return None;
             }
@@ -310,66 +321,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn is_within_limits(&mut self, root: &mut Root, node: FlowNodeId) -> bool {
         self.visit_count += 1;
         let visit_count = self.state.visits[node].len();
-        let is_within = visit_count <= DISTANCES
-            && !limits::exceeds!(self.visit_count, VISITS)
-            && !limits::exceeds!(self.examined_count, HOPS);
+        let is_within = visit_count <= MAX_DISTANCES
+            && !limits::exceeds!(self.visit_count, MAX_VISITS)
+            && !limits::exceeds!(self.examined_count, MAX_EXAMINED_DEFINITIONS);
         root.is_incomplete |= !is_within;
         is_within
-    }
-
-    /// Returns whether everything that flows to an assignment does so within one iteration and without a cycle. The
-    /// search below such a *plain* assignment never prunes a definition, so its result does not depend on the path.
-    fn is_plain(&mut self, node: FlowNodeId) -> bool {
-        if let Some(cached_result) = self.is_plain_cache[node] {
-            return cached_result;
-        }
-        // A statement in progress counts as not plain, because reaching it again means that there is a cycle.
-        self.is_plain_cache[node] = Some(false);
-        let Some(inflow) = self.followed_definitions(node) else { return false };
-        let mut path = vec![(node, inflow, 0)];
-        while let Some((node, inflow, next)) = path.last_mut() {
-            let Some(&edge) = inflow.edges.get(*next) else {
-                self.is_plain_cache[*node] = Some(true);
-                path.pop();
-                continue;
-            };
-            match self.is_plain_cache[edge.node] {
-                _ if edge.may_be_history || edge.distance != 0 => drop(path.pop()),
-                Some(true) => *next += 1,
-                Some(false) => drop(path.pop()),
-                None => {
-                    self.is_plain_cache[edge.node] = Some(false);
-                    match self.followed_definitions(edge.node) {
-                        Some(inflow) => path.push((edge.node, inflow, 0)),
-                        None => drop(path.pop()),
-                    }
-                }
-            }
-        }
-        self.is_plain_cache[node] == Some(true)
-    }
-
-    /// Records the reads of an assignment that satisfies `is_plain`, at the given iteration distance, and all reads
-    /// that flow to it.
-    fn gather_plain(&mut self, root: &mut Root, visited: &mut Vec<FlowNodeId>, node: FlowNodeId, distance: DistanceId) {
-        self.state.record_searched(node, distance, Some(Pruning::default()));
-        // The nodes from `next` on have not been recorded yet.
-        let mut next = visited.len();
-        visited.push(node);
-        while let Some(&node) = visited.get(next) {
-            next += 1;
-            let inflow = self.record_reads(root, node, distance);
-            self.examined_count += inflow.edges.len();
-            for edge in &inflow.edges {
-                let node_visits = self.state.record_visit(edge.node, distance);
-                let is_searched =
-                    node_visits.iter().any(|visit| visit.distance == distance && visit.searched.is_some());
-                if !is_searched && self.is_within_limits(root, edge.node) {
-                    self.state.record_searched(edge.node, distance, Some(Pruning::default()));
-                    visited.push(edge.node);
-                }
-            }
-        }
     }
 
     /// Pushes an assignment on the search path, records its reads, and finds the definitions that reach it.
@@ -471,7 +427,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         if let Some(cached_inflow) = &self.reaching[node] {
             return Some(Rc::clone(cached_inflow));
         }
-        if limits::exceeds!(self.computed_count, FOUND) {
+        if limits::exceeds!(self.computed_count, MAX_COMPUTED_DEFINITIONS) {
             return None;
         }
         let flow_node = self.nodes.get(node);
@@ -502,14 +458,17 @@ pub(super) fn belongs_to_root(
     read: &ArrayReference,
 ) -> bool {
     let loops = &unit.values.flow.loops;
-    let is_near = unit.values.follows_all_loops() || loops.innermost(root) == loops.innermost(position);
-    let is_set_in_loop = |value: &Index| {
-        let common_loops = loops.self_and_ancestors(unit.values.common_loop(root, position));
-        common_loops
-            .last()
-            .is_some_and(|id| unit.uses_origins && unit.values.begins_in(id, value.inside.assigned_version))
-    };
-    is_near
+    if unit.values.follows_all_loops()
+        || loops.innermost(root) == loops.innermost(position)
         || unit.is_relative(root, position, read)
-        || read.subscripts.iter().flat_map(Subscript::values).any(is_set_in_loop)
+    {
+        return true;
+    }
+
+    // After `k = bottom(j)`, the read in `t = a(k-1)` varies with the loop over `j`, although it does not name `j`.
+    let Some(outermost) = loops.self_and_ancestors(unit.values.common_loop(root, position)).last() else {
+        return false;
+    };
+    let is_set_in_loop = |value: &Index| unit.values.begins_in(outermost, value.inside.assigned_version);
+    unit.uses_origins && read.subscripts.iter().flat_map(Subscript::values).any(is_set_in_loop)
 }

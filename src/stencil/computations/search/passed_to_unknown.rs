@@ -7,13 +7,14 @@ use camfort_semantics::flow::DefinitionKind;
 use camfort_source::limits;
 use fixedbitset::FixedBitSet;
 
+use super::distances::SAME_ITERATION;
 use super::node::FlowNodeId;
 use super::reaching::collect_unvisited_inputs;
-use super::{FlowSearch, HOPS, MAX_CACHED_DEFINITIONS, VISITS, belongs_to_root};
+use super::{FlowSearch, MAX_CACHED_DEFINITIONS, MAX_EXAMINED_DEFINITIONS, MAX_VISITS, belongs_to_root};
 use crate::computations::contribution::{Contribution, Root};
 
 /// The maximum number of arrays that are reported as possibly read when the search for a root is abandoned.
-const MISSED: usize = 64;
+const MAX_MISSED_ARRAYS: usize = 64;
 
 impl FlowSearch<'_, '_> {
     /// Marks as undescribable every array read that flows into a visited call whose own reads are unknown, and adds
@@ -25,23 +26,27 @@ impl FlowSearch<'_, '_> {
         if calls.is_empty() || self.unit.values.follows_all_loops() {
             return;
         }
+
         calls.sort_unstable();
         calls.dedup();
         let key = (self.unit.values.flow.loops.innermost(root.position), calls);
         if let Some(cached_contributions) = self.passed_to_unknown.get(&key) {
+            // Copying the reads for each root is work too, so it counts towards the limit.
             self.visit_count += cached_contributions.len();
-            if self.visit_count > VISITS {
+            if self.visit_count > MAX_VISITS {
                 root.is_incomplete = true;
             } else {
                 root.contributions.extend_from_slice(cached_contributions);
             }
             return;
         }
+
         let first_new = root.contributions.len();
-        let zero_distance = self.distances.get(0);
+        let zero_distance = self.distances.get(SAME_ITERATION);
         for node in self.nodes_flowing_into(root, key.1.clone()).ones().map(FlowNodeId::new) {
             let position = self.nodes.get(node).position();
             let direct_reads = self.statement_reads[node].as_ref();
+            // The results `x` and `y` of `call f(a(i), x, y)` share their reads, which are added only once.
             let direct_reads = direct_reads.filter(|reads| reads.unknown_call.is_none_or(|call| call == node));
             let reads = direct_reads.into_iter().flat_map(|direct_reads| &direct_reads.statement.reads);
             let relevant_reads = reads.filter(|read| belongs_to_root(self.unit, root.position, position, read));
@@ -52,6 +57,7 @@ impl FlowSearch<'_, '_> {
                 is_passed_to_unknown: true,
             }));
         }
+
         let new_contributions = &root.contributions[first_new..];
         if !root.is_incomplete && self.cached_count < MAX_CACHED_DEFINITIONS {
             self.cached_count += key.1.len() + new_contributions.len();
@@ -68,11 +74,11 @@ impl FlowSearch<'_, '_> {
             let assignments = definitions.filter(|definition| definition.kind == DefinitionKind::Assignment);
             for position in assignments.map(|definition| definition.position) {
                 for read in &self.statement_reads(self.nodes.statement(position)).statement.reads {
-                    if !limits::reached!(MISSED, contributions.len() >= MISSED)
+                    if !limits::reached!(MAX_MISSED_ARRAYS, contributions.len() >= MAX_MISSED_ARRAYS)
                         && contributions.iter().all(|contribution| contribution.read.array != read.array)
                     {
                         let read = Rc::clone(read);
-                        let distance = self.distances.get(0);
+                        let distance = self.distances.get(SAME_ITERATION);
                         contributions.push(Contribution { read, position, distance, is_passed_to_unknown: false });
                     }
                 }
@@ -105,12 +111,13 @@ impl FlowSearch<'_, '_> {
                 }
                 visited_nodes.insert(id.index());
                 let direct_reads = self.statement_reads(id);
+                // One result of an unknown call stands for all its results.
                 if let Some(call) = direct_reads.unknown_call.filter(|&call| call != id) {
                     pending.push(call);
                     continue;
                 }
                 self.visit_count += 1;
-                if self.visit_count > VISITS || self.examined_count > HOPS {
+                if self.visit_count > MAX_VISITS || self.examined_count > MAX_EXAMINED_DEFINITIONS {
                     root.is_incomplete = true;
                     continue;
                 }

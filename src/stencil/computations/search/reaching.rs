@@ -71,9 +71,12 @@ pub(super) fn reaching_definitions(
                 let is_current =
                     reaching.scope == unit.values.common_loop(effects.uses[index].position, definition.position);
                 let is_carried = !distance.is_empty() && !is_current;
-                let may_be_history = match is_carried {
-                    true => consumer.is_none_or(|consumer| definition.position <= consumer),
-                    false => !unit.values.follows_all_loops() && reaching.scope != enclosing_loop,
+                let may_be_history = if is_carried {
+                    // In `t = t/2; b(i) = t; t = a(i)`, the last definition is a new value and not history.
+                    consumer.is_none_or(|consumer| definition.position <= consumer)
+                } else {
+                    // A definition before the loop starts the history, as `s = a(1)` does for `s = s + a(i)`.
+                    !unit.values.follows_all_loops() && reaching.scope != enclosing_loop
                 };
                 inflow.edges.push(FlowEdge { node, variable, distance: distances.intern(&distance), may_be_history });
             }
@@ -117,6 +120,8 @@ fn input_uses(unit: &UnitContext<'_>, node: FlowNode, direct_reads: &StatementRe
         let Use { variable, is_data_flow, .. } = flow.effects.uses[index];
         match node {
             FlowNode::Statement(_) => is_data_flow,
+            // Any argument may flow into the result of an unknown call. For a known call and for operands, the lowered
+            // statement lists the inputs.
             FlowNode::CallResult(..) => direct_reads.unknown_call.is_some() && (is_data_flow || is_function),
             FlowNode::ReturnedValue(_, returned_variable) => is_data_flow && variable == returned_variable,
             FlowNode::Operands(_) => false,

@@ -15,7 +15,7 @@ use super::reaching::{FlowEdge, Inflow};
 
 /// The maximum number of different iteration distances at which one statement may flow to a root. Beyond this number,
 /// the search for the root is abandoned.
-pub(super) const DISTANCES: usize = 16;
+pub(super) const MAX_DISTANCES: usize = 16;
 
 /// An assignment on the path of the depth-first search, with the reaching definitions that are still to be followed.
 pub(super) struct PathStep {
@@ -84,7 +84,7 @@ impl SearchState {
         if visits.is_empty() {
             self.visited_nodes.push(node);
         }
-        if !limits::exceeds!(visits.len(), DISTANCES) && !visits.iter().any(|visit| visit.distance == distance) {
+        if !limits::exceeds!(visits.len(), MAX_DISTANCES) && !visits.iter().any(|visit| visit.distance == distance) {
             visits.push(Visit { distance, searched: None });
         }
         visits
