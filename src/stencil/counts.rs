@@ -118,6 +118,7 @@ impl InferenceCounts {
         for array in computations.iter().flat_map(|computation| &computation.omitted) {
             *omitted.entry(array.omission).or_default() += 1;
         }
+        // These arrays are accounted for at another statement of their formula.
         omitted.remove(&Omission::Elsewhere);
         let count = |accepts: fn(&InferredComputation) -> bool| {
             computations.iter().filter(|computation| accepts(computation)).count()

@@ -42,6 +42,7 @@ pub(super) fn violation_finding(
     violation: &Violation,
     inferred_texts: &[String],
 ) -> Finding {
+    // A violation is not certain if a read has a name of unknown meaning, as `a(i+h)` has if `h` is undeclared.
     if !matches!(violation, Violation::Undecided(_) | Violation::Undescribed(..))
         && let Some(explanation) = doubt::doubt_about_reads(input, &claim.claim, access, *violation == Violation::Kind)
     {
@@ -328,6 +329,7 @@ pub(super) fn not_checked_finding(input: CheckInput<'_>, claim: &Claim<'_>, expl
 /// Reports an array whose reads no specification can describe (S015), or that cannot be checked (S018).
 pub(super) fn not_specifiable_finding(input: CheckInput<'_>, claim: Claim<'_>, reason: Reason, span: Span) -> Finding {
     use Reason::{ConfigurationsDiffer, InsideMacro, MissingInclude, SectionLength, UnknownAge};
+    // With these reasons the reads are unknown, so the specification may be right.
     let is_unknown = matches!(reason, UnknownAge | MissingInclude | SectionLength | ConfigurationsDiffer | InsideMacro);
     let doubt = if is_unknown {
         Some(reason.explanation().to_owned())

@@ -56,6 +56,7 @@ pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> 
     let message = format!("The operator names '{name}', which is not a variable here");
     let mut finding = finding(tree, &rules::MALFORMED_SPECIFICATION, whole_span(&claim.attached.text), message);
     let distance = |candidate: &&String| strsim::osa_distance(candidate, &name.to_ascii_lowercase());
+    // Any two names of one letter are one edit apart, so such a name is not suggested.
     if let [similar] =
         Vec::from_iter(used.iter().filter(|candidate| candidate.len() > 1 && distance(candidate) == 1))[..]
     {
@@ -247,6 +248,7 @@ fn consistency_fault(terms: &[Term], specified: &Weights, actual: &Weights) -> O
         return Some(format!("The weights add up to {total}, {consequence}"));
     }
 
+    // The further terms of the series are compared only for one operator on one line.
     let [Term { operators, .. }] = terms else { return None };
     let [operator] = &operators[..] else { return None };
     let dimension = operator.dimension - 1;

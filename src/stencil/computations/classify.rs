@@ -24,7 +24,7 @@ use crate::indices::{Index, IndexAtom, IndexSum, OpaqueKey, are_paired, substitu
 use crate::spec::ComputationKind;
 
 /// The maximum number of reads that one array reference may expand into when its subscripts have several values.
-const READS: usize = 4096;
+const MAX_READS: usize = 4096;
 
 /// The smallest distance from an interior value at which a boundary value counts as wrapped around.
 const MIN_WRAP_DISTANCE: u64 = 4;
@@ -187,6 +187,7 @@ impl Classifier<'_, '_> {
         SubscriptValues::single(match &subscript.kind {
             SubscriptKind::Index(values) if values.len() == 1 => value(&values[0]),
             SubscriptKind::Index(values) => {
+                // Whichever value `k` has in `b(k) = a(k+1)`, both sides have the same one.
                 match subscript.exact.as_deref().map(value).filter(|exact| self.is_on_left(exact)) {
                     Some(exact) => exact,
                     None => return self.alternatives(values, subscript),
@@ -219,6 +220,7 @@ impl Classifier<'_, '_> {
     /// Classifies a subscript that has one of several values.
     fn alternatives(&self, indices: &[Index], subscript: &Subscript) -> SubscriptValues {
         let interior = || indices.iter().filter(|index| index.derivation.boundary_width.is_none());
+        // A neighbour such as `i+2` leaves the grid in two iterations, so no wider boundary belongs to it.
         let reach = interior().map(|index| self.offset_from_left(index).unsigned_abs().max(1)).max();
 
         let mut values = SmallVec::new();
@@ -260,6 +262,7 @@ impl Classifier<'_, '_> {
         // A read of `a(i)` one iteration before the root is a read of `a(i-1)`.
         let shifted = (!self.distance.is_empty()).then(|| values.shifted_by(index.clone(), self.distance));
         let current = shifted.as_ref().map_or(Some(index), Option::as_ref);
+        // A loop of GO TOs may change the index any number of times between the read and the root.
         let is_unplaced =
             current.is_some() && self.position != self.root && index.inside.version.is_some_and(is_of_unknown_age);
         let current = if is_unplaced { None } else { current };
@@ -290,34 +293,44 @@ impl Classifier<'_, '_> {
     /// Returns the induction variable of a neighbourhood index, `None` for an absolute index, or else the reason why
     /// the index is neither. Only the loops around both the reference and the root count.
     fn counter(&self, index: &Index) -> Result<Option<SymbolId>, Reason> {
-        let values = &self.unit.values;
         let mut counters = self.used_counters(index);
         let Some(symbol) = counters.next() else {
-            let changes = |version| self.outermost_loop().is_some_and(|id| values.begins_in(id, version));
-            // In the paper's model, scalars are not replaced, and only those of an indirect index may not change.
-            let is_changing = |symbol| changes(values.version(self.position, symbol, None));
-            return match index.inside {
-                ref inside if inside.calls && (values.paper_mode || changes(inside.version)) => {
-                    Err(Reason::IndirectIndex)
-                }
-                ref inside if values.paper_mode && !inside.indirect => Ok(None),
-                _ if values.paper_mode && index.variables().any(is_changing) => Err(Reason::LoopVaryingIndex),
-                ref inside if changes(inside.version) => Err(Reason::LoopVaryingIndex),
-                _ => Ok(None),
-            };
+            return self.variation(index).map_or(Ok(None), Err);
         };
 
         if index.inside.indirect {
+            // `a(list(i))`
             Err(Reason::IndirectIndex)
         } else if counters.next().is_some() || index.form.coefficient(&IndexAtom::Variable(symbol)) != 1 {
+            // `a(i+j)` or `a(2*i)`
             Err(Reason::NonNeighbourIndex)
         } else if index.form.single_term().is_some() {
             Ok(Some(symbol))
         } else if index.inside.variables.contains(&symbol) {
+            // `a(i + i/2)`
             Err(Reason::NonNeighbourIndex)
         } else {
+            // `a(i+n)`
             Err(Reason::SymbolicOffset)
         }
+    }
+
+    /// Returns the reason why an index without an induction variable is not absolute, as `k` is not if the loop has
+    /// `k = 2*k`.
+    fn variation(&self, index: &Index) -> Option<Reason> {
+        let values = &self.unit.values;
+        let changes = |version| self.outermost_loop().is_some_and(|id| values.begins_in(id, version));
+        let mut varies = changes(index.inside.version);
+        if index.inside.calls && (values.paper_mode || varies) {
+            return Some(Reason::IndirectIndex);
+        }
+
+        // In the paper's model, scalars are not replaced, and only those of an indirect index may not change.
+        if values.paper_mode {
+            let is_changing = |symbol| changes(values.version(self.position, symbol, None));
+            varies = index.inside.indirect && (varies || index.variables().any(is_changing));
+        }
+        varies.then_some(Reason::LoopVaryingIndex)
     }
 
     /// Returns the induction variables that occur in an index, innermost first.
@@ -372,7 +385,7 @@ fn combine(
         }
     }
     let has_read = |combination: &SmallVec<[PossibleValue; 3]>| combination.iter().all(|(value, _)| value.is_some());
-    (!limits::exceeds!(extended.len(), READS) && extended.iter().any(has_read)).then_some(extended)
+    (!limits::exceeds!(extended.len(), MAX_READS) && extended.iter().any(has_read)).then_some(extended)
 }
 
 /// Classifies the subscripts on the left side of a root assignment.
@@ -423,11 +436,13 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         for coordinate in &coordinates {
             let Coordinate::Relative(axis, offset) = *coordinate else { continue };
             left.kind = ComputationKind::Stencil;
+            // Under `b(i,i+1)`, the read `a(i)` would have two offsets.
             let first_offset = *left.axes.entry(axis).or_insert(offset);
             if first_offset != offset && left.problem.is_none() {
                 left.problem = Some((Reason::SeveralOffsetsOnLeft, subscript.span));
             }
         }
+        // The paper describes nothing under `b(2*i)`. With the extensions, such a subscript can be an origin.
         if coordinates.is_empty() && unit.values.paper_mode {
             if subscript.values().iter().any(|index| classifier.used_counters(index).next().is_some()) {
                 left.kind = ComputationKind::Stencil;

@@ -18,8 +18,8 @@ use super::splice::{SplicedFormula, splice, splice_in_detail};
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{
-    ArrayAccess, BaseKind, ClassifiedRead, Computation, Description, Interpretation, LeftSide, Reason, RelativeRead,
-    UndescribedArray,
+    ArrayAccess, BaseKind, ClassifiedRead, Computation, Coordinate, Description, Interpretation, LeftSide, Reason,
+    RelativeRead, UndescribedArray,
 };
 use crate::formula::{ElementId, Obstacle};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
@@ -49,31 +49,33 @@ pub(super) fn group_by_array<'r>(unit: &UnitContext<'_>, root: &'r Root) -> Vec<
 /// Removes the reads that search an array for the index at which it is then read, as `c = count(node <= x)` does for
 /// `node(c+1)`. They belong to the origin, and would leave nothing to specify.
 fn remove_searches(unit: &UnitContext<'_>, root: &Root, reads: &mut ArrayReads<'_>) {
-    let is_unbounded = |contribution: &Contribution| {
-        let covers_dimension = |subscript: &Subscript| {
-            matches!(subscript.kind, SubscriptKind::Other(_))
-                || subscript.values().iter().any(|value| value.inside.runs_over)
-        };
-        contribution.position != root.position
-            && (contribution.is_passed_to_unknown || contribution.read.subscripts.iter().any(covers_dimension))
-    };
-
-    let bounded_reads = reads.iter().filter(|contribution| !is_unbounded(contribution));
+    let bounded_reads = reads.iter().filter(|contribution| !is_unbounded(root, contribution));
     let indices: Vec<&Index> = bounded_reads.flat_map(|contribution| values_of(&contribution.read)).collect();
-    reads.retain(|contribution| {
-        let finds = |symbol: SymbolId, index: &Index| {
+    reads.retain(|contribution| !(is_unbounded(root, contribution) && finds_index(unit, root, contribution, &indices)));
+}
+
+/// Returns whether a read is outside the root's statement, and may cover a whole dimension.
+fn is_unbounded(root: &Root, contribution: &Contribution) -> bool {
+    let read = &contribution.read;
+    contribution.position != root.position
+        && (contribution.is_passed_to_unknown
+            || read.subscripts.iter().any(|subscript| matches!(subscript.kind, SubscriptKind::Other(_)))
+            || values_of(read).any(|value| value.inside.runs_over))
+}
+
+/// Returns whether the statement of a read defines only integers, and one of some `indices` comes from it.
+fn finds_index(unit: &UnitContext<'_>, root: &Root, search: &Contribution, indices: &[&Index]) -> bool {
+    let results = || defined_scalars(unit, search.position);
+    // Any other result of the search would carry its reads to the root.
+    if !results().all(|symbol| unit.values.is_integer(symbol)) {
+        return false;
+    }
+    results().filter(|&symbol| !unit.values.is_loop_counter(root.position, symbol)).any(|symbol| {
+        indices.iter().any(|index| {
             index.derivation.source.is_some_and(|(source, _)| source == symbol)
-                || index.inside.arrays.contains(&contribution.read.array.symbol)
-        };
-        // Any other result of the search would carry its reads to the root.
-        let results = || defined_scalars(unit, contribution.position);
-        let is_index = |symbol| {
-            !unit.values.is_loop_counter(root.position, symbol) && indices.iter().any(|index| finds(symbol, index))
-        };
-        !(is_unbounded(contribution)
-            && results().all(|symbol| unit.values.is_integer(symbol))
-            && results().any(is_index))
-    });
+                || index.inside.arrays.contains(&search.read.array.symbol)
+        })
+    })
 }
 
 fn values_of(reference: &ArrayReference) -> impl Iterator<Item = &Index> {
@@ -172,6 +174,48 @@ pub(super) fn describe(
     let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, unaliased_reads)));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
 
+    let descriptions = describe_arrays(unit, grids, root, &left, by_array, reads);
+    let implied_arrays = implied_arrays(unit, root, &left, by_array, &descriptions);
+    let ArrayDescriptions { arrays, boundary_arrays, reads_neighbour } = descriptions;
+    let parts = if limits::exceeds!(root.parts.len(), MAX_PARTS) { &[][..] } else { &root.parts };
+    Computation {
+        is_part: false,
+        parts: parts.iter().map(|&part| unit.values.flow.statements[part]).collect(),
+        boundary_arrays,
+        statement: unit.values.flow.statements[root.position],
+        is_assignment: root.is_assignment,
+        unit: unit.values.flow.unit,
+        left,
+        is_root: root.is_root,
+        is_origin_root: false,
+        is_pointwise: false,
+        is_detailed: false,
+        reads_neighbour,
+        loops: Vec::new(),
+        implied_arrays,
+        arrays,
+        formula,
+        shared_arrays: BTreeMap::new(),
+    }
+}
+
+/// The arrays of one root, in the order of their first reads.
+struct ArrayDescriptions {
+    arrays: Vec<Description>,
+    /// The positions of the arrays that are read as in a boundary rule, such as `u(1,j) = u(n,j)`.
+    boundary_arrays: Vec<usize>,
+    reads_neighbour: bool,
+}
+
+/// Chooses an interpretation for each array, and describes its classified `reads` under that.
+fn describe_arrays(
+    unit: &UnitContext<'_>,
+    grids: Option<&GridDimensions<'_>>,
+    root: &Root,
+    left: &LeftSide,
+    by_array: &[ArrayReads<'_>],
+    reads: Vec<Result<Vec<ClassifiedRead>, (Reason, Span)>>,
+) -> ArrayDescriptions {
     let statement = unit.values.flow.statements[root.position];
     // A condition is annotated only for the neighbours that it names, and a running total is not a neighbour.
     let counts = |read: &RelativeRead| {
@@ -180,17 +224,17 @@ pub(super) fn describe(
     let arrays_with_reads = || {
         by_array.iter().zip(&reads).filter_map(|(group, reads)| Some((&group[0].read.array, reads.as_deref().ok()?)))
     };
-    let rows = grids.map(|grids| grids.rows(&left, arrays_with_reads())).unwrap_or_default();
+    let rows = grids.map(|grids| grids.rows(left, arrays_with_reads())).unwrap_or_default();
     let mut reads_neighbour = false;
     let mut boundary_arrays = Vec::new();
     let mut arrays: Vec<Description> = Vec::with_capacity(reads.len());
     for (contributions, reads) in by_array.iter().zip(&reads) {
         let first = &contributions[0].read;
         let (interpretation, is_boundary_rule) = match (grids, reads) {
-            (Some(grids), Ok(reads)) => grids.interpretation(&left, &rows, &first.array, reads),
+            (Some(grids), Ok(reads)) => grids.interpretation(left, &rows, &first.array, reads),
             _ => Default::default(),
         };
-        let description = describe_array(unit, &left, first, reads, &interpretation);
+        let description = describe_array(unit, left, first, reads, &interpretation);
         let is_named =
             root.is_assignment || contributions.iter().any(|contribution| contribution.position == root.position);
         let has_neighbour = |access: &ArrayAccess| {
@@ -212,44 +256,46 @@ pub(super) fn describe(
             && let Ok(classified) = &reads
             && !is_plain(classified)
         {
-            let interpretation = Interpretation::pointwise(&left, classified);
-            *description = describe_array(unit, &left, &contributions[0].read, &reads, &interpretation);
+            let interpretation = Interpretation::pointwise(left, classified);
+            *description = describe_array(unit, left, &contributions[0].read, &reads, &interpretation);
         }
         let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
         *classified = reads.unwrap_or_default();
     }
+    ArrayDescriptions { arrays, boundary_arrays, reads_neighbour }
+}
 
-    // An array needs no comment if it only supplies an origin, as `list` does in `i = list(p)`.
+/// Returns the positions of the arrays that need no comment at a root.
+fn implied_arrays(
+    unit: &UnitContext<'_>,
+    root: &Root,
+    left: &LeftSide,
+    by_array: &[ArrayReads<'_>],
+    descriptions: &ArrayDescriptions,
+) -> Vec<usize> {
     let has_origins = unit.uses_origins
-        && (reads_neighbour || left.bases().any(|(_, index)| index.kind == BaseKind::Moving && index.name.is_some()));
-    let implied_arrays = (0..arrays.len()).filter(|&index| {
-        let is_in_place = !arrays[index].as_ref().is_ok_and(ArrayAccess::reads_neighbour);
-        let is_elsewhere = by_array[index].iter().all(|contribution| contribution.position != root.position);
-        by_array[index][0].read.is_alias
-            || is_elsewhere
-                && (!root.is_assignment || has_origins && is_in_place && supplies_origins(unit, root, &by_array[index]))
-    });
-
-    let parts = if limits::exceeds!(root.parts.len(), MAX_PARTS) { &[][..] } else { &root.parts };
-    Computation {
-        is_part: false,
-        parts: parts.iter().map(|&part| unit.values.flow.statements[part]).collect(),
-        boundary_arrays,
-        statement,
-        is_assignment: root.is_assignment,
-        unit: unit.values.flow.unit,
-        left,
-        is_root: root.is_root,
-        is_origin_root: false,
-        is_pointwise: false,
-        is_detailed: false,
-        reads_neighbour,
-        loops: Vec::new(),
-        implied_arrays: implied_arrays.collect(),
-        arrays,
-        formula,
-        shared_arrays: BTreeMap::new(),
+        && (descriptions.reads_neighbour
+            || left.bases().any(|(_, index)| index.kind == BaseKind::Moving && index.name.is_some()));
+    let mut implied = Vec::new();
+    for (index, (reads, description)) in by_array.iter().zip(&descriptions.arrays).enumerate() {
+        let is_implied = if reads[0].read.is_alias {
+            // After `associate (p => a(2:n))`, the same reads are also listed under `a`.
+            true
+        } else if reads.iter().any(|read| read.position == root.position) {
+            false
+        } else if !root.is_assignment {
+            // A condition is annotated only for the arrays that it names.
+            true
+        } else {
+            // The array may only supply an origin, as `list` does in `i = list(p)`.
+            let is_in_place = !description.as_ref().is_ok_and(ArrayAccess::reads_neighbour);
+            has_origins && is_in_place && supplies_origins(unit, root, reads)
+        };
+        if is_implied {
+            implied.push(index);
+        }
     }
+    implied
 }
 
 /// Returns whether all reads of an array are in statements that set the scalars from which a root's subscripts count.
@@ -285,16 +331,19 @@ fn classify_array(
     }
 
     let reads = classify(unit, root.position, left, contributions, element);
-    let other_rank =
-        reads.iter().find(|read| unit.uses_origins && read.coordinates.len() != reads[0].coordinates.len());
-    let other_rank = other_rank.map(|read| (Reason::InconsistentInductionVariables, read.span));
-    let mut obstacles = reads.iter().filter_map(ClassifiedRead::first_obstacle);
-    let has_procedure = |read: &&ClassifiedRead| {
-        read.coordinates.iter().any(|coordinate| coordinate.reason() == Some(Reason::ProcedureInFlow))
-    };
-    let in_procedure = reads.iter().find(has_procedure).map(|read| (Reason::ProcedureInFlow, read.span));
-    let obstacle = if unit.uses_origins { in_procedure.or(other_rank) } else { obstacles.next() };
-    obstacle.map_or(Ok(reads), Err)
+    if !unit.uses_origins {
+        return reads.iter().find_map(ClassifiedRead::first_obstacle).map_or(Ok(reads), Err);
+    }
+
+    // With origins, a subscript such as `list(i)` at worst leaves its dimension open. Only two obstacles remain.
+    let is_in_procedure = |coordinate: &Coordinate| coordinate.reason() == Some(Reason::ProcedureInFlow);
+    if let Some(read) = reads.iter().find(|read| read.coordinates.iter().any(is_in_procedure)) {
+        return Err((Reason::ProcedureInFlow, read.span));
+    }
+    if let Some(read) = reads.iter().find(|read| read.coordinates.len() != reads[0].coordinates.len()) {
+        return Err((Reason::InconsistentInductionVariables, read.span));
+    }
+    Ok(reads)
 }
 
 /// Describes the classified reads of the array that `first` names. The result has no classified reads.

@@ -37,11 +37,13 @@ pub fn relate(
         return Err(UndescribedArray::new(array, spelling, (Reason::InconsistentInductionVariables, read.span)));
     }
 
+    // The first statement of the line is added last, so that its kind and its problem prevail.
     let mut problem = None;
     for &(left, reads) in parts.iter().rev() {
         problem = add_reads(&mut access, left, reads).err().or(left.problem).or(problem);
     }
 
+    // A region for `a(1,n)` alone would say nothing, unless the interpretation states fixed indices.
     let is_described = |(dimension, code): (usize, &Option<i64>)| {
         code.is_some_and(|code| {
             DecodedIndex::decode(code).direction().is_some() || interpretation.dimension(dimension).uses_fixed
@@ -187,11 +189,13 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
             let default = access.default_dimensions[dimension];
             let (direction, offset) = match measures[number] {
                 Measure::Left(origin, offset) | Measure::Row(origin, offset) => {
+                    // Under `b(i,i)`, either dimension of the left side gives the same origin.
                     let has_same_axis =
                         |number| left.axis(number).is_some_and(|axis| left.subscripts[origin] == Some(axis));
                     let is_default = default.is_some_and(|number| number == origin + 1 || has_same_axis(number));
                     (if is_default { Direction::Usual } else { Direction::Along(origin + 1) }, offset)
                 }
+                // In `s = a(i+1)` every origin is free, so an `access` does not say so.
                 Measure::Free(offset) if access.kind == ComputationKind::Access => (Direction::Usual, offset),
                 Measure::Free(offset) => (Direction::Free, offset),
                 Measure::Fixed(code, ref name) => {
@@ -209,12 +213,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
                 }
             };
 
-            // A single section such as `work(k+1:k+n)` is a part of a work array, and `w(k+192)` is part of a table.
-            is_neighbour |= offset != 0
-                && read.based_index(dimension).is_none_or(|index| {
-                    let is_alone = index.kind == BaseKind::Section && !left.common_parts.contains(&index.base());
-                    !is_alone && offset.unsigned_abs() <= MAX_BOUNDARY_WIDTH
-                });
+            is_neighbour |= is_neighbour_offset(left, read, dimension, offset);
             offsets.push(Some(
                 DecodedIndex::Offset(direction, offset).encode().ok_or((Reason::NonNeighbourIndex, read.span))?,
             ));
@@ -222,6 +221,17 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
         access.reads.insert(number, relative_read(read, is_neighbour, offsets));
     }
     Ok(())
+}
+
+/// Returns whether the offset of a read in a dimension (from 0) denotes a neighbour on the grid.
+fn is_neighbour_offset(left: &LeftSide, read: &ClassifiedRead, dimension: usize, offset: i64) -> bool {
+    if offset == 0 {
+        return false;
+    }
+    let Some(index) = read.based_index(dimension) else { return true };
+    // A single section such as `work(k+1:k+n)` is a part of a work array, and `w(k+192)` is part of a table.
+    let is_alone = index.kind == BaseKind::Section && !left.common_parts.contains(&index.base());
+    !is_alone && offset.unsigned_abs() <= MAX_BOUNDARY_WIDTH
 }
 
 /// Returns whether the left side has more moving subscripts and rows than an array follows, as in `b(i,j) = a(i,1)`.

@@ -50,6 +50,7 @@ impl UnitContext<'_> {
             let absorbed_indices = root.parts.iter().map(|part| part.index());
             let is_relative =
                 |contribution: &Contribution| self.is_relative(position, contribution.position, &contribution.read);
+            // An abandoned search may have missed the read that varies, so its statement is reported as a root.
             if root.contributions.iter().any(|contribution| root.is_incomplete || is_relative(contribution)) {
                 in_root.extend(absorbed_indices);
                 roots.insert(position, describe(&root));
@@ -133,6 +134,7 @@ impl UnitContext<'_> {
         let mut computations = Vec::new();
         for (position, &statement) in flow.statements.iter_enumerated() {
             let kind = &tree.statements[statement].kind;
+            // After `associate (east => a(i+1))`, a plain name reads a neighbour.
             let is_associated = is_in_association(tree, statement);
             let has_subscripts = |operand| is_associated || has_subscripts(operand);
             let is_specifiable =
@@ -151,6 +153,7 @@ impl UnitContext<'_> {
 
             let mut computation =
                 Computation { is_origin_root: true, ..describe(&search.operand_reads(position, lowered)) };
+            // No comment can describe these operands, but the report lists their arrays with that reason.
             if !is_specifiable {
                 computation.withdraw(|_| Some((Reason::NotAComputation, tree.statements[statement].span)));
             }
@@ -222,15 +225,19 @@ impl UnitContext<'_> {
 /// statement reads no neighbour.
 pub(super) fn may_read_neighbour(tree: &Tree, statement: StatementId) -> bool {
     let kind = &tree.statements[statement].kind;
-    let mut count = usize::from(
-        matches!(kind.executed_statement(), StatementKind::Assignment { target, .. } if target.as_name().is_none()),
-    );
-    if !matches!(kind, declarative!()) {
-        walk_expressions(&tree.names, kind, &mut |expression| {
-            count += 2 * usize::from(is_shifted(expression)) + usize::from(is_subscripted(expression))
-        });
+    if matches!(kind, declarative!()) {
+        return false;
     }
-    count >= 2
+
+    let assigns_part =
+        matches!(kind.executed_statement(), StatementKind::Assignment { target, .. } if target.as_name().is_none());
+    let mut subscripted_count = usize::from(assigns_part);
+    let mut has_shift = false;
+    walk_expressions(&tree.names, kind, &mut |expression| {
+        has_shift |= is_shifted(expression);
+        subscripted_count += usize::from(is_subscripted(expression));
+    });
+    has_shift || subscripted_count >= 2
 }
 
 /// Returns whether a subscript is a variable plus a constant, or a shifted section.

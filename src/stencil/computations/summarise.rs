@@ -29,7 +29,7 @@ use crate::formula::{ElementId, Node, NodeId, Operation};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
 
 /// The maximum number of reads in a summary.
-const READS: usize = 256;
+const MAX_READS: usize = 256;
 /// The maximum number of nodes in the formula of a summary.
 const MAX_FUNCTION_NODES: usize = 512;
 
@@ -106,6 +106,7 @@ impl<'t> ReadSummaries<'t> {
         let effects = summary.dummies.iter().zip(&summary.outputs).enumerate().map(|(position, (dummy, output))| {
             let effect = match output {
                 OutputArgument::Unchanged => ArgumentEffect::from_intent(Some(Intent::In)),
+                // Without an INTENT, `x = a(i)` in the callee replaces the old value, but `x = x + a(i)` does not.
                 OutputArgument::Value(reads) if dummy.intent.is_none() => {
                     ArgumentEffect { changes: true, kills: !reads.used_scalar_dummies.contains(&position), reads: true }
                 }
@@ -204,6 +205,7 @@ impl<'t> ReadSummaries<'t> {
         let result = subprogram.suffix.result.unwrap_or(subprogram.name);
         let result_symbol = self.procedures.resolved.symbol_at(last, result.name)?;
         let result = self.procedures.resolved.symbol(result_symbol);
+        // The search follows only scalars, so it would miss the reads of `f(k) = a(i+k)`.
         let is_structure = result.type_.is_none_or(|type_| type_.derived().is_some());
         if result.shape.is_some() || result.is_pointer || is_structure {
             return None;
@@ -230,6 +232,7 @@ impl<'t> ReadSummaries<'t> {
     ) -> Option<FunctionReads> {
         let mut contributions: Vec<Contribution> = Vec::new();
         let mut on_entry: BTreeSet<VariableId> = BTreeSet::new();
+        // Callers take a summary to be complete, so there is none if any read may be missing.
         for root in roots {
             let is_unclear =
                 |contribution: &Contribution| !contribution.read.is_known_array || contribution.is_passed_to_unknown;
@@ -246,7 +249,7 @@ impl<'t> ReadSummaries<'t> {
         // A read that flows to several returns counts once.
         let mut seen_reads = FxHashSet::default();
         contributions.retain(|contribution| seen_reads.insert(contribution.read.id));
-        if limits::exceeds!(contributions.len(), READS)
+        if limits::exceeds!(contributions.len(), MAX_READS)
             || contributions.iter().any(|contribution| self.is_local_array(unit, contribution))
         {
             return None;
@@ -401,6 +404,7 @@ fn function_formula(
         match position_of(symbol) {
             Some(dummy) if components.is_empty() => drop(variables.insert(id, FreeVariable::Dummy(dummy))),
             Some(dummy) => {
+                // `cell%rho` is a read, because the actual argument may be `cells(i+1)`.
                 let read = FunctionRead { base: FunctionArray::Dummy(dummy), components, subscripts: Vec::new() };
                 node.operation = Operation::Element(ElementId::new(reads.iter().position(|other| *other == read)?));
             }
@@ -465,6 +469,7 @@ fn function_index(
     if value.variables().any(|symbol| !is_counter(symbol) && !values.is_fixed_dummy(symbol)) {
         return Err(Reason::SymbolicOffset);
     }
+    // Only loop variables of the function are left, so every reference reads the same elements.
     if !depends_on_dummy && value.form.as_constant().is_none() {
         return Ok(None);
     }

@@ -37,6 +37,7 @@ impl Evaluator<'_, '_> {
         let arguments = || list.items.iter().map(Argument::expression).collect::<Option<Vec<&Expression>>>();
         match function.evaluation? {
             Evaluation::Integer => {
+                // `int(i+1, 8)` changes only the kind, but `int(x)` truncates.
                 let values = self.evaluate(argument("a")?);
                 let is_integer =
                     |value: &Index| value.is_linear() && value.variables().all(|symbol| self.values.is_integer(symbol));
@@ -65,6 +66,7 @@ impl Evaluator<'_, '_> {
         let alternatives = expressions.iter().map(|value| self.linear_values(value).map(computed));
         let values =
             self.values.join_alternatives(self.position, alternatives.collect::<Option<_>>()?, |iterations, number| {
+                // A value is excluded if an earlier branch is certainly taken, or its branch certainly is not.
                 let truth = |condition| iterations.truth(self.position, condition);
                 conditions[..number].iter().any(|condition| truth(condition) == Some(true))
                     || conditions.get(number).is_some_and(|condition| truth(condition) == Some(false))
@@ -203,6 +205,7 @@ impl ValueContext<'_> {
 fn without_multiples(mut value: Index, modulus: &IndexSum) -> Option<Index> {
     match modulus.terms().next() {
         Some((atom, coefficient)) => {
+            // In `mod(i - 2 + n, n)`, the added `n` only keeps the dividend from being negative.
             let value_coefficient = value.form.coefficient(atom);
             if value_coefficient.checked_rem(coefficient)? == 0 {
                 let multiplier = value_coefficient.checked_div(coefficient)?.checked_neg()?;

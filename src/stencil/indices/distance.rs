@@ -48,6 +48,7 @@ impl ValueContext<'_> {
         let is_accumulated = self.is_update(position, usage.variable) && gets_earlier_value(position);
         let mut distance = self.distance(index, reaching, is_accumulated)?;
 
+        // Beside `s = s/2`, the value of `if (wet(i)) s = a(i)` stays for any number of iterations.
         let later = Iterations::all(self, id, &[]).after_first(false);
         let may_enter = || later.is_executed(position) != Some(false) && later.connects(header, position, &[]);
         if !is_accumulated
@@ -137,6 +138,7 @@ impl ValueContext<'_> {
             if candidates.is_empty() { Vec::new() } else { self.carrying_loops(index, &facts, Some(position)) };
         carriers.retain(|id| is_sequential(id) && common_loops().any(|common| common == *id) && leaves_iteration(*id));
 
+        // The value can arrive within one iteration, so its age varies in each loop that can also carry it.
         let Some(nearest_carrier) = nearest_carrier else {
             return Some(carriers.into_iter().rev().map(|id| (id, None)).collect());
         };

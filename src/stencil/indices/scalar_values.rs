@@ -20,9 +20,9 @@ use super::iterations::Iterations;
 use super::opaque::OpaqueKey;
 
 /// The maximum length of a chain of assignments that is followed.
-const DEPTH: usize = 64;
+const MAX_DEPTH: usize = 64;
 /// The maximum number of queries for scalar values in one unit. Beyond this limit, scalars are atoms.
-const QUESTIONS: usize = 1 << 16;
+const MAX_QUERIES: usize = 1 << 16;
 
 impl<'t> ValueContext<'t> {
     /// Returns the values of a scalar at a position, or `None` if it is a loop counter or never changes in the unit. If
@@ -45,7 +45,9 @@ impl<'t> ValueContext<'t> {
 
         let query_count = self.memo.query_count.get() + 1;
         self.memo.query_count.set(query_count);
-        if limits::exceeds!(query_count, QUESTIONS) || limits::exceeds!(self.memo.in_progress.borrow().len(), DEPTH) {
+        if limits::exceeds!(query_count, MAX_QUERIES)
+            || limits::exceeds!(self.memo.in_progress.borrow().len(), MAX_DEPTH)
+        {
             self.memo.abandoned_queries.borrow_mut().extend(self.memo.in_progress.borrow().iter());
             return Some(atom());
         }
@@ -57,6 +59,7 @@ impl<'t> ValueContext<'t> {
 
         let evaluator = Evaluator { is_exact, ..Evaluator::new(self, position) };
         let values = match selector {
+            // An assignment to the associate name replaces the value of its selector.
             Some(_) if self.flow.effects.changes_anywhere(symbol) => None,
             // The selector is evaluated at the start of the construct.
             Some((statement, selector)) => {
@@ -146,6 +149,7 @@ impl<'t> ValueContext<'t> {
         let usage = self.flow.effects.uses[use_index];
         let hidden_version = self.hidden_version(position, symbol);
         let outermost_loop = self.flow.loops.self_and_ancestors(self.flow.loops.innermost(position)).last();
+        // After `if (wet) k = i + 1`, a dummy argument `k` may still have a value that no assignment shows.
         if self.has_value_on_entry(symbol) && self.flow.may_read_entry_value(use_index) {
             return None;
         }
@@ -157,6 +161,7 @@ impl<'t> ValueContext<'t> {
             let definition = self.flow.effects.definitions[reaching.definition];
             let Some(distance) = self.distance(use_index, reaching, false) else { continue };
             let is_carried = !distance.is_empty() || definition.position >= position;
+            // A call may change a shared variable without naming it. For a carried value, any call in the loop counts.
             let may_be_overwritten = match outermost_loop {
                 Some(id) if is_carried => self.begins_in(id, hidden_version),
                 _ => hidden_version >= Some(definition.position),

@@ -80,6 +80,8 @@ impl ValueContext<'_> {
         self.version_from(position, &|limit| last_up_to(&effects.calls, limit).max(last_up_to(changes, limit)))
     }
 
+    /// Returns the version at a position, given the changes of a variable. A later change counts if a loop or a
+    /// backward GO TO repeats it, as in `do; b(k) = 0; k = k + 1; end do`.
     fn version_from(&self, position: FlowPosition, last_change: LastChange<'_>) -> Option<FlowPosition> {
         let last_in_unit = last_change(self.flow.statements.last_idx())?;
         let previous = position.raw().checked_sub(1).and_then(|previous| last_change(FlowPosition::from_raw(previous)));
@@ -185,6 +187,8 @@ impl ValueContext<'_> {
         })
     }
 
+    /// Returns the positions after which a missing include file may have executable statements. A file before the first
+    /// executable statement, such as `mpif.h`, is taken to have only declarations.
     fn missing_includes(&self) -> &[FlowPosition] {
         self.memo.missing_includes.get_or_init(|| {
             let source = &self.tree.source;

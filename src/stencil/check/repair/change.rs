@@ -134,6 +134,7 @@ pub(super) fn reference_changes(
     let sections = |axis| aligned_sections(input, statement, axis, span);
     let candidates = subscript_changes(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &sections);
     for new in candidates.into_iter().chain(based::based_subscript_changes(statement, &pattern.subscripts, &texts)) {
+        // With `a(0:n,1:m)`, the `:` of `a(:,j)` would start at another index in `a(j,:)`, and so have another offset.
         if moves_lower_bound(input, statement.key(array), &texts, &new.texts) {
             continue;
         }

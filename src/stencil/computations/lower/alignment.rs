@@ -88,11 +88,13 @@ impl Lowering<'_, '_> {
         let mut operands = self.operands_of(|lowering| lowering.collect_intrinsic(function, argument_list, alignments));
         let is_complex = |argument| self.has_category(argument, TypeCategory::Complex);
         match (function.name, &operands[..]) {
+            // `real(a(i), wp)` keeps the weight of its operand, unless it takes the real part of a complex number.
             ("real" | "dble" | "float" | "dfloat" | "sngl", &[operand])
                 if !argument_list.items.iter().filter_map(Argument::expression).any(is_complex) =>
             {
                 self.push(Operation::Sum(smallvec![operand]), span, false)
             }
+            // `sqrt(x)` and `x**0.5` get the same formula.
             ("sqrt", [_]) => {
                 operands.push(self.push_node(Node::number(0.5, span, false)));
                 self.push(Operation::Opaque(POWER.into(), operands), span, false)
@@ -137,6 +139,7 @@ impl Lowering<'_, '_> {
             | ResultShape::Unknown => Alignments::unknown(),
         };
 
+        // The other arguments of `cshift(a, shifts, 1)` and `spread(a, 2, n)` do not conform with the array.
         let moves_elements = matches!(function.shape, ResultShape::Shifted | ResultShape::Spread);
         let other_alignments = if moves_elements { &Alignments::unknown() } else { &array_alignments };
         let dummy_index = |(position, actual): (usize, &'_ Argument)| {
@@ -174,6 +177,7 @@ impl Lowering<'_, '_> {
         let context = self.context();
         let ranks = factors.map(|factor| context.resolved.rank(context.tree, context.statement, factor?));
         let result_alignment = |dimension: usize, rank: usize| vec![alignments.dimension(dimension, rank)];
+        // A vector as a factor gives the result no dimension.
         let (rows, columns) = match ranks {
             [Some(2), Some(2)] => (result_alignment(0, 2), result_alignment(1, 2)),
             [Some(2), Some(1)] => (result_alignment(0, 1), Vec::new()),
@@ -212,6 +216,7 @@ fn shift_source(alignments: &Alignments, dimension: Option<i64>, amount: Option<
         return alignments.rearranged();
     };
     let mut dimensions = dimensions.clone();
+    // A single element of `cshift(c, 1)` may come from the other end, which an offset cannot express.
     if let Some(Alignment::Element(_)) = dimensions.get(axis) {
         return Alignments::unknown();
     } else if let Some(Alignment::Aligned { shift, .. }) = dimensions.get_mut(axis) {

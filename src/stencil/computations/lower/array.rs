@@ -155,9 +155,11 @@ impl Lowering<'_, '_> {
             for subscript in part.all_lists().flat_map(|list| &list.items) {
                 let first_read = self.reads.len();
                 match subscript.expression() {
+                    // `subscripts` collects a vector subscript, because it knows its alignment.
                     Some(index) if is_array && self.context().is_array(index) => {}
                     Some(index) => {
                         self.collect_expression(index, &Alignments::scalar());
+                        // An undeclared `f(a)` with a real `a` must be a function, which may read any element.
                         if classes.contains(&PartClass::Unknown) && !self.may_be_index(index) {
                             self.mark_passed_to_unknown(first_read, index);
                         }

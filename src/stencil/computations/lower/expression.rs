@@ -150,6 +150,7 @@ impl Lowering<'_, '_> {
             Some(BinaryOperator::Power) => {
                 let operands: Vec<NodeId> =
                     chain.operands().map(|operand| self.lower_expression(operand, alignments)).collect();
+                // `a**b**c` is `a**(b**c)`.
                 let power = |exponent, base| self.combine(Operation::Opaque(POWER.into(), vec![base, exponent]), span);
                 operands.into_iter().rev().reduce(power).expect("a chain has two operands")
             }
@@ -214,6 +215,7 @@ impl Lowering<'_, '_> {
         let paper_mode = self.values().paper_mode;
         let ExpressionContext { tree, resolved, statement } = context;
         let symbol = resolved.symbol_at(statement, reference.parts[0].name.name);
+        // The name may be a dummy argument of a statement function that is being inlined.
         if reference.as_name().is_some()
             && let Some(&value) = symbol.and_then(|symbol| self.arguments.get(&symbol))
         {
@@ -238,6 +240,7 @@ impl Lowering<'_, '_> {
         }
 
         match context.intrinsic(reference) {
+            // `size(a, 1)` reads no element of its first argument.
             Some((function, list)) if function.is_inquiry() => {
                 let others = list.items.iter().skip(1).filter_map(Argument::expression);
                 self.reads_only(|lowering| {
@@ -264,6 +267,7 @@ impl Lowering<'_, '_> {
             _ => return self.lower_unsummarised(whole, reference, alignments),
         };
 
+        // After `associate (h => dx)`, an operator may name either `h` or `dx`, unless `dx` is hidden here.
         if let SymbolKind::AssociateName { whole_variable: Some(variable), .. } = resolved.symbol(symbol).kind
             && reference.as_name().is_some()
             && resolved.symbol_at(statement, resolved.symbol(variable).name) == Some(variable)

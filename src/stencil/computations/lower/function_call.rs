@@ -31,7 +31,7 @@ use crate::formula::{Node, NodeId, Operation};
 use crate::indices::{Bindings, Index, IndexSum, OpaqueKey, computed, scaled_sums};
 
 /// The maximum nesting depth of statement functions that are inlined.
-const DEPTH: usize = 16;
+const MAX_DEPTH: usize = 16;
 
 impl Lowering<'_, '_> {
     /// Lowers the function reference `whole` with its arguments. Returns `None` if the function's reads are unknown.
@@ -78,6 +78,7 @@ impl Lowering<'_, '_> {
         let context = self.context();
         let paper_mode = self.values().paper_mode;
         let classes = context.resolved.classify(context.tree, context.statement, reference);
+        // An elemental function reads its arguments in place. The paper assumes that of every function.
         let passes_through = paper_mode || self.is_elemental(reference);
         let symbol = context.resolved.symbol_at(context.statement, reference.parts[0].name.name);
         let mut operands = Vec::new();
@@ -159,7 +160,7 @@ impl Lowering<'_, '_> {
         let context = self.evaluator.context;
         let StatementKind::Assignment { target, value } = &context.tree.statements[statement].kind else { return None };
         let dummies = target.parts.first()?.lists.first()?;
-        if limits::reached!(DEPTH, self.inlining_depth >= DEPTH) || !self.unit.try_count_inlining() {
+        if limits::reached!(MAX_DEPTH, self.inlining_depth >= MAX_DEPTH) || !self.unit.try_count_inlining() {
             return None;
         }
 
@@ -301,6 +302,7 @@ impl Lowering<'_, '_> {
             match (&node.operation, variables.get(&id)) {
                 (&Operation::Element(read), _) => node.operation = Operation::Sum(smallvec![elements[read.index()]?]),
                 (_, Some(&FreeVariable::Dummy(dummy))) => node.operation = Operation::Sum(smallvec![values[dummy]?]),
+                // A module variable such as `dx` is a scalar of the caller too, if it has the same name there.
                 (Operation::Symbol(text), Some(FreeVariable::Nonlocal(path))) => {
                     let first_name = tree.names.get(text.split('%').next()?);
                     let symbol = first_name.and_then(|first_name| resolved.symbol_at(statement, first_name));
@@ -419,6 +421,7 @@ impl Lowering<'_, '_> {
 
         let dummy = summary.dummies.get(dummy)?;
         let actual_subscripts = self.translate_subscripts(reference, dummy, &read.subscripts, span, values);
+        // The remaining subscripts are those of components, as `k` is in `cells(i)%q(k)`.
         let after_dummy = (dummy.lower_bounds.len()..read.subscripts.len()).map(subscript_at);
         let subscripts: Vec<Subscript> = actual_subscripts.into_iter().chain(after_dummy).collect();
         // A component of a structure that is not an array element is a scalar.

@@ -129,6 +129,7 @@ impl PointerUses {
             && !pointer.in_common
             && !changed_by_internal.contains(&association.pointer);
 
+        // After `call move_alloc(new, t)`, the name `t` denotes another array. Any call may do that to a shared one.
         let is_shared = !is_local(target) || changed_by_internal.contains(&array.symbol);
         let last_call = if is_shared { flow.effects.calls.last() } else { None };
         let last_move = moves(array.symbol).last().max(last_call);
@@ -152,6 +153,7 @@ fn neighbour_pointers(unit: &UnitContext<'_>) -> FxHashMap<SymbolId, FlowPositio
     };
     for (array, associations) in &uses.by_target {
         for association in associations.iter().filter(|association| uses.is_stable(unit, array, association)) {
+            // `east => t(3:n)` names a neighbour if `t` itself is read too, or beside `west => t(1:n-2)`.
             let has_neighbour = uses.read_arrays.contains(array) && association.starts.iter().any(Option::is_some)
                 || associations
                     .iter()

@@ -48,6 +48,7 @@ impl Lowering<'_, '_> {
             };
             for (dimension, subscript) in subscripts.items.iter().enumerate() {
                 let kind = match &subscript.value {
+                    // An undeclared `x(1:n)` may be a substring. Only a comparison takes it for a section.
                     ArgumentValue::Section(section) if rank.is_some() || self.values().is_comparing => {
                         DimensionKind::Section(self.section_range(section, default_start(dimension)), Some(section))
                     }
@@ -142,6 +143,7 @@ impl Lowering<'_, '_> {
         };
 
         let lower = bounds.lower_bound(&array, dimension);
+        // `real :: a(lo:hi)` starts at the value that `lo` has on entry.
         if let (LowerBound::Symbolic { is_undetermined: true, .. }, TrackedArrayKey::Array(key)) = (&lower, &array.key)
             && key.components.is_empty()
             && let Some((statement, declared_bound)) = bounds.declared_bound(key.symbol, dimension)
@@ -196,6 +198,8 @@ impl Lowering<'_, '_> {
             Alignment::Aligned { axis, shift } => {
                 let left = self.axes.get(axis).ok_or(Reason::NonNeighbourIndex);
                 let offset = shift.and_then(|shift| self.section_offset(left?, range, shift));
+                // The sections of `b(1:n) = w(k+1:k+n) - w(k:k+n-1)` have no offsets from the left side, but their
+                // values still share an origin.
                 let value = offset.err().and_then(|_| {
                     let position =
                         Index::unknown(OpaqueKey::LeftSection(axis)).plus_scaled(&Index::constant(shift.ok()?), 1)?;
@@ -238,10 +242,11 @@ impl Lowering<'_, '_> {
 
         let is_limit = |(_, limit): &(IndexSum, IndexSum)| limit.as_constant().is_none() && limit.has_same_terms(upper);
         let Some(shift) = lower.distance_from(&model_lower) else { return false };
-        shift == 0
-            || upper.constant_term().checked_sub(model_upper.constant_term()) == Some(shift)
-            || upper.as_constant().is_some() != model_upper.as_constant().is_some()
-            || self.limits.iter().flatten().any(is_limit)
+        // Beside `b(1:n)`, both `a(1:m)` and `a(2:m+1)` conform only if `m` equals `n`.
+        let needs_equal_names =
+            shift == 0 || upper.constant_term().checked_sub(model_upper.constant_term()) == Some(shift);
+        let has_one_constant = upper.as_constant().is_some() != model_upper.as_constant().is_some();
+        needs_equal_names || has_one_constant || self.limits.iter().flatten().any(is_limit)
     }
 
     /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for
@@ -292,6 +297,8 @@ impl Lowering<'_, '_> {
             return SubscriptKind::Window(elements);
         }
 
+        // Any other section is its first index plus an unknown position. Sections of one length share that position, so
+        // `sum(a(2:n) - a(1:n-1))` still has neighbours.
         let mut dependencies = OpaqueDependencies { runs_over: true, ..OpaqueDependencies::default() };
         for bound in lower.into_iter().chain(&range.upper) {
             dependencies.variables.extend(bound.variables());

@@ -196,6 +196,7 @@ fn common_parts_in(reads: &[ClassifiedRead], dimension: usize) -> Vec<IndexSum> 
     {
         constants.entry(index.base()).or_default().insert(index.form.constant_term());
     }
+    // The two reads may lie on opposite sides of their origin, as in `f(m-8) + f(m+8)`.
     let has_neighbours = |constants: &BTreeSet<i64>| {
         constants
             .iter()

@@ -115,6 +115,7 @@ impl Splice<'_, '_> {
     pub(super) fn value_after_loop(&mut self, scalar: ScalarUse, distance: &Distance) -> Option<NodeId> {
         let (values, flow) = (self.values, self.values.flow);
         let last_change = values.version(scalar.position, scalar.symbol, Some(scalar.variable?))?;
+        // The whole nest that ends before the use is unrolled, because each of its loops may add to the total.
         let loops = flow.loops.self_and_ancestors(flow.loops.innermost(last_change));
         let id = loops.take_while(|&id| *flow.positions_of(id).end() < scalar.position).last()?;
         let header = flow.loops.loops[id].first_position;
@@ -220,6 +221,7 @@ impl Splice<'_, '_> {
             } else if let Some((.., true)) = assignment_of(kind)
                 && !values.tree.is_masked(statement)
             {
+                // Any scalar may flow into the total. An array element matters only if it is the total itself.
                 let is_needed = match root {
                     _ if values.assigned_scalar(position).is_some() => true,
                     Some(root) => writes_total(&*self.unit.assignment(position)?, root)?,
@@ -299,6 +301,7 @@ impl Splice<'_, '_> {
         };
         self.iteration = iteration;
 
+        // An operator inside the loop may omit the start of its total. Any other unknown start hides weights.
         let is_total_of_root = is_total && values.assigned_scalar(self.root) == scalar.variable;
         self.iteration.as_mut()?.has_unknown_start |= start.is_none() && !is_total_of_root;
         if is_total_of_root || start.is_none() { self.start_value(node, start) } else { start }

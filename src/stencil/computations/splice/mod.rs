@@ -377,6 +377,7 @@ impl<'a, 't> Splice<'a, 't> {
         let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
         let text = self.values.expression_context(position).text(read.span);
         let is_outdated = self.is_outdated(read.array.symbol, &read.spelling, position, distance);
+        // After `h = dz(k); k = k + 1`, the text `dz(k)` no longer denotes the element in `h`.
         let has_moved =
             !self.values.is_comparing && has_other_subscripts(self.values, read.span, [position, self.root], distance);
         let text = if has_moved { format!("{}(?)", base_name(&text)) } else { text };

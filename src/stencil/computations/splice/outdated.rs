@@ -39,6 +39,8 @@ impl Splice<'_, '_> {
     }
 
     /// Marks the names in the formula of another unit for which this unit has variables of its own.
+    /// Such a formula has only the texts of its names, so their declarations cannot be compared as in
+    /// [`Self::is_hidden`].
     pub(super) fn with_namesakes(&self, mut formula: Formula) -> Formula {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         for node in &mut formula.nodes {

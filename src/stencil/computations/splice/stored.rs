@@ -97,6 +97,7 @@ impl<'t> Splice<'_, 't> {
         // The flow of the unit already knows its other scalars, apart from those in DATA.
         let may_be_stored = !indices.is_empty() || variable.is_saved || !is_local || self.detail != Detail::Plain;
         let is_shared = variable.use_associated || variable.in_common;
+        // A shared variable may need a search of all files, which is too slow for a plain formula.
         let is_wanted = self.detail != Detail::Plain || !is_shared;
         if !may_be_stored || !is_wanted || self.values.follows_all_loops() || !has_only_its_name(variable) {
             return None;
@@ -170,6 +171,7 @@ impl<'t> Splice<'_, 't> {
                 assignments.len() < definitions.len()
                     || kinds(assignments[0].0, at).any(|kind| !matches!(kind, StatementKind::Assignment { .. }))
             }
+            // A call through an ENTRY skips the assignment.
             Detail::Plain | Detail::Full => kinds(at, position).any(|kind| matches!(kind, StatementKind::Entry { .. })),
         };
 
@@ -187,6 +189,7 @@ impl<'t> Splice<'_, 't> {
             self.values.flow.position(definition.statement)?
         };
         let key = (definition.statement, value.span, Position::linear_index(element));
+        // All expressions of one macro expansion have the same span, so the key does not distinguish them.
         if let Some(&value) = self.defined_values.get(&key)
             && !self.values.tree.is_from_macro(definition.statement)
         {
