@@ -2,8 +2,7 @@
 
 use std::rc::Rc;
 
-use camfort_syntax::dummy_index;
-use camfort_syntax::{Attribute, StatementKind};
+use camfort_syntax::{Attribute, StatementKind, dummy_index};
 use rustc_hash::FxHashMap;
 
 use super::memory::{Slot, SlotId, Storage};

@@ -63,7 +63,7 @@ impl Repair {
         if new_count < old_count + free_numbers + MIN_GAIN {
             return None;
         }
-        // Symmetry alone gives order 2: the ordinary `a(i-1) - 3*a(i) + a(i+1)` is one number away from `diff2`.
+        // Symmetry alone gives order 2, as in `a(i-1) - 2*a(i) + a(i+1)`, so a free number must achieve more.
         if slip == Slip::Number && order <= 2 {
             return None;
         }
