@@ -48,7 +48,7 @@ impl GlobalInputs {
         for (id, statement) in tree.statements.iter_enumerated() {
             if let StatementKind::Namelist(groups) = &statement.kind {
                 members.extend(groups.iter().flat_map(|group| &group.entities).map(|member| (id, member.name.name)));
-            } else if let StatementKind::Call { procedure } = statement.kind.executed_statement() {
+            } else if let StatementKind::Call { procedure, .. } = statement.kind.executed_statement() {
                 ranks.extend(rank_argument(&tree.names, procedure).map(|name| (id, name)));
             }
         }

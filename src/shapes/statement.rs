@@ -74,7 +74,12 @@ impl ObligationCollector {
                 if is_statement_function(point.unit.code.resolved, point.statement, target) => {}
             Kind::Assignment { target, value } => self.assignment(point, target, value),
             Kind::PointerAssignment { target, value } => self.pointer_assignment(point, target, value),
-            Kind::Call { procedure } => self.call(point, procedure),
+            Kind::Call { procedure, launch } => {
+                for value in launch.iter().flat_map(|launch| &launch.items).filter_map(|item| item.expression()) {
+                    self.visit(point, value);
+                }
+                self.call(point, procedure);
+            }
             Kind::Allocate { objects, options, .. } => self.allocate(point, objects, options),
             Kind::If { condition, action } => {
                 self.visit(point, condition);

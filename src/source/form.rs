@@ -27,7 +27,7 @@ pub fn form_of_extension(path: &Path) -> Option<SourceForm> {
     let extension = path.extension()?.to_str()?.to_ascii_lowercase();
     match extension.as_str() {
         "f" | "for" | "ftn" | "f77" | "f66" | "fpp" => Some(SourceForm::Fixed),
-        "fypp" | "pf" | "f90" | "f95" | "f03" | "f08" | "f15" | "f18" | "f23" => Some(SourceForm::Free),
+        "cuf" | "fypp" | "pf" | "f90" | "f95" | "f03" | "f08" | "f15" | "f18" | "f23" => Some(SourceForm::Free),
         _ => None,
     }
 }

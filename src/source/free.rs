@@ -1,6 +1,7 @@
 //! Free form (clause 6.3.2), in which columns are not significant and a final `&` continues a line.
 
 use super::classes::{first_nonblank, trim_end};
+use super::comments::cuda_conditional_code;
 use super::cook::{CookingEnd, LexicalContext};
 use super::prescan::{Continuation, Prescanner};
 
@@ -12,11 +13,11 @@ impl Prescanner<'_> {
         let Some(first) = first_nonblank(line) else { return };
         let mut start = first;
         if line[first] == b'!' {
-            if !self.is_conditional_code(&line[first..]) {
-                self.record_comment_line(untrimmed_line, first, offset);
-                return;
-            }
-            start = first + 2;
+            start = match cuda_conditional_code(&line[first..]) {
+                Some(code) if self.preprocessor.is_cuda => line.len() - code.len(),
+                _ if self.is_conditional_code(&line[first..]) => first + 2,
+                _ => return self.record_comment_line(untrimmed_line, first, offset),
+            };
             start += first_nonblank(&line[start..]).unwrap_or(0);
         }
         let has_ampersand = line.get(start) == Some(&b'&');

@@ -35,7 +35,9 @@ pub mod span;
 mod tests;
 
 pub use classes::indentation;
-pub use comments::is_conditional_line;
+pub use comments::{
+    append_conditional_code, conditional_code, cuda_conditional_code, is_conditional_line, is_cuda_directive,
+};
 pub use configuration::{Configuration, MacroOverride, MacroSetting, join_with_and};
 pub use dump::dump;
 pub use headers::HeaderCache;

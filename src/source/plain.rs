@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use super::c_comments;
 use super::classes::{ByteClass, classify_byte, first_nonblank, trim_end};
-use super::comments::{is_conditional_line, is_directive};
+use super::comments::{conditional_code, is_directive};
 use super::fixed::{Card, read_card};
 use super::form::guess_form;
 use super::prescanned::{SourceForm, is_name_byte};
@@ -137,8 +137,8 @@ impl Reader<'_> {
             comment.first().is_some_and(|byte| *byte == b'!' || is_fixed && start == 0 && b"cC*".contains(byte));
         let length = if is_comment && is_directive(comment) {
             1 + comment[1..].iter().take_while(|&&byte| byte.is_ascii_alphabetic() || byte == b'$').count()
-        } else if is_comment && is_conditional_line(comment) {
-            2
+        } else if is_comment && let Some(code) = conditional_code(comment) {
+            comment.len() - code.len()
         } else {
             0
         };

@@ -22,6 +22,7 @@ mod check_command;
 mod cli;
 mod config;
 mod corpus;
+mod cuda;
 mod directives;
 mod docs;
 mod edit;

@@ -54,7 +54,6 @@ fn one_mistake_gives_one_warning() {
 fn incomplete_and_foreign_text_gives_notes() {
     assert_eq!(faults_of_body("if ( &\n#include \"generated.inc\"\n) x = 1"), ["a.F90:2 F001 note missing-include"]);
     assert_eq!(faults_of_body("#include \"generated.inc\"\nend do"), ["a.F90:3 F006 note missing-include"]);
-    assert_eq!(faults_of_body("call kernel<<<1, 32>>>(x)"), ["a.F90:2 F001 note kernel-launch"]);
     assert_eq!(
         faults(&[("a.f90", "module m\ncontains\nsubroutine s\nend subroutine\n")]),
         ["a.f90:1 F006 note open-module"]

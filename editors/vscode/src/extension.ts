@@ -35,7 +35,7 @@ async function start(): Promise<void> {
     },
     synchronize: {
       fileEvents: workspace.createFileSystemWatcher(
-        "**/{camfort.toml,fpm.toml,*.[fF],*.[fF][0-9][0-9],*.[fF][oO][rR],*.[fF][pP][pP],*.[fF][tT][nN],*.fypp,*.pf,*.inc,*.h}",
+        "**/{camfort.toml,fpm.toml,*.[fF],*.[fF][0-9][0-9],*.[fF][oO][rR],*.[fF][pP][pP],*.[fF][tT][nN],*.cuf,*.CUF,*.fypp,*.pf,*.inc,*.h}",
       ),
     },
   };

@@ -17,6 +17,9 @@ pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnap
         let uncompiled_spans =
             if view.configuration().is_primary() { uncompiled_code(view, views) } else { Vec::new() };
         let code = uncompiled_spans.into_iter().map(|span| (span, MentionKind::Uncompiled));
+        let comments = tree.source.comments.iter().map(|comment| comment.span);
+        let cuda_code = comments.filter(|&span| camfort_source::cuda_conditional_code(texts.bytes(span)).is_some());
+        let code = code.chain(cuda_code.map(|span| (span, MentionKind::Uncompiled)));
         let directives = tree.source.directives.iter().map(|directive| (directive.span, MentionKind::Directive));
 
         let recorder = FileRecorder::new(tree, view.names());

@@ -376,7 +376,7 @@ pub(super) fn statement_head(kind: &StatementKind, names: &NameTable) -> String 
     match kind {
         StatementKind::Assignment { target, .. } => format!("{}=", path(target)),
         StatementKind::PointerAssignment { target, .. } => format!("{}=>", path(target)),
-        StatementKind::Call { procedure } => format!("call {}", path(procedure)),
+        StatementKind::Call { procedure, .. } => format!("call {}", path(procedure)),
         StatementKind::Allocate { objects, .. } => {
             format!("allocate {}", objects.first().map(path).unwrap_or_default())
         }

@@ -26,7 +26,7 @@ impl<'t> UnitLowerer<'t> {
     pub(super) fn principal_call(&self, id: StatementId) -> Option<&'t CallSite<'t>> {
         let (tree, resolved) = (self.tree(), self.resolved());
         let kind = tree.statements[id].kind.executed_statement();
-        if let StatementKind::Call { procedure } = kind {
+        if let StatementKind::Call { procedure, .. } = kind {
             return self.calls.site(id, procedure);
         }
         let StatementKind::Assignment { target, value } = kind else { return None };

@@ -164,7 +164,7 @@ fn may_skip_operands(view: &FileView<'_>, id: StatementId) -> bool {
 
 /// Returns the name of the subroutine that a statement calls unconditionally.
 fn unconditional_callee(view: &FileView<'_>, id: StatementId) -> Option<String> {
-    let StatementKind::Call { procedure } = &view.tree().statements[id].kind else { return None };
+    let StatementKind::Call { procedure, .. } = &view.tree().statements[id].kind else { return None };
     let [part] = procedure.parts.as_slice() else { return None };
     let symbol = view.names().symbol_at(id, part.name.name).filter(|&symbol| !view.names().symbol(symbol).is_dummy)?;
     let origin = view.names().origin(view.tree(), symbol);
@@ -180,7 +180,7 @@ fn add_definitions(view: &FileView<'_>, id: StatementId, definitions: &mut FxHas
         let entities = declaration.entities.iter().filter(|entity| entity.initial.is_some());
         definitions.extend(entities.filter_map(|entity| resolved.symbol_at(id, entity.name.name)));
     }
-    let is_broadcast = matches!(kind.executed_statement(), StatementKind::Call { procedure } if {
+    let is_broadcast = matches!(kind.executed_statement(), StatementKind::Call { procedure, .. } if {
         let name = tree.names.text(procedure.parts[0].name.name);
         name.contains("bcast") || name.contains("broadcast")
     });

@@ -43,6 +43,10 @@ pub(crate) enum Flow {
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn run_statements(&mut self, unit: ProgramUnit<'p>) -> Result<()> {
+        // Even the statements around a launch cannot be run, because the kernel may still use their variables.
+        if [unit, self.program.signature(unit)].iter().any(|unit| unit.file.units_using_device.contains(&unit.id)) {
+            return self.not_modelled("code that uses a CUDA device");
+        }
         let file = unit.file;
         let tree = &*unit.file.tree;
         let end = tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last);
@@ -187,7 +191,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             Kind::Assignment { target, value } => self.assign(target, value)?,
             Kind::PointerAssignment { target, value } => self.assign_pointer(target, value)?,
             Kind::Call { .. } if self.file.lock_routine(id).is_some() => {}
-            Kind::Call { procedure } => self.call_subroutine(procedure)?,
+            Kind::Call { procedure, .. } => self.call_subroutine(procedure)?,
             Kind::Allocate { type_spec, objects, options } => self.allocate(type_spec.as_deref(), objects, options)?,
             Kind::Deallocate { objects, options } => self.deallocate(objects, options)?,
             Kind::Nullify(objects) => self.nullify(objects)?,

@@ -102,6 +102,14 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let accepts = |machine: &mut Self, interface: Option<&'p ProcedureInterface>, elementally: bool| {
             interface.is_some_and(|interface| machine.accepts(file, interface, actuals, elementally))
         };
+        // CUDA Fortran also tells `real, device :: a(:)` from `real :: a(:)`, but values here have no kind of memory.
+        let mut dummies =
+            specifics.iter().filter_map(|specific| specific.interface).flat_map(|interface| &interface.dummies);
+        if dummies.any(|dummy| dummy.attributes.cuda)
+            && specifics.iter().filter(|specific| accepts(self, specific.interface, false)).count() > 1
+        {
+            return None;
+        }
         // A procedure with the right ranks takes precedence over an elemental one.
         let chosen = [false, true]
             .into_iter()

@@ -120,7 +120,7 @@ impl Program<'_> {
         let reached = procedure.statements().iter().copied().take_while(|&id| !may_leave(id));
         reached.filter(|&id| tree.constructs_around(id).next().is_none()).any(|id| match &tree.statements[id].kind {
             kind if ends_program(tree, &file.names, id, kind) => true,
-            StatementKind::Call { procedure: Reference { parts, .. } }
+            StatementKind::Call { procedure: Reference { parts, .. }, .. }
                 if parts.len() == 1 && depth < MAX_STOP_DEPTH =>
             {
                 let name = file.text(parts[0].name.name);

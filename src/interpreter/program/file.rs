@@ -9,7 +9,7 @@ use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use oxc_index::IndexVec;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::SmallVec;
 
 use super::{FileId, Site};
@@ -25,6 +25,8 @@ pub struct File {
     pub names: Resolved,
     /// The statements of each unit, without those of the units that it contains.
     pub statements: IndexVec<UnitId, Vec<StatementId>>,
+    /// The [units that use a CUDA device](Tree::units_using_device).
+    pub(crate) units_using_device: FxHashSet<UnitId>,
     declarations: FxHashMap<(ScopeId, Name), SmallVec<[StatementId; 2]>>,
     /// The units by their host's scope, which is `None` for a program unit.
     units: FxHashMap<(Option<ScopeId>, Name), UnitId>,
@@ -130,6 +132,7 @@ impl File {
         File {
             id,
             statements: own_statements(&tree),
+            units_using_device: tree.units_using_device().collect(),
             tree,
             names,
             declarations,
@@ -177,7 +180,9 @@ impl File {
     /// Returns the name of the OpenMP lock routine that a CALL statement calls. Like a directive, such a call has no
     /// effect in a serial run.
     pub fn lock_routine(&self, id: StatementId) -> Option<&str> {
-        let StatementKind::Call { procedure } = self.tree.statements[id].kind.executed_statement() else { return None };
+        let StatementKind::Call { procedure, .. } = self.tree.statements[id].kind.executed_statement() else {
+            return None;
+        };
         Some(self.text(procedure.parts[0].name.name)).filter(|name| name.starts_with("omp_") && name.contains("_lock"))
     }
 

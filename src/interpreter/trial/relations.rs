@@ -276,7 +276,7 @@ impl<'p> Machine<'p> {
         let mut arguments = Vec::new();
         if let Some(AllocatingCall { place, array, dummies }) = &site.call {
             let Some(call) = self.program.locate(place) else { return Ok(None) };
-            let StatementKind::Call { procedure } = call.0.tree.statements[call.1].kind.executed_statement() else {
+            let StatementKind::Call { procedure, .. } = call.0.tree.statements[call.1].kind.executed_statement() else {
                 return Ok(None);
             };
             let actual = |position: usize| procedure.arguments().nth(position);

@@ -118,7 +118,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let is_message = match tree.statements[id].kind.executed_statement() {
             StatementKind::Assignment { value, .. } if has_site(value) => return self.trace_assignment(id),
             StatementKind::InputOutput(output) => output.items.iter().any(has_site) && self.is_message(id, output),
-            StatementKind::Call { procedure } => {
+            StatementKind::Call { procedure, .. } => {
                 let mut arguments = procedure.arguments().filter_map(|argument| argument.expression());
                 arguments.any(|argument| has_site(argument) && is_sentence(tree, argument))
                     && !self.file.procedures.resolved.classify(tree, id, procedure).contains(&PartClass::Intrinsic)
@@ -284,7 +284,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
     /// Tests whether a statement ends the program with a code or an abort.
     fn is_failure(&self, id: StatementId) -> bool {
         let (tree, kind) = (self.tree, self.tree.statements[id].kind.executed_statement());
-        if let StatementKind::Call { procedure } = kind {
+        if let StatementKind::Call { procedure, .. } = kind {
             let name = procedure.parts.last().map_or("", |part| tree.names.text(part.name.name));
             return is_named_like_stop(name)
                 || Termination::from_call(tree, self.file.procedures.resolved, id).is_some();

@@ -370,7 +370,7 @@ impl FactReader<'_> {
         let mut statements = (first.index()..=last.index()).map(StatementId::new).filter(|&id| !self.root_only[id]);
         for id in statements.by_ref().take(MAX_CONTROLLED_STATEMENTS) {
             match tree.statements[id].kind.executed_statement() {
-                StatementKind::Call { procedure } if stops(procedure.parts[0].name.name) => {}
+                StatementKind::Call { procedure, .. } if stops(procedure.parts[0].name.name) => {}
                 StatementKind::Assignment { target, .. } => targets.push(local_key(target)?),
                 StatementKind::Exit(None) if search_loop.is_some() => {}
                 StatementKind::InputOutput(transfer) if matches!(transfer.operation, Write | Print | Flush) => {}

@@ -24,7 +24,7 @@ pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Findin
     let (tree, keys, in_any_build) = (view.tree(), Keys::new(view), LazyCell::new(|| view.names_in_any_build()));
     let (mut findings, mut matching_choices) = (Vec::new(), FxHashSet::default());
     for (id, statement) in tree.statements.iter_enumerated() {
-        let StatementKind::Call { procedure: call } = statement.kind.executed_statement() else { continue };
+        let StatementKind::Call { procedure: call, .. } = statement.kind.executed_statement() else { continue };
         let site = CallSite { tree, names: view.names(), id, call };
         for buffer_transfers in
             transfers.for_procedure(keys.callee_key(id, call)).chunk_by(|left, right| left.buffer == right.buffer)
@@ -172,7 +172,7 @@ impl<'t> CallSite<'t> {
         finding.set_help("compute the count with LEN");
         let operands = [message.buffer, self.argument(transfer.count)?].map(|argument| Some(form(argument)));
         let fills_part = |statement: &Statement| {
-            let StatementKind::Call { procedure } = &statement.kind else { return false };
+            let StatementKind::Call { procedure, .. } = &statement.kind else { return false };
             let passes =
                 |expected_form| procedure.arguments().any(|argument| argument.expression().map(form) == expected_form);
             operands.into_iter().all(passes)

@@ -227,7 +227,7 @@ impl<'t> FragmentBuilder<'_, 't> {
                 self.link_reference_sites(&[name], true);
                 root
             }
-            StatementKind::Call { procedure } => {
+            StatementKind::Call { procedure, .. } => {
                 self.reduce_call(procedure.parts.last()?.name, &mut procedure.arguments())
             }
             StatementKind::Allocate { .. } | StatementKind::TypeDeclaration(_) => return None,

@@ -34,7 +34,7 @@ pub(super) fn actual_argument<'t>(
     access: &DataAccess,
 ) -> Option<(SymbolId, usize, &'t Argument)> {
     let (resolved, tree) = (file.procedures.resolved, file.procedures.tree);
-    let StatementKind::Call { procedure } = tree.statements[access.statement].kind.executed_statement() else {
+    let StatementKind::Call { procedure, .. } = tree.statements[access.statement].kind.executed_statement() else {
         return None;
     };
     let [callee] = procedure.parts.as_slice() else { return None };

@@ -98,7 +98,7 @@ fn direct_effect<'a>(
         },
         (AccessKind::MayRead, _) | (AccessKind::Write, StatementKind::Allocate { .. }) => StatusEffect::Ignores,
         (AccessKind::MayWrite, StatementKind::Nullify(_)) => StatusEffect::Releases("NULLIFY"),
-        (AccessKind::MayWrite, StatementKind::Call { procedure })
+        (AccessKind::MayWrite, StatementKind::Call { procedure, .. })
             if calls(procedure, "move_alloc") && procedure.arguments().count() == 2 =>
         {
             StatusEffect::Releases("MOVE_ALLOC")

@@ -39,7 +39,7 @@ impl Termination {
     /// Classifies the CALL in a statement or its action. EXIT and ABORT count only if they are the intrinsics.
     pub fn from_call(tree: &Tree, resolved: &Resolved, id: StatementId) -> Option<Self> {
         let kind = tree.statements[id].kind.executed_statement();
-        let StatementKind::Call { procedure } = kind else { return None };
+        let StatementKind::Call { procedure, .. } = kind else { return None };
         let termination = Termination::from_name(tree.names.text(procedure.parts.last()?.name.name))?;
         let is_library = matches!(termination, Termination::LibraryAbort | Termination::ReplaceableHandler);
         (is_library || ends_program(tree, resolved, id, kind)).then_some(termination)

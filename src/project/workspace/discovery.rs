@@ -19,8 +19,8 @@ use walkdir::{DirEntry, WalkDir};
 use super::roots::SourceRoots;
 
 /// Extensions of Fortran files, compared without regard to letter case.
-const EXTENSIONS: [&str; 13] =
-    ["f", "for", "ftn", "f77", "fpp", "f90", "f95", "f03", "f08", "f18", "f23", "fypp", "pf"];
+const EXTENSIONS: [&str; 14] =
+    ["f", "for", "ftn", "f77", "fpp", "f90", "f95", "f03", "f08", "f18", "f23", "cuf", "fypp", "pf"];
 
 /// The names of directories that hold build output.
 const BUILD_DIRECTORIES: [&str; 3] = ["build", "_build", "target"];

@@ -27,7 +27,7 @@ const SAMPLE_EXTENSIONS: &[&str] = &["template", "tmpl", "default", "example", "
 /// The extensions of templates in which the build replaces placeholders.
 const PATTERN_EXTENSIONS: &[&str] = &["in", "cmake", "m4"];
 /// The extensions of sources that are not analysed, but may call Fortran procedures.
-const OTHER_EXTENSIONS: &[&str] = &["c", "cc", "cpp", "cxx", "cu", "cuf", "pyf", "pyx"];
+const OTHER_EXTENSIONS: &[&str] = &["c", "cc", "cpp", "cxx", "cu", "pyf", "pyx"];
 /// The names of directories whose files also serve the programs beside them, such as tests.
 const SHARED_DIRECTORIES: &[&str] = &["src", "source", "lib"];
 /// The number of bytes at the start of a file in which a PROGRAM statement and long lines are looked for.

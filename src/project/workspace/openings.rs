@@ -1,7 +1,7 @@
 //! A quick scan of line beginnings for statements that may matter to other files.
 
 use camfort_source::c_comments;
-use camfort_source::{contains_word, indentation, is_name_byte};
+use camfort_source::{contains_word, cuda_conditional_code, indentation, is_name_byte};
 use memchr::memmem;
 
 pub(super) const MODULE: &[u8] = b"module";
@@ -49,6 +49,7 @@ impl QuickScan {
 
     /// Records the kinds of statement that may begin at the start of `text`, possibly after a label.
     fn record_statement(&mut self, text: &[u8]) {
+        let text = cuda_conditional_code(text.trim_ascii_start()).unwrap_or(text);
         if let [] | [b'*' | b'!', ..] = text {
             return;
         }
@@ -173,6 +174,7 @@ mod tests {
             "  USE Tools, only: t => u",
             "x = 1; use, intrinsic :: tools",
             "use::tools",
+            "  !@cuf use tools",
             "use ::  tools ! c",
             "use tools; real :: x",
             "submodule (tools) more",

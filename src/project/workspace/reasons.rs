@@ -5,7 +5,6 @@ camfort_diagnostics::reasons! {
     pub(super) enum ReadingReason {
         // F001 and F006
         Deliberate => Note: "This text is probably meant to stop the compiler until the user configures the code",
-        KernelLaunch => Note: "The kernel launches of CUDA Fortran are not supported",
         MissingInclude => Note: "The rest of this code may be in an include file that was not found",
         Included => Note: "Another file includes this one, so it need not be valid by itself",
         OpenModule => Note: "The file may be a template that a generator completes",

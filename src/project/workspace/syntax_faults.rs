@@ -131,10 +131,6 @@ fn unbalanced_statements(tree: &Tree) -> Vec<(Span, &str, StatementId)> {
 }
 
 fn statement_doubt(tree: &Tree, id: StatementId) -> Option<ReadingReason> {
-    let text = tree.source.statements.get(id.index()).map_or(&[][..], |statement| tree.source.text(statement));
-    if memchr::memmem::find(text, b"<<<").is_some() && memchr::memmem::find(text, b">>>").is_some() {
-        return Some(ReadingReason::KernelLaunch);
-    }
     lacks_include(tree, tree.statements[id].span).then_some(ReadingReason::MissingInclude)
 }
 

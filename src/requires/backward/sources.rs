@@ -126,7 +126,7 @@ impl FailingStatement<'_> {
 
     fn add_action_failures(&self, statement: &Statement, failures: &mut Failures, message_stops: &mut Vec<Failure>) {
         let location = || self.unit.unknowns.location(statement.span);
-        if let StatementKind::Call { procedure } = &statement.kind {
+        if let StatementKind::Call { procedure, .. } = &statement.kind {
             return self.add_call_failures(procedure, location(), failures);
         }
         let StatementKind::Stop { is_error_stop: error, code, .. } = &statement.kind else { return };

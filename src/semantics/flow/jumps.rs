@@ -83,7 +83,7 @@ fn listed_labels(tree: &Tree, id: StatementId) -> Option<SmallVec<[u32; 4]>> {
         StatementKind::AssignedGoTo(_, labels) if labels.is_empty() => return None,
         StatementKind::AssignedGoTo(_, labels) | StatementKind::ComputedGoTo(labels, _) => SmallVec::from_slice(labels),
         StatementKind::ArithmeticIf(_, labels) => SmallVec::from_slice(labels),
-        StatementKind::Call { procedure } => procedure.arguments().filter_map(alternate_return).collect(),
+        StatementKind::Call { procedure, .. } => procedure.arguments().filter_map(alternate_return).collect(),
         StatementKind::InputOutput(transfer) => {
             let branches =
                 transfer.specifiers(&tree.names).filter(|&(keyword, _)| matches!(keyword, "end" | "err" | "eor"));

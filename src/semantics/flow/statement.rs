@@ -23,7 +23,7 @@ pub fn is_statement_function(resolved: &Resolved, id: StatementId, target: &Refe
 /// Returns whether `kind`, which is a statement or its action, ends the program: STOP, ERROR STOP, or a call of the
 /// intrinsic subroutine EXIT or ABORT (GNU, DEC).
 pub fn ends_program(tree: &Tree, resolved: &Resolved, id: StatementId, kind: &StatementKind) -> bool {
-    let StatementKind::Call { procedure } = kind else { return matches!(kind, StatementKind::Stop { .. }) };
+    let StatementKind::Call { procedure, .. } = kind else { return matches!(kind, StatementKind::Stop { .. }) };
     let [part] = procedure.parts.as_slice() else { return false };
     let is_intrinsic = |symbol| matches!(resolved.symbol(symbol).kind, SymbolKind::Intrinsic);
     intrinsics::subroutine(tree.names.text(part.name.name)).is_some_and(|row| row.class == IntrinsicClass::Terminating)

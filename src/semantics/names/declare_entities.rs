@@ -89,6 +89,9 @@ impl DeclarationCollector<'_> {
             Attribute::Save | Attribute::Static => properties.saved = true,
             // Any C function may change a variable with BIND (Fortran 2023, 18.9.1).
             Attribute::Volatile | Attribute::Asynchronous | Attribute::Bind(_) => properties.volatile = true,
+            // The other threads of a block define the elements that `t(threadIdx%x) = 0` leaves out.
+            Attribute::Cuda(CudaMemory::Shared) => properties.volatile = true,
+            Attribute::Cuda(_) => properties.cuda = true,
             Attribute::Dimension(shape) => declaration.shape = Some(declared_shape(shape, names)),
             Attribute::Rank(rank) => {
                 declaration.shape =

@@ -77,6 +77,8 @@ pub struct Properties {
     /// Whether the object has the SAVE attribute or an initial value.
     pub saved: bool,
     pub volatile: bool,
+    /// Whether the object has an attribute of CUDA Fortran that can select a specific procedure, such as DEVICE.
+    pub cuda: bool,
     pub protected: bool,
     pub equivalenced: bool,
 }

@@ -74,7 +74,8 @@ const EXTERNAL_LIBRARIES: &[ExternalLibrary] = &[
     ExternalLibrary { modules: &["fftw3", "fftw_*"], includes: &["fftw3.f", "fftw3.f03", "fftw_f77.i"], prefixes: &["fftw", "dfftw_", "sfftw_", "c_fftw"] },
     ExternalLibrary { modules: &["ifport", "iflport", "ifcore", "ifposix", "ifwin", "dflib", "dfport", "msflib", "portlib", "f90_unix*", "xlf*"], includes: &[], prefixes: &[""] },
     ExternalLibrary { modules: &["petsc*", "slepc*"], includes: &["petsc*", "slepc*", "finclude*"], prefixes: &[""] },
-    ExternalLibrary { modules: &["cudafor", "cublas*", "cufft*", "cusparse*", "cusolver*", "curand*", "nvtx", "hipfort*"], includes: &[], prefixes: &["cuda", "cublas", "cufft", "cusparse", "cusolver", "curand", "nvtx", "hip", "threadidx", "blockidx", "blockdim", "griddim", "atomic", "syncthreads", "dim3", "warpsize"] },
+    ExternalLibrary { modules: &["cudafor", "cudadevice", "cublas*", "cufft*", "cusparse*", "cusolver*", "curand*", "nvtx", "hipfort*"], includes: &[], prefixes: &["cuda", "cublas", "cufft", "cusparse", "cusolver", "curand", "nvtx", "hip", "threadidx", "blockidx", "blockdim", "griddim", "atomic", "syncthreads", "syncwarp", "threadfence", "__shfl", "c_dev", "dim3", "warpsize"] },
+    ExternalLibrary { modules: &["cooperative_groups", "cudaforex", "cutensor*", "wmma"], includes: &[], prefixes: &[""] },
     ExternalLibrary { modules: &["mkl_*", "lapack95", "blas95", "f95_precision"], includes: &["mkl*"], prefixes: &[""] },
     ExternalLibrary { modules: &["coarray_intrinsics", "opencoarrays"], includes: &[], prefixes: &[""] },
 ];

@@ -26,6 +26,7 @@ mod components;
 mod conclude;
 #[allow(clippy::wildcard_enum_match_arm, reason = "what cannot be evaluated is unknown, whatever it is")]
 mod constant;
+mod cuda;
 mod declare;
 mod declare_entities;
 pub mod declared;

@@ -15,6 +15,7 @@ use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::chains::ScopeIndex;
+use super::cuda;
 use super::declare::{Declarations, declare, implicit_type};
 use super::declared::{DeclaredKind, Properties};
 use super::entity::{EntityProperties, resolve_derived_type, resolve_properties, resolve_type};
@@ -343,6 +344,14 @@ impl Resolution<'_> {
             }
             next_scope = self.resolved.visible_host_scope(gate, name);
         }
+        let unit_scope = self.resolved.scopes.unit_scope(scope);
+        if let ScopeKind::Unit(unit) = self.resolved.scopes.get(unit_scope).kind
+            && cuda::is_predefined(self.tree, unit, name)
+        {
+            let id = self.add_import(unit_scope, name, EntityProperties::unknown(), Properties::default());
+            self.evidence[id].is_external = true;
+            return Ok(id);
+        }
         Err(is_doubtful)
     }
 
@@ -373,12 +382,22 @@ impl Resolution<'_> {
                 return Err(is_doubtful);
             }
         };
+        let id = self.add_import(scope, name, properties, attributes);
+        self.evidence[id].is_external = is_external;
+        Ok(id)
+    }
+
+    fn add_import(
+        &mut self,
+        scope: ScopeId,
+        name: Name,
+        properties: EntityProperties,
+        attributes: Properties,
+    ) -> SymbolId {
         let id = self.add_symbol(scope, name, properties, attributes, None);
         self.resolved.symbols[id].use_associated = true;
-        let evidence = &mut self.evidence[id];
-        evidence.is_imported = true;
-        evidence.is_external = is_external;
-        Ok(id)
+        self.evidence[id].is_imported = true;
+        id
     }
 
     /// Returns the type that the scope's IMPLICIT rules assign to a name.

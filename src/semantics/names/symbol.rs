@@ -73,8 +73,8 @@ pub struct Symbol {
     /// Whether the variable has the SAVE attribute or an initial value, or its scope has a SAVE statement without a
     /// list.
     pub is_saved: bool,
-    /// Whether the variable is VOLATILE, ASYNCHRONOUS or BIND, or an argument of LOC, so it may change without
-    /// appearing in a statement.
+    /// Whether the variable is VOLATILE, ASYNCHRONOUS, BIND or CUDA's SHARED, or an argument of LOC, so it may change
+    /// without appearing in a statement.
     pub is_volatile: bool,
     /// Whether the variable is PROTECTED, so that only its own module may define it.
     pub is_protected: bool,

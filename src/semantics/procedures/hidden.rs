@@ -2,7 +2,9 @@
 
 use std::cell::OnceCell;
 
-use camfort_source::{FormChoice, PrescanOptions, SourceForm, SourceNote, Span, is_conditional_line, prescan};
+use camfort_source::{
+    FormChoice, PrescanOptions, SourceForm, SourceNote, Span, conditional_code, is_cuda_directive, prescan,
+};
 use camfort_syntax::{Name, StatementId, StatementKind, Tree, declarative, nesting};
 use rustc_hash::FxHashMap;
 
@@ -100,12 +102,10 @@ fn inactive_names(tree: &Tree) -> FxHashMap<Name, Vec<u32>> {
     let mut names: FxHashMap<Name, Vec<u32>> = FxHashMap::default();
     let comments = tree.source.comments.iter().map(|comment| comment.span);
     let lines = comments.chain(tree.source.directives.iter().map(|directive| directive.span));
-    // A line that begins with `!$` is a statement when OpenMP is enabled, and `!@cuf` does the same for CUDA Fortran.
-    let is_conditional = |span: &Span| {
-        let line = tree.source.texts.bytes(*span);
-        is_conditional_line(line) || line.get(1..5).is_some_and(|sentinel| sentinel.eq_ignore_ascii_case(b"@cuf"))
-    };
-    for span in tree.source.inactive_spans.iter().copied().chain(lines.filter(is_conditional)) {
+    // `!$cuf kernel do <<<grid, block>>>` is not parsed either.
+    let is_unparsed = |line: &[u8]| conditional_code(line).is_some() || is_cuda_directive(line);
+    let lines = lines.filter(|&span| is_unparsed(tree.source.texts.bytes(span)));
+    for span in tree.source.inactive_spans.iter().copied().chain(lines) {
         let text = tree.source.texts.bytes(span).to_ascii_lowercase();
         let words = camfort_source::words(&text).filter_map(|word| std::str::from_utf8(word).ok());
         for name in words.filter_map(|word| tree.names.get(word)) {

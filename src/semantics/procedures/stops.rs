@@ -120,7 +120,7 @@ fn printed_text(tree: &Tree, statements: &[StatementId]) -> String {
             && matches!(output.operation, IoOperation::Write | IoOperation::Print)
         {
             output.items.iter().for_each(|item| add_literals(tree, item, &mut texts));
-        } else if let StatementKind::Call { procedure } = kind {
+        } else if let StatementKind::Call { procedure, .. } = kind {
             let arguments = procedure.arguments().filter_map(|argument| argument.expression());
             arguments.for_each(|argument| add_literals(tree, argument, &mut texts));
         }

@@ -37,7 +37,7 @@ impl SymbolicUnit<'_> {
         let kind = &tree.statements[id].kind;
         let calls = self.code.calls(id);
         let is_known_to_stop = calls.has_stop();
-        let StatementKind::Call { procedure } = kind.executed_statement() else {
+        let StatementKind::Call { procedure, .. } = kind.executed_statement() else {
             if is_known_to_stop {
                 self.exits.record_unmodelled_end(id);
             }

@@ -79,7 +79,7 @@ impl<'t> SymbolicUnit<'t> {
         }
         self.havoc_undeclared_arguments(state, execution, kind);
         self.havoc_defined(old_state, state, execution, &known_scalars, renewal);
-        if let StatementKind::Call { procedure } = kind {
+        if let StatementKind::Call { procedure, .. } = kind {
             self.move_allocation(old_state, state, id, procedure);
         }
         self.apply_callee_allocations(old_state, state, execution, kind);

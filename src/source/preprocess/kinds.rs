@@ -25,6 +25,11 @@ pub(super) fn is_pfunit(path: &Path, bytes: &[u8]) -> bool {
         || form_of_extension(path) == Some(SourceForm::Free) && memchr::memchr_iter(b'@', bytes).any(begins_test)
 }
 
+/// Returns whether a file's name enables CUDA Fortran.
+pub(super) fn is_cuda(path: &Path) -> bool {
+    has_extension(path, "cuf")
+}
+
 fn has_extension(path: &Path, expected: &str) -> bool {
     path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(expected))
 }
@@ -38,7 +43,7 @@ fn begins_line(bytes: &[u8], position: usize) -> bool {
 /// Returns whether a file is preprocessed, judging by its name (`.F90`, `.fpp`) or by a line that begins with `#`.
 pub fn is_preprocessed(path: &Path, bytes: &[u8]) -> bool {
     let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-    let has_preprocessed_extension = extension.starts_with('F') || matches!(extension, "fpp" | "pf" | "fypp");
+    let has_preprocessed_extension = extension.starts_with('F') || matches!(extension, "CUF" | "fpp" | "pf" | "fypp");
     let line_start = |position: usize| position == 0 || matches!(bytes[position - 1], b'\n' | b'\r');
     has_preprocessed_extension || memchr::memchr_iter(b'#', bytes).any(line_start)
 }

@@ -40,7 +40,7 @@ use super::classes::{first_nonblank, trim_end};
 use super::configuration::MacroSetting;
 use super::preprocess::conditionals::Conditional;
 use super::preprocess::identifier::split_word;
-use super::preprocess::kinds::{is_fypp, is_pfunit};
+use super::preprocess::kinds::{is_cuda, is_fypp, is_pfunit};
 use super::preprocess::macros::{Macro, MacroTable};
 use super::preprocess::uses::PendingUse;
 use super::prescan::{PrescanOptions, Prescanner, ScanFrame};
@@ -57,6 +57,8 @@ pub(super) struct Preprocessor {
     pub is_fypp: bool,
     /// Whether the file is pFUnit input.
     is_pfunit: bool,
+    /// Whether the file's name enables CUDA Fortran, so that its `!@cuf` lines are statements.
+    pub is_cuda: bool,
     /// For each open fypp `#:if`, outermost first, whether that conditional begins in the middle of a continued
     /// statement.
     fypp_conditionals: Vec<bool>,
@@ -84,6 +86,7 @@ impl Preprocessor {
     /// Initialises the state before the first line.
     pub(super) fn prepare(&mut self, path: &Path, bytes: &[u8], options: &PrescanOptions) {
         self.is_fypp = is_fypp(path, bytes);
+        self.is_cuda = is_cuda(path);
         self.is_pfunit = is_pfunit(path, bytes);
         self.is_preprocessed = self.is_fypp || is_preprocessed(path, bytes);
         for definition in &options.defines {

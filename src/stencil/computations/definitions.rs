@@ -244,8 +244,7 @@ impl<'t> FileDefinitions<'t> {
 fn definer<'t>(context: ExpressionContext<'t>, reference: &'t Reference, access: Access) -> Option<Definer<'t>> {
     let ExpressionContext { tree, resolved, statement } = context;
     let kind = &tree.statements[statement].kind;
-    let has_named_callee =
-        || matches!(kind.executed_statement(), StatementKind::Call { procedure } if is_named_call(context, procedure));
+    let has_named_callee = || matches!(kind.executed_statement(), StatementKind::Call { procedure, .. } if is_named_call(context, procedure));
     match (access, assignment_of(kind)) {
         (Access::Read | Access::Output | Access::Called, _) => None,
         (Access::Argument, _) if has_named_callee() => None,

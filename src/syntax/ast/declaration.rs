@@ -3,6 +3,7 @@
 use camfort_source::Span;
 use serde::{Deserialize, Serialize};
 
+use super::cuda::{CudaMemory, CudaTarget};
 use super::expression::{ArgumentList, Expression, Reference};
 use super::names::{Identifier, Name};
 
@@ -127,6 +128,8 @@ pub enum Attribute {
     Bind(ArgumentList),
     Codimension(Coshape),
     Contiguous,
+    /// An attribute of CUDA Fortran, such as `device`.
+    Cuda(CudaMemory),
     Deferred,
     Dimension(ArraySpec),
     /// `extends(parent)`.
@@ -155,7 +158,7 @@ pub enum Attribute {
     Target,
     Value,
     Volatile,
-    /// An undefined macro, or a vendor attribute such as `device`.
+    /// An undefined macro, or an unknown vendor attribute.
     Macro(Identifier, Option<ArgumentList>),
 }
 
@@ -309,7 +312,9 @@ pub enum Prefix {
     Pure,
     Recursive,
     Simple,
-    /// CUDA Fortran's `attributes(…)`, or an undefined macro.
+    /// CUDA Fortran's `attributes(…)`.
+    Cuda(Vec<CudaTarget>),
+    /// An undefined macro, or CUDA Fortran's `launch_bounds(…)` or `cluster_dims(…)`.
     Other(Identifier, Option<ArgumentList>),
 }
 

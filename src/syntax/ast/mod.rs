@@ -1,6 +1,7 @@
 //! The abstract syntax: statements, declarations, expressions, names, and the tree of a file.
 
 pub mod control;
+pub mod cuda;
 pub mod declaration;
 pub mod expression;
 pub mod input_output;
@@ -9,6 +10,7 @@ pub mod statement;
 pub mod tree;
 
 pub use control::*;
+pub use cuda::*;
 pub use declaration::*;
 pub use expression::*;
 pub use input_output::*;

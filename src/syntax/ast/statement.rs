@@ -225,8 +225,8 @@ pub enum StatementKind {
     Assignment { target: Reference, value: Expression },
     /// A pointer assignment (R1033). Any bounds, as in `p(1:n) => a`, are the last parenthesised list of `target`.
     PointerAssignment { target: Reference, value: Expression },
-    /// CALL (R1521).
-    Call { procedure: Reference },
+    /// CALL (R1521). `launch` is the list between `<<<` and `>>>`, if the call launches a kernel of CUDA Fortran.
+    Call { procedure: Reference, launch: Option<ArgumentList> },
     /// ALLOCATE (R927).
     Allocate { type_spec: Option<Box<TypeSpec>>, objects: Vec<Reference>, options: Vec<(Identifier, Expression)> },
     /// DEALLOCATE (R941).

@@ -4,12 +4,13 @@
 //! Each function parses the text after the keyword that the table in [`super::statement`] matched.
 
 use super::assignment::{optional_expression, optional_name};
+use super::cuda;
 use super::expression::expression;
 use super::lexical::{
     Input, ParseContext, Parsed, comma_list, digits, end_of_statement, fail, identifier, keyword, label, optional,
     parenthesised, symbol,
 };
-use super::reference::reference;
+use super::reference::{argument_list, reference};
 use super::statement::action;
 use crate::ast::expression::ExpressionKind;
 use crate::ast::statement::StatementKind;
@@ -141,10 +142,20 @@ fn expression_or_end<'i>(
     Ok((rest, Some(Box::new(value))))
 }
 
-/// Parses R1521 call-stmt.
+/// Parses R1521 call-stmt, or a kernel launch of CUDA Fortran.
 pub(super) fn call<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
-    let (rest, procedure) = reference(cx, input)?;
-    Ok((rest, StatementKind::Call { procedure }))
+    let (rest, mut procedure) = reference(cx, input)?;
+    let kernel = match procedure.parts.last_mut() {
+        Some(last) if rest.starts_with(b"<<<") && last.all_lists().next().is_none() => last,
+        _ => return Ok((rest, StatementKind::Call { procedure, launch: None })),
+    };
+    let (mut rest, launch) = cuda::launch(cx, rest)?;
+    if rest.starts_with(b"(") {
+        let (after_arguments, arguments) = argument_list(cx, rest)?;
+        kernel.lists.push(arguments);
+        rest = after_arguments;
+    }
+    Ok((rest, StatementKind::Call { procedure, launch: Some(launch) }))
 }
 
 /// Parses R1108 block-stmt.
@@ -158,7 +169,7 @@ pub(super) fn critical<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i
     if input.is_empty() {
         return Ok((input, StatementKind::Critical(None)));
     }
-    let (rest, options) = super::reference::argument_list(cx, input)?;
+    let (rest, options) = argument_list(cx, input)?;
     Ok((rest, StatementKind::Critical(Some(options))))
 }
 

@@ -6,9 +6,10 @@
 
 use thin_vec::ThinVec;
 
-use super::entity::{attributes_and_colons, entity, generic_spec, intent_spec, plain_entity};
+use super::entity::{attribute, attributes_and_colons, entity, generic_spec, intent_spec, plain_entity};
 use super::lexical::{
-    Input, ParseContext, Parsed, comma_list, end_of_statement, fail, identifier, keyword, optional, symbol,
+    Input, ParseContext, Parsed, comma_list, end_of_statement, fail, identifier, keyword, optional, parenthesised,
+    symbol,
 };
 use super::lookahead::{Lookahead, any, end, parenthesis, slash, type_definition};
 use super::macro_led::{declaration_of_named_type, macro_led, macro_led_by_keyword};
@@ -32,7 +33,7 @@ const DECLARATION_KEYWORDS: &[DeclarationKeyword] = &[
     ("abstract interface", end, unit::interface),
     ("allocatable", any, |cx, input| attribute_statement(cx, input, "allocatable", Attribute::Allocatable)),
     ("asynchronous", any, |cx, input| attribute_statement(cx, input, "asynchronous", Attribute::Asynchronous)),
-    ("attributes", parenthesis, unit::header),
+    ("attributes", parenthesis, cuda_attributes),
     ("automatic", any, |cx, input| attribute_statement(cx, input, "automatic", Attribute::Automatic)),
     ("bind", parenthesis, bind_statement),
     ("block data", any, unit::block_data),
@@ -40,6 +41,7 @@ const DECLARATION_KEYWORDS: &[DeclarationKeyword] = &[
     ("character", any, type_declaration),
     ("class", parenthesis, type_declaration),
     ("classof", parenthesis, type_declaration),
+    ("cluster_dims", parenthesis, unit::header),
     ("codimension", any, |cx, input| shape_statement(cx, input, "codimension")),
     ("common", any, specification::common),
     ("complex", any, type_declaration),
@@ -66,6 +68,7 @@ const DECLARATION_KEYWORDS: &[DeclarationKeyword] = &[
     ("intent", parenthesis, intent_statement),
     ("interface", any, unit::interface),
     ("intrinsic", any, |cx, input| attribute_statement(cx, input, "intrinsic", Attribute::Intrinsic)),
+    ("launch_bounds", parenthesis, unit::header),
     ("logical", any, type_declaration),
     ("map", end, derived_type::map),
     ("module", any, unit::module),
@@ -203,6 +206,17 @@ fn shape_statement<'i>(cx: &ParseContext<'_>, input: Input<'i>, keywords: &'stat
     } else {
         Attribute::Codimension(Coshape { dimensions: Vec::new() })
     };
+    entities_and_blocks(cx, rest, attribute)
+}
+
+/// Parses CUDA Fortran's `attributes(device) [::] a, b`, or the header of a subprogram that begins in the same way.
+fn cuda_attributes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
+    let header = unit::header(cx, input);
+    if header.is_ok() || unit::header_after_prefix(cx, input) {
+        return header;
+    }
+    let (rest, ()) = keyword(cx, "attributes", input)?;
+    let (rest, attribute) = parenthesised(cx, rest, |input| attribute(cx, input))?;
     entities_and_blocks(cx, rest, attribute)
 }
 

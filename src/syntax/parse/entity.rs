@@ -8,6 +8,7 @@ use super::expression::{expression, operand};
 use super::lexical::{Input, ParseContext, Parsed, comma_list, fail, identifier, parenthesised, skip_blank, symbol};
 use super::reference::argument_list;
 use super::type_spec::char_length;
+use crate::ast::cuda::CudaMemory;
 use crate::ast::declaration::{
     ArraySpec, Attribute, Coshape, DimensionSpec, Entity, GenericSpec, Initializer, Intent, Length,
 };
@@ -236,7 +237,7 @@ fn simple_attribute(keyword: &[u8]) -> Option<Attribute> {
         b"target" => Attribute::Target,
         b"value" => Attribute::Value,
         b"volatile" => Attribute::Volatile,
-        _ => return None,
+        _ => Attribute::Cuda(CudaMemory::from_keyword(keyword)?),
     })
 }
 

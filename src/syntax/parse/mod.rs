@@ -7,6 +7,7 @@ mod assignment;
 mod bracketed;
 pub(super) mod classify;
 mod control;
+mod cuda;
 mod declaration;
 #[cfg(test)]
 mod declaration_tests;

@@ -6,6 +6,7 @@
 
 use camfort_source::is_name_byte;
 
+use super::cuda;
 use super::entity::generic_spec;
 use super::lexical::{
     Input, ParseContext, Parsed, comma_list, fail, identifier, keyword, optional, parenthesised, skip_blank, symbol,
@@ -29,6 +30,9 @@ const PREFIXES: &[(&str, Prefix)] = &[
     ("recursive", Prefix::Recursive),
     ("simple", Prefix::Simple),
 ];
+
+/// The beginnings of the prefixes of CUDA Fortran.
+const CUDA_PREFIXES: [&[u8]; 3] = [b"attributes(", b"cluster_dims(", b"launch_bounds("];
 
 /// Parses R1402 program-stmt. A list of files after the name (a CDC extension) is ignored.
 pub(super) fn program<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, StatementKind> {
@@ -152,6 +156,9 @@ fn prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, (Vec<Pref
         if let Some((next, prefix)) = known_prefix {
             prefixes.push(prefix);
             rest = next;
+        } else if let Ok((next, targets)) = cuda::targets(cx, rest) {
+            prefixes.push(Prefix::Cuda(targets));
+            rest = next;
         } else if let Ok((next, spec)) = type_spec(cx, rest) {
             // A second type is not a macro.
             if result_type.replace(spec).is_some() {
@@ -190,11 +197,17 @@ pub(super) fn has_function_after_type(cx: &ParseContext<'_>, input: Input<'_>) -
 
 fn after_prefixes<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Input<'i> {
     let mut rest = input;
-    let prefix = |rest| PREFIXES.iter().find_map(|(keywords, _)| keyword(cx, keywords, rest).ok());
-    while let Some((next, ())) = prefix(rest) {
+    while let Some(next) = after_prefix(cx, rest) {
         rest = next;
     }
     rest
+}
+
+fn after_prefix<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
+    if CUDA_PREFIXES.iter().any(|prefix| input.starts_with(prefix)) {
+        return Some(name_with_arguments(cx, input).ok()?.0);
+    }
+    PREFIXES.iter().find_map(|(keywords, _)| Some(keyword(cx, keywords, input).ok()?.0))
 }
 
 /// Returns whether FUNCTION or SUBROUTINE comes next, with its name.

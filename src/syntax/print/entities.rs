@@ -37,6 +37,7 @@ impl Writer<'_> {
                     self.coshape(coshape);
                 }
             }
+            Attribute::Cuda(memory) => self.put(memory.keyword()),
             Attribute::Contiguous => self.put("contiguous"),
             Attribute::Deferred => self.put("deferred"),
             Attribute::Dimension(shape) => {

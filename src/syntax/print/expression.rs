@@ -180,6 +180,22 @@ impl Writer<'_> {
         }
     }
 
+    /// Prints a kernel launch of CUDA Fortran.
+    pub(super) fn kernel_launch(&mut self, call: &Reference, launch: &ArgumentList) {
+        let mut kernel = call.clone();
+        // A substitution needs the whole reference, with its arguments.
+        let arguments = match kernel.parts.last_mut() {
+            Some(last) if self.substitution.is_none() => last.lists.pop(),
+            _ => None,
+        };
+        self.put("call ");
+        self.reference(&kernel);
+        self.put("<<<");
+        self.separated(&launch.items, Self::argument);
+        self.put(">>>");
+        self.optional_arguments(&arguments);
+    }
+
     pub(super) fn argument_list(&mut self, arguments: &ArgumentList) {
         self.parenthesised_list(&arguments.items, Self::argument);
     }

@@ -35,7 +35,12 @@ impl Writer<'_> {
         blocks: &[Identifier],
         generics: &[GenericSpec],
     ) {
-        self.attribute(attribute);
+        if matches!(attribute, Attribute::Cuda(_) | Attribute::Macro(..)) {
+            self.put("attributes");
+            self.parenthesised_list([attribute], Self::attribute);
+        } else {
+            self.attribute(attribute);
+        }
         if !(entities.is_empty() && blocks.is_empty() && generics.is_empty()) {
             self.put(" :: ");
         }

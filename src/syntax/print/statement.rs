@@ -84,7 +84,8 @@ impl Writer<'_> {
 
             Kind::Assignment { target, value } => self.assignment(target, " = ", value),
             Kind::PointerAssignment { target, value } => self.assignment(target, " => ", value),
-            Kind::Call { procedure } => {
+            Kind::Call { procedure, launch: Some(launch) } => self.kernel_launch(procedure, launch),
+            Kind::Call { procedure, launch: None } => {
                 self.put("call ");
                 self.reference(procedure);
             }

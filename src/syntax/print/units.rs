@@ -78,6 +78,10 @@ impl Writer<'_> {
             Prefix::Pure => self.put("pure"),
             Prefix::Recursive => self.put("recursive"),
             Prefix::Simple => self.put("simple"),
+            Prefix::Cuda(targets) => {
+                self.put("attributes");
+                self.parenthesised_list(targets, |writer, target| writer.put(target.keyword()));
+            }
             Prefix::Other(name, arguments) => {
                 self.identifier(name);
                 self.optional_arguments(arguments);

@@ -23,7 +23,8 @@ pub(super) fn walk_subprogram<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, subp
             Prefix::Other(_, arguments) => {
                 arguments.iter().for_each(|arguments| walk_list(visitor, arguments, Access::Read))
             }
-            Prefix::Elemental
+            Prefix::Cuda(_)
+            | Prefix::Elemental
             | Prefix::Generic
             | Prefix::Impure
             | Prefix::Module
@@ -145,6 +146,7 @@ pub(super) fn walk_attribute<'t, V: Visitor<'t> + ?Sized>(visitor: &mut V, attri
         | Attribute::Asynchronous
         | Attribute::Automatic
         | Attribute::Contiguous
+        | Attribute::Cuda(_)
         | Attribute::Deferred
         | Attribute::External
         | Attribute::Intent(_)

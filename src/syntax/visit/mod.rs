@@ -39,7 +39,11 @@ pub fn walk_statement<'t, V: StatementVisitor<'t> + ?Sized>(visitor: &mut V, kin
             visitor.reference(target, Access::PointerAssigned);
             visitor.expression(value, Access::Read);
         }
-        Kind::Call { procedure } | Kind::MacroStatement(procedure) => visitor.reference(procedure, Access::Called),
+        Kind::Call { procedure, launch } => {
+            launch.iter().for_each(|launch| walk_list(visitor, launch, Access::Read));
+            visitor.reference(procedure, Access::Called);
+        }
+        Kind::MacroStatement(procedure) => visitor.reference(procedure, Access::Called),
         Kind::Allocate { type_spec, objects, options } => {
             type_spec.iter().for_each(|type_spec| walk_type_spec(visitor, type_spec));
             walk_objects(visitor, objects, Access::Allocated);

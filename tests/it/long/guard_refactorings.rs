@@ -248,7 +248,7 @@ impl Program {
                 _ => {}
             }
         }
-        if let StatementKind::Call { procedure } = &statement.kind {
+        if let StatementKind::Call { procedure, .. } = &statement.kind {
             self.arguments(tree, resolved, id, procedure.parts.last().expect("a name"));
         } else {
             // Arrays that are combined element by element must change together.

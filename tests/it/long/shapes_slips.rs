@@ -137,7 +137,7 @@ impl<'t> Subject<'t> {
                 self.bound(lower, if is_backward { "+1" } else { "-1" });
                 self.bound(upper, if is_backward { "-1" } else { "+1" });
             }
-            if let StatementKind::Call { procedure } = &statement.kind {
+            if let StatementKind::Call { procedure, .. } = &statement.kind {
                 self.call(procedure);
             }
             if !matches!(statement.kind, StatementKind::Assignment { .. } | StatementKind::If { .. }) {

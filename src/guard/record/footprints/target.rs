@@ -108,7 +108,7 @@ fn has_elements(site: &Contribution) -> bool {
 #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement with operands selects by them")]
 fn operands_target(values: &UnitValues<'_>, position: FlowPosition) -> (String, Vec<SymbolicSubscript>) {
     let name = match values.statement(position).kind.executed_statement() {
-        StatementKind::Call { procedure } => {
+        StatementKind::Call { procedure, .. } => {
             format!("call of '{}'", procedure.parts.last().map_or("", |part| values.file.text(part.name.name)))
         }
         StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "loop header".to_owned(),

@@ -174,7 +174,7 @@ impl<'t> Operands<'_, 't> {
                 });
                 values.flatten().map(|value| self.node("case", value, Role::Value)).collect()
             }
-            Kind::Call { procedure } => self.arguments(procedure),
+            Kind::Call { procedure, .. } => self.arguments(procedure),
             Kind::InputOutput(statement) => self.items(&statement.items, Role::Reference),
             _ => kind.selectors().map(|selector| self.node("=>", selector, Role::Reference)).collect(),
         };

@@ -81,7 +81,7 @@ impl<'p> Variant<'p> {
                 && is_constant(ExpressionContext { tree: &file.tree, resolved: &file.names, statement: id }, value);
         }
 
-        let StatementKind::Call { procedure } = kind else { return false };
+        let StatementKind::Call { procedure, .. } = kind else { return false };
         let program = &self.pair.programs[side];
         let callees = Vec::from_iter(
             callees_at(file, id).into_iter().filter_map(|name| program.procedure(file, unit.scope(), name)),

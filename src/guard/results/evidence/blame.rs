@@ -436,7 +436,8 @@ impl<'s> Suspects<'s> {
         else {
             return false;
         };
-        let StatementKind::Call { procedure } = caller.file.tree.statements[call.statement].kind.executed_statement()
+        let StatementKind::Call { procedure, .. } =
+            caller.file.tree.statements[call.statement].kind.executed_statement()
         else {
             return false;
         };

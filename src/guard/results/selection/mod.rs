@@ -3,6 +3,7 @@
 //! Entry point: [`changed_procedures`]; result: a [`ChangedProcedure`] for each procedure that needs a verdict. A
 //! change that no run can test, such as a lost safeguard in the `directives`, already gets its obstacle here.
 
+mod cuda;
 mod directives;
 
 use std::cell::LazyCell;
@@ -14,6 +15,7 @@ use camfort_syntax::directives::Directives;
 use camfort_syntax::{Intent, UnitKind};
 use rustc_hash::FxHashMap;
 
+use self::cuda::changed_device_use;
 use self::directives::{ParallelCode, removed_safeguard};
 use super::cause::Cause;
 use super::changes::liveness::Liveness;
@@ -105,9 +107,12 @@ fn variants_by_procedure<'p>(source: &SourceFile, pairs: &[&'p ProgramPair<'p>])
     for &pair in pairs {
         let paths = pair.surroundings.paths_of(source);
         let [old_file, new_file] = [Old, New].map(|side| pair.programs[side].file_at(paths[side]?));
-        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit)) {
+        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit) || is_module(unit)) {
             let Some(old) = pair.counterpart(New, unit, old_file) else { continue };
             let variant = Variant { pair, units: [old, unit] };
+            if is_module(unit) && changed_device_use(&variant).is_none() {
+                continue;
+            }
             match all_variants.iter_mut().find(|variants| variants[0].units[New].path() == unit.path()) {
                 Some(variants) => variants.push(variant),
                 None => all_variants.push(vec![variant]),
@@ -115,6 +120,10 @@ fn variants_by_procedure<'p>(source: &SourceFile, pairs: &[&'p ProgramPair<'p>])
         }
     }
     all_variants
+}
+
+fn is_module(unit: ProgramUnit<'_>) -> bool {
+    matches!(unit.file.tree.units[unit.id].kind, UnitKind::Module | UnitKind::Submodule)
 }
 
 /// Finds out in which ways one procedure has changed. `directives` is a cache.
@@ -126,7 +135,8 @@ fn find_changes<'p>(
     let mut parallel_code = |unit: ProgramUnit<'_>| {
         ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
     };
-    let mut untestable_change = change_outside_runs(&variants);
+    let device_change = variants.iter().find_map(changed_device_use);
+    let mut untestable_change = device_change.or_else(|| change_outside_runs(&variants));
     let mut has_changed_directives = false;
     for variant @ &Variant { pair, units } in &variants {
         untestable_change = untestable_change.or_else(|| unassigned_result(variant));

@@ -87,7 +87,7 @@ impl IndexReader<'_> {
         | StatementKind::ElseWhere(Some(condition), _) = kind
         {
             self.shape(condition)
-        } else if let StatementKind::Call { procedure } = kind {
+        } else if let StatementKind::Call { procedure, .. } = kind {
             self.call_shape(procedure)
         } else {
             Vec::new()

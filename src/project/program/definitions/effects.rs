@@ -128,7 +128,7 @@ impl<'t> Collector<'_, 't> {
             (WriteKind::Allocated(_) | WriteKind::Reshaped, ..) => BoundsChange::Unknown,
             (WriteKind::Released, ..) => BoundsChange::Released,
             (WriteKind::Passed(_, true), None, _) if is_deferred() => {
-                let StatementKind::Call { procedure } = kind else { return Some(BoundsChange::Passed(Vec::new())) };
+                let StatementKind::Call { procedure, .. } = kind else { return Some(BoundsChange::Passed(Vec::new())) };
                 let is_written_array =
                     |argument: &Argument| argument.reference().is_some_and(|passed| std::ptr::eq(passed, reference));
                 let actual = |argument: &Argument| {

@@ -109,8 +109,8 @@ impl WordIndex {
 /// Returns a line without the comment that it certainly ends in, unless nothing remains.
 fn code_of(line: &[u8]) -> Option<&[u8]> {
     let mark = line.iter().position(|byte| b"!'\"".contains(byte));
-    // A `!` in column 6 may continue a statement, and `!$` may begin one.
-    let comment = mark.filter(|&at| line[at] == b'!' && at != 5 && line.get(at + 1) != Some(&b'$'));
+    // A `!` in column 6 may continue a statement, and `!$` or `!@cuf` may begin one.
+    let comment = mark.filter(|&at| line[at] == b'!' && at != 5 && !matches!(line.get(at + 1), Some(b'$' | b'@')));
     Some(&line[..comment.unwrap_or(line.len())]).filter(|code| !code.trim_ascii().is_empty())
 }
 

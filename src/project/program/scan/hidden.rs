@@ -1,7 +1,7 @@
 //! The writes and the calls in text whose names cannot be resolved.
 
 use camfort_semantics::procedures::parse_fragment;
-use camfort_source::Span;
+use camfort_source::append_conditional_code;
 use camfort_syntax::{ExpressionKind, Reference, StatementKind, Tree};
 use rustc_hash::FxHashSet;
 
@@ -132,17 +132,8 @@ pub(crate) fn inactive_tree(tree: &Tree, is_analysed: &dyn Fn(u32) -> bool) -> O
             }
         }
     }
-    // A line that begins with `!$` is a statement when OpenMP is enabled.
-    let mut comments: Vec<Span> = source.comments.iter().map(|comment| comment.span).collect();
-    comments.extend(source.directives.iter().map(|directive| directive.span));
-    for span in comments {
-        if let [_, b'$', rest @ ..] = source.texts.bytes(span)
-            && matches!(rest.first(), Some(b' ' | b'\t' | b'&'))
-        {
-            text.extend_from_slice(b"  ");
-            text.extend_from_slice(rest);
-            text.push(b'\n');
-        }
+    for comment in &source.comments {
+        append_conditional_code(source.texts.bytes(comment.span), &mut text);
     }
     (!text.is_empty()).then(|| parse_fragment(tree, text))
 }

@@ -1,7 +1,8 @@
-//! The effects of conditional compilation lines (`!$ n = omp_get_max_threads()`). They are comments in the syntax tree,
-//! so each group of adjacent lines is parsed separately, and its names are looked up at the next statement.
+//! The effects of conditional compilation lines (`!$ n = omp_get_max_threads()`, `!@cuf n = 32`). They are comments in
+//! the syntax tree, so each group of adjacent lines is parsed separately, and its names are looked up at the next
+//! statement.
 
-use camfort_source::{Comment, is_conditional_line};
+use camfort_source::{Comment, append_conditional_code, conditional_code};
 use camfort_syntax::intrinsics::{self, OPENMP_PREFIXES};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{ExpressionKind, Name, Reference, Statement, StatementId, StatementKind, Tree, declarative};
@@ -14,7 +15,7 @@ use crate::procedures::{FileProcedures, parse_fragment};
 /// Returns the effects of the conditional lines of a file.
 pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
     let tree = file.tree;
-    let is_conditional = |comment: &&Comment| is_conditional_line(tree.source.texts.bytes(comment.span));
+    let is_conditional = |comment: &&Comment| conditional_code(tree.source.texts.bytes(comment.span)).is_some();
     let lines: Vec<&Comment> = tree.source.comments.iter().filter(is_conditional).collect();
     let (mut effects, mut previous) = (Vec::new(), StatementId::default());
     for group in lines.chunk_by(|line, next| line.statements_before == next.statements_before) {
@@ -44,9 +45,7 @@ pub(super) fn effects(file: &FileProcedures<'_>) -> LocatedEffects {
 fn parse_lines(tree: &Tree, lines: &[&Comment]) -> Tree {
     let mut text = b"      continue\n".to_vec();
     for line in lines {
-        text.extend_from_slice(b"  ");
-        text.extend_from_slice(&tree.source.texts.bytes(line.span)[b"!$".len()..]);
-        text.push(b'\n');
+        append_conditional_code(tree.source.texts.bytes(line.span), &mut text);
     }
     parse_fragment(tree, text)
 }
@@ -83,7 +82,7 @@ impl ConditionalLines<'_, '_> {
             }
         }
         // These procedures of the OpenMP library only read their arguments.
-        if let Kind::Call { procedure } = kind
+        if let Kind::Call { procedure, .. } = kind
             && fragment.names.text(procedure.parts[0].name.name).starts_with("omp_set_")
         {
             return;

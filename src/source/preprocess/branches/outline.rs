@@ -7,6 +7,7 @@ use rustc_hash::FxHashMap;
 
 use super::condition::BranchCondition;
 use crate::c_comments::{self, CommentState};
+use crate::comments::cuda_conditional_code;
 use crate::preprocess::conditionals::stops_compiler;
 use crate::preprocess::identifier::split_word;
 use crate::preprocess::is_directive_line;
@@ -37,6 +38,7 @@ pub fn line_role(line: &[u8], form: SourceForm) -> LineRole {
         _ if is_directive_line(line, form) => LineRole::Directive,
         [] => LineRole::Comment,
         [sign, ..] if *sign != b'!' && !is_fixed_comment => LineRole::Code,
+        _ if cuda_conditional_code(text).is_some() => LineRole::Code,
         [_, b'=' | b'$' | b'!' | b'<' | b'>', ..] => LineRole::Annotation,
         _ => LineRole::Comment,
     }

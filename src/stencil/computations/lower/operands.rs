@@ -98,7 +98,7 @@ pub(crate) fn lower_operands(
         }
     }
 
-    if let StatementKind::Call { procedure } = kind.executed_statement()
+    if let StatementKind::Call { procedure, .. } = kind.executed_statement()
         && let [part] = procedure.parts.as_slice()
         && let Some(callee) = context.resolved.symbol_at(context.statement, part.name.name)
     {

@@ -112,7 +112,9 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     fn statement_at(unit: &UnitContext<'t>, position: FlowPosition) -> Option<(&'t Reference, Span)> {
         let statement = &unit.values.tree.statements[unit.values.flow.statements[position]];
         let kind = statement.kind.executed_statement();
-        let (StatementKind::Call { procedure } | StatementKind::MacroStatement(procedure)) = kind else { return None };
+        let (StatementKind::Call { procedure, .. } | StatementKind::MacroStatement(procedure)) = kind else {
+            return None;
+        };
         Some((procedure, statement.span))
     }
 

@@ -305,6 +305,8 @@ fn binary_operator<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<(u8, B
         [b'<', b'=', ..] => (2, RELATION, BinaryOperator::LessEqual),
         [b'<', b'>', ..] => (2, RELATION, BinaryOperator::NotEqual),
         [b'<', ..] => (1, RELATION, BinaryOperator::Less),
+        // The end of a kernel launch.
+        [b'>', b'>', b'>', ..] => return None,
         [b'>', b'=', ..] => (2, RELATION, BinaryOperator::GreaterEqual),
         [b'>', ..] => (1, RELATION, BinaryOperator::Greater),
         [b'.', ..] => {

@@ -1,0 +1,119 @@
+//! The attributes of CUDA Fortran, and the units that use a device (NVIDIA's CUDA Fortran Programming Guide).
+
+use camfort_source::{Span, cuda_conditional_code, is_cuda_directive};
+
+use super::declaration::Prefix;
+use super::statement::{StatementKind, Subprogram};
+use super::tree::{StatementId, Tree, UnitId};
+
+/// The memory in which a variable is kept.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[allow(missing_docs, reason = "each is named after its attribute")]
+pub enum CudaMemory {
+    Constant,
+    Device,
+    Managed,
+    Pinned,
+    Shared,
+    Texture,
+    Unified,
+}
+
+impl CudaMemory {
+    pub(crate) fn from_keyword(keyword: &[u8]) -> Option<Self> {
+        let all =
+            [Self::Constant, Self::Device, Self::Managed, Self::Pinned, Self::Shared, Self::Texture, Self::Unified];
+        all.into_iter().find(|memory| memory.keyword().as_bytes() == keyword)
+    }
+
+    pub(crate) fn keyword(self) -> &'static str {
+        match self {
+            Self::Constant => "constant",
+            Self::Device => "device",
+            Self::Managed => "managed",
+            Self::Pinned => "pinned",
+            Self::Shared => "shared",
+            Self::Texture => "texture",
+            Self::Unified => "unified",
+        }
+    }
+}
+
+/// A word in the prefix `attributes(…)`, which says where a subprogram runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CudaTarget {
+    /// On the device, when other code on the device calls it.
+    Device,
+    /// On the device, as a kernel.
+    Global,
+    /// On the device, as a kernel whose threads can all wait for each other.
+    GridGlobal,
+    /// On the host, like a subprogram without this prefix.
+    Host,
+}
+
+impl CudaTarget {
+    pub(crate) fn from_keyword(keyword: &[u8]) -> Option<Self> {
+        let all = [Self::Device, Self::Global, Self::GridGlobal, Self::Host];
+        all.into_iter().find(|target| target.keyword().as_bytes() == keyword)
+    }
+
+    pub(crate) fn keyword(self) -> &'static str {
+        match self {
+            Self::Device => "device",
+            Self::Global => "global",
+            Self::GridGlobal => "grid_global",
+            Self::Host => "host",
+        }
+    }
+}
+
+impl Subprogram {
+    /// Returns the words of all its `attributes(…)` prefixes.
+    pub fn cuda_targets(&self) -> impl Iterator<Item = CudaTarget> {
+        let lists =
+            self.prefixes.iter().map(|prefix| if let Prefix::Cuda(targets) = prefix { &targets[..] } else { &[] });
+        lists.flatten().copied()
+    }
+
+    fn runs_only_on_device(&self) -> bool {
+        self.cuda_targets().next().is_some() && self.cuda_targets().all(|target| target != CudaTarget::Host)
+    }
+}
+
+/// A `!$cuf` directive, or a `!@cuf` line that was not read as a statement.
+#[derive(Clone, Copy, Debug)]
+pub struct CudaLine {
+    /// The span from the sentinel to the end of the line.
+    pub span: Span,
+    /// The statement after the line. At the end of a file, it is the last statement.
+    pub next_statement: StatementId,
+}
+
+impl Tree {
+    /// Returns the `!$cuf` lines, followed by the `!@cuf` lines.
+    pub fn cuda_lines(&self) -> impl Iterator<Item = CudaLine> {
+        let source = &self.source;
+        let directives = source.directives.iter().map(|directive| (directive.span, directive.statements_before));
+        let comments = source.comments.iter().map(|comment| (comment.span, comment.statements_before));
+        directives.chain(comments).filter_map(|(span, statements_before)| {
+            let text = source.texts.bytes(span);
+            let last = self.statements.len().checked_sub(1)?;
+            let next_statement = StatementId::new(last.min(statements_before as usize));
+            (is_cuda_directive(text) || cuda_conditional_code(text).is_some())
+                .then_some(CudaLine { span, next_statement })
+        })
+    }
+
+    /// Returns the units whose effect is not that of running their statements in order: those that run only on a
+    /// device, launch a kernel or have a [`CudaLine`]. A unit may occur more than once.
+    pub fn units_using_device(&self) -> impl Iterator<Item = UnitId> {
+        let device_code =
+            self.units.indices().filter(|&id| self.subprogram(id).is_some_and(Subprogram::runs_only_on_device));
+        let launches = self.statements.indices().filter(|&id| {
+            matches!(self.statements[id].kind.executed_statement(), StatementKind::Call { launch: Some(_), .. })
+        });
+        let statements = launches.chain(self.cuda_lines().map(|line| line.next_statement));
+        device_code.chain(statements.filter_map(|id| self.unit_of[id]))
+    }
+}

@@ -1,0 +1,136 @@
+//! CUDA Fortran under `guard`. The cases for `lint` are in `tests/fixtures/marked/reading`.
+
+use serde_json::Value;
+
+use crate::common::guarded::{guard, verdict, versions};
+use crate::common::{Folder, git};
+
+const SOLVER: &str = "module solver
+  integer, parameter :: threads = 32
+  real, parameter :: offset = 3
+  real, device :: table(8)
+  real :: work(8)
+  !@cuf attributes(managed) :: work
+contains
+  attributes(host, device) real function twice(x)
+    real, value :: x
+    twice = x + x
+  end function
+  attributes(global) launch_bounds(256) subroutine shift(a)
+    real :: a(32)
+    real, shared :: t(32)
+    integer :: i
+    i = threadIdx%x
+    t(i) = a(i)
+    call syncthreads()
+    a(i) = t(33 - i)
+  end subroutine
+  subroutine launch(a)
+    real, device :: a(32)
+    integer :: blocks
+    blocks = 1
+    call shift<<<blocks, threads>>>(a)
+  end subroutine
+  subroutine scale(b)
+    real :: b(8)
+    attributes(device) :: b
+    integer :: i
+    !$cuf kernel do <<<*, *>>>
+    do i = 1, 8
+      b(i) = 2*b(i)
+    end do
+  end subroutine
+  subroutine reset(y)
+    real, parameter :: c = 1
+    y = 0
+    !@cuf y = c
+    !@cuf y = y + offset
+  end subroutine
+  subroutine serial(b)
+    real :: b(8)
+    do j = 1, 8
+      b(j) = 2*b(j)
+    end do
+  end subroutine
+end module
+";
+
+fn verdict_after(old: &str, new: &str) -> String {
+    assert!(SOLVER.contains(old), "{old}");
+    let result = guard(&versions(SOLVER, &SOLVER.replace(old, new)), &["--same-results", "--format", "json"]);
+    let document: Value = serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes));
+    verdict(&document).to_owned()
+}
+
+#[test]
+fn changes_that_need_a_device_are_not_compared() {
+    for (old, new) in [
+        ("<<<blocks, threads>>>", "<<<threads, blocks>>>"),
+        ("threads>>>", "threads, 0, 1>>>"),
+        ("<<<blocks, threads>>>", ""),
+        ("blocks = 1", "blocks = 2"),
+        ("threads = 32", "threads = 16"),
+        ("call syncthreads()", ""),
+        ("threadIdx%x", "blockIdx%x"),
+        ("real, shared", "real"),
+        ("(global)", "(grid_global)"),
+        ("(256)", "(16)"),
+        ("device :: table", "constant :: table"),
+        ("attributes(device) :: b", ""),
+        ("(managed)", "(device)"),
+        ("<<<*, *>>>", "<<<1, 4>>>"),
+        ("2*b(i)", "b(i) + b(i)"),
+        ("do j", "!$cuf kernel do\ndo j"),
+        ("do j = 1, 8\n      b(j) = 2*b(j)\n    end do", "call scale(b)"),
+        ("y = c", "y = -c"),
+        ("c = 1", "c = 2"),
+        ("offset = 3", "offset = 4"),
+        ("y = 0\n    !@cuf y = c", "!@cuf y = c\ny = 0"),
+    ] {
+        assert_eq!(verdict_after(old, new), "not-compared", "{old} => {new}");
+    }
+}
+
+#[test]
+fn code_that_the_host_can_run_is_compared() {
+    assert_eq!(verdict_after("x + x", "2*x"), "same");
+    assert_eq!(verdict_after("x + x", "3*x"), "differs");
+}
+
+#[test]
+fn a_generic_is_not_resolved_by_guessing_the_memory() {
+    let old = "module m\ninterface fill\nmodule procedure on_host, on_device\nend interface\ncontains\n\
+        subroutine on_host(a)\nreal :: a(4)\na = 0\nend subroutine\n\
+        subroutine on_device(a)\nreal, device :: a(4)\na = 1\nend subroutine\n\
+        subroutine clear(b)\nreal, device :: b(4)\nb = 0\nend subroutine\nend module\n";
+    let result = guard(&versions(old, &old.replace("b = 0", "call fill(b)")), &["--same-results"]);
+    assert!(result.output.contains("error[G015]"), "{}", result.output);
+}
+
+#[test]
+fn another_spelling_is_no_change() {
+    assert_eq!(verdict_after("<<<blocks, threads>>>", " <<< Blocks, &\n threads >>> "), "unchanged");
+    assert_eq!(verdict_after("real, device :: a(32)", "real :: a(32)\nattributes(device) a"), "unchanged");
+}
+
+#[test]
+fn a_stale_use_is_found() {
+    for (name, statement, finding) in [
+        ("edge.cuf", "t(8,1) = 0", "G002"),
+        ("edge.CUF", "call k<<<t(8,1), 1>>>()", "G002"),
+        ("edge.cuf", "!@cuf t(8,1) = 0", "G002"),
+        ("edge.f90", "!@cuf t(8,1) = 0", "G004"),
+    ] {
+        let store = |shape: &str| format!("module store\ninteger, managed :: t({shape})\nend module\n");
+        let edge = format!("subroutine edge\nuse store\n{statement}\nend subroutine\n");
+        let folder = Folder::with(&[("store.cuf", &store("8,4")), (name, &edge)]);
+        for arguments in [&["init"][..], &["add", "."], &["commit", "-m", "Start"]] {
+            git(&folder, ".", arguments, "");
+        }
+        std::fs::write(folder.path("store.cuf"), store("4,8")).unwrap();
+
+        let output = folder.run(&["guard", "--format", "concise"]).output;
+        let is_expected = |line: &str| line.contains(&format!("{name}:3:")) && line.contains(finding);
+        assert!(output.lines().any(is_expected), "{statement}: {output}");
+    }
+}
