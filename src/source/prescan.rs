@@ -398,6 +398,7 @@ impl<'o> Prescanner<'o> {
             comments: cooker.comments,
             directives: cooker.directives,
             inactive_spans: preprocessor.inactive_spans,
+            template_directives: preprocessor.template_directives,
             conditionals: preprocessor.closed_conditionals,
             missing_includes: preprocessor.missing_includes,
             defaulted_macros: preprocessor.defaulted_macros,

@@ -217,6 +217,8 @@ pub struct Prescanned {
     pub directives: Vec<Directive>,
     /// Source lines that lie in inactive branches of conditionals, as spans.
     pub inactive_spans: Vec<Span>,
+    /// The directives of fypp and pFUnit, with their continuation lines. They are skipped, and not expanded.
+    pub template_directives: Vec<Span>,
     /// The preprocessor conditionals, each from its `#if` to its `#endif`.
     pub conditionals: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file. In contrast, `notes` reports each

@@ -34,6 +34,7 @@ pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {
         comments: Vec::new(),
         directives: Vec::new(),
         inactive_spans: Vec::new(),
+        template_directives: Vec::new(),
         conditionals: Vec::new(),
         missing_includes: Vec::new(),
         defaulted_macros: Vec::new(),

@@ -94,6 +94,26 @@ fn a_missing_module_is_one_note() {
 }
 
 #[test]
+fn skipped_text_is_never_fully_analysed() {
+    for (name, body, coverage) in [
+        ("a.fypp", "#! a comment", "100 % analysed"),
+        ("a.fypp", "@:check(x, &\n  y)", "99 % analysed (2 lines have macros that were not expanded)"),
+        ("a.fypp", "#:if debug\nx = 0\n#:endif", "99 % analysed (2 lines have macros that were not expanded)"),
+        ("a.fypp", "${v}$ = 0", "macros that were not expanded)"),
+        ("a.pf", "@assertTrue(x)", "99 % analysed (1 line has macros that were not expanded)"),
+        ("a.F90", "CHECK(x)", "99 % analysed (1 line has macros that were not expanded)"),
+        ("a.f90", "!@cuf x = 1", "99 % analysed (1 line is only for CUDA builds)"),
+        ("a.cuf", "!@cuf x = 1", "100 % analysed"),
+        ("a.f90", "include 'lost.inc'", "99 % analysed (1 include file is missing)"),
+        ("a.f90", "include 'bad.inc'", "99 % analysed (1 file includes text that was not fully analysed)"),
+    ] {
+        let text = format!("subroutine s\n{body}\nend\n{}", "\n".repeat(1000));
+        let notes = Folder::with(&[(name, &text), ("bad.inc", "x = = 1\n")]).run(&["lint"]).notes;
+        assert!(notes.contains(coverage), "{body}: {notes}");
+    }
+}
+
+#[test]
 fn gaps_are_summarised_in_the_closing_line() {
     let text = "subroutine s\n  use ocean\n  use ice\n  include 'grid.inc'\n#if 0\n  x = 1\n  y = 2\n#endif\n  \
         x = = 3\nend\n";
@@ -102,7 +122,7 @@ fn gaps_are_summarised_in_the_closing_line() {
     assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
     assert_eq!(
         outcome.notes,
-        "2 files, 13 lines; 76 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
+        "2 files, 13 lines; 69 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
          parsed; 2 modules are missing; 1 include file is missing); 2 files have a fault, most often a missing include \
          file: name its directory with -I; -v shows the details
 not checked without 'ice', 'ocean': bounds, shapes, calls and undefined values (A, C, U) that depend on imported names

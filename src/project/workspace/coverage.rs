@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use camfort_diagnostics::counts::{Additive, with_thousands_separators};
 use camfort_semantics::names::external::is_library_header;
 use camfort_semantics::names::missing_modules;
-use camfort_source::{LineRole, SourceNote, line_role};
+use camfort_source::{LineRole, SourceNote, Span, cuda_conditional_code, line_role};
+use camfort_syntax::{StatementKind, Tree};
 use serde::{Deserialize, Serialize};
 
 use super::view::FileView;
@@ -22,6 +23,14 @@ pub struct Coverage {
     has_all_branches: bool,
     /// The number of lines in statements that could not be parsed in any configuration.
     unparsed_lines: usize,
+    /// The number of lines whose code is unknown, because fypp, pFUnit or an undefined macro generates it.
+    unexpanded_lines: usize,
+    /// The number of `!@cuf` lines that were not read as statements.
+    cuda_lines: usize,
+    /// The number of include lines whose files could not be read. Each stands for an unknown number of lines.
+    missing_include_lines: usize,
+    /// The number of files that include text which is not fully analysed in their primary configuration.
+    files_including_gaps: usize,
     /// The number of files with an unmatched construct start or END in their primary configuration.
     unbalanced_files: usize,
     /// The modules that were not found, except those of compilers and well-known libraries.
@@ -46,6 +55,9 @@ const FAULT_CAUSES: [&str; 3] = [
 enum LineCoverage {
     Inactive,
     Unparsed,
+    MissingInclude,
+    Unexpanded,
+    OnlyForCuda,
     Analysed,
 }
 
@@ -55,6 +67,7 @@ impl Coverage {
             files: 1,
             has_all_branches: view.project().options().max_configurations > 0,
             unbalanced_files: usize::from(!view.tree().nesting_errors.is_empty()),
+            files_including_gaps: usize::from(includes_gap(view.tree())),
             ..Coverage::default()
         };
         let mut best_coverage = vec![LineCoverage::Inactive; view.texts().root().line_count() as usize];
@@ -79,6 +92,7 @@ impl Coverage {
         if let Some(cause) = faults.iter().position(|&has_fault| has_fault) {
             coverage.faulty_files[cause] = 1;
         }
+        let count = |kind: LineCoverage| best_coverage.iter().filter(|&&line| line == kind).count();
         Coverage {
             lines: best_coverage.len(),
             unreached_lines: if view.omits_further_configurations() {
@@ -86,7 +100,10 @@ impl Coverage {
             } else {
                 unreached_lines(view, &best_coverage)
             },
-            unparsed_lines: best_coverage.iter().filter(|&&line| line == LineCoverage::Unparsed).count(),
+            unparsed_lines: count(LineCoverage::Unparsed),
+            unexpanded_lines: count(LineCoverage::Unexpanded),
+            cuda_lines: count(LineCoverage::OnlyForCuda),
+            missing_include_lines: count(LineCoverage::MissingInclude),
             ..coverage
         }
     }
@@ -94,24 +111,35 @@ impl Coverage {
     /// Returns a summary such as `3 files, 2,670 lines; 98 % analysed (39 lines are in branches that no configuration
     /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
     pub fn summary(&self, lists_details: bool) -> String {
-        let analysed_lines = self.lines.saturating_sub(self.unreached_lines + self.unparsed_lines);
+        let skipped_lines = self.unreached_lines
+            + self.unparsed_lines
+            + self.unexpanded_lines
+            + self.cuda_lines
+            + self.missing_include_lines;
+        let analysed_lines = self.lines.saturating_sub(skipped_lines);
         // Rounded down, so that 100 % means every line.
         let percent = (100 * analysed_lines).checked_div(self.lines).unwrap_or(100);
+        let percent = if self.files_including_gaps > 0 { percent.min(99) } else { percent };
         let branch_phrase = if self.has_all_branches {
             "in branches that no configuration reaches"
         } else {
             "in inactive preprocessor branches"
         };
-        let gaps = [
+        let plain_gaps = [
             (self.unreached_lines, "line is", "lines are", branch_phrase),
+            (self.unexpanded_lines, "line has", "lines have", "macros that were not expanded"),
+            (self.cuda_lines, "line is", "lines are", "only for CUDA builds"),
+            (self.files_including_gaps, "file includes", "files include", "text that was not fully analysed"),
+        ];
+        let detailed_gaps = [
             (self.unparsed_lines, "line", "lines", "could not be parsed"),
             (self.unbalanced_files, "file has", "files have", "unbalanced constructs"),
             (self.missing_modules.len(), "module is", "modules are", "missing"),
             (self.missing_includes.len(), "include file is", "include files are", "missing"),
             (self.ambiguous_includes.len(), "include file is", "include files are", "ambiguous"),
         ];
-        let has_details = gaps[1..].iter().any(|&(count, ..)| count > 0);
-        let gaps = gaps.into_iter().filter(|&(count, ..)| count > 0);
+        let has_details = detailed_gaps.iter().any(|&(count, ..)| count > 0);
+        let gaps = plain_gaps.into_iter().chain(detailed_gaps).filter(|&(count, ..)| count > 0);
         let gaps =
             gaps.map(|(count, singular, plural, rest)| format!("{} {rest}", counted_noun(count, singular, plural)));
         let gaps: Vec<String> = gaps.collect();
@@ -136,6 +164,10 @@ impl Additive for Coverage {
         self.unreached_lines += other.unreached_lines;
         self.has_all_branches |= other.has_all_branches;
         self.unparsed_lines += other.unparsed_lines;
+        self.unexpanded_lines += other.unexpanded_lines;
+        self.cuda_lines += other.cuda_lines;
+        self.missing_include_lines += other.missing_include_lines;
+        self.files_including_gaps += other.files_including_gaps;
         self.unbalanced_files += other.unbalanced_files;
         self.faulty_files.iter_mut().zip(other.faulty_files).for_each(|(count, more)| *count += more);
         self.missing_modules.extend(other.missing_modules.iter().cloned());
@@ -149,13 +181,46 @@ fn line_coverage(view: &FileView<'_>) -> Vec<LineCoverage> {
     let (tree, texts) = (view.tree(), view.texts());
     let root = texts.root();
     let mut lines = vec![LineCoverage::Analysed; root.line_count() as usize];
-    let unparsed_spans = tree.unparsed_statements().map(|(span, _)| (span, LineCoverage::Unparsed));
-    let inactive_spans = tree.source.inactive_spans.iter().map(|&span| (span, LineCoverage::Inactive));
-    for (span, coverage) in unparsed_spans.chain(inactive_spans).filter(|&(span, _)| texts.is_in_root(span)) {
-        let (first, last) = (root.line_at(span.start), root.line_at(span.end.saturating_sub(1)));
-        lines.get_mut(first as usize - 1..last as usize).unwrap_or_default().fill(coverage);
+    for (span, coverage) in skipped_text(tree).into_iter().filter(|&(span, _)| texts.is_in_root(span)) {
+        let (first, last) = (root.line_at(span.start), root.line_at(span.end.saturating_sub(1).max(span.start)));
+        for line in lines.get_mut(first as usize - 1..last as usize).unwrap_or_default() {
+            *line = coverage.min(*line);
+        }
     }
     lines
+}
+
+/// Returns whether text in an included file is skipped. Inactive branches do not count, because a header that is
+/// included twice hides behind its `#ifndef` the second time.
+fn includes_gap(tree: &Tree) -> bool {
+    skipped_text(tree)
+        .into_iter()
+        .any(|(span, coverage)| coverage != LineCoverage::Inactive && !tree.source.texts.is_in_root(span))
+}
+
+/// Returns the text that is not analysed in one configuration, with the reasons. The spans may overlap.
+fn skipped_text(tree: &Tree) -> Vec<(Span, LineCoverage)> {
+    let source = &tree.source;
+    let mut skipped = Vec::from_iter(source.inactive_spans.iter().map(|&span| (span, LineCoverage::Inactive)));
+    skipped.extend(tree.unparsed_statements().map(|(span, _)| (span, LineCoverage::Unparsed)));
+    let malformed = source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
+    skipped.extend(malformed.map(|&(span, _)| (span, LineCoverage::Unparsed)));
+
+    let includes = source.missing_includes.iter().filter(|(_, file)| !is_library_header(file));
+    skipped.extend(includes.map(|&(span, _)| (span, LineCoverage::MissingInclude)));
+
+    skipped.extend(source.template_directives.iter().map(|&span| (span, LineCoverage::Unexpanded)));
+    for (id, statement) in tree.statements.iter_enumerated() {
+        if tree.is_fypp_generated(id) || matches!(statement.kind.executed_statement(), StatementKind::MacroStatement(_))
+        {
+            skipped.push((statement.span, LineCoverage::Unexpanded));
+        }
+    }
+
+    let cuda_code =
+        source.comments.iter().filter(|line| cuda_conditional_code(source.texts.bytes(line.span)).is_some());
+    skipped.extend(cuda_code.map(|line| (line.span, LineCoverage::OnlyForCuda)));
+    skipped
 }
 
 /// Counts the lines that are inactive in every configuration. Directives are not counted, and neither are the lines

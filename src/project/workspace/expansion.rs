@@ -156,7 +156,7 @@ impl ExpandedText {
         for directive in &mut source.directives {
             directive.span = self.exact_span(directive.span);
         }
-        for span in &mut source.inactive_spans {
+        for span in source.inactive_spans.iter_mut().chain(&mut source.template_directives) {
             *span = self.original_span(*span);
         }
         for (span, _) in source.notes.iter_mut().filter(|(span, _)| *span != Span::default()) {

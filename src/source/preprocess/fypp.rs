@@ -14,6 +14,7 @@ use super::kinds::UNKNOWN_STATEMENT;
 use crate::classes::{first_nonblank, trim_end};
 use crate::cook::TextOrigin;
 use crate::prescan::{Continuation, Prescanner, ScanFrame};
+use crate::span::Span;
 
 /// The delimiters of text that fypp evaluates within a line.
 const INLINE_DELIMITERS: [(&[u8], &[u8]); 3] = [(b"${", b"}$"), (b"@{", b"}@"), (b"#{", b"}#")];
@@ -37,9 +38,12 @@ impl Prescanner<'_> {
             _ => return false,
         };
         let is_comment = line[first..].starts_with(b"#!");
-        let mut last = line;
+        let (mut last, mut last_offset) = (line, offset);
         while !is_comment && trim_end(last).ends_with(b"&") && frame.position < bytes.len() {
-            last = frame.next_line(bytes).0;
+            (last, last_offset) = frame.next_line(bytes);
+        }
+        if !is_comment {
+            self.preprocessor.template_directives.push(Span::new(offset, last_offset + last.len() as u32));
         }
         if let Some(directive) = line[first..].strip_prefix(b"#:") {
             self.track_fypp_conditional(directive.trim_ascii_start());

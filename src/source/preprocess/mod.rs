@@ -68,6 +68,8 @@ pub(super) struct Preprocessor {
     pub closed_conditionals: Vec<Span>,
     /// The spans of the inactive branches found so far.
     pub inactive_spans: Vec<Span>,
+    /// The spans of the fypp and pFUnit directives found so far.
+    pub template_directives: Vec<Span>,
     /// Every include line whose file could not be read, with the name of the file.
     pub missing_includes: Vec<(Span, String)>,
     /// The macros that get a value only if the build has not defined them.
