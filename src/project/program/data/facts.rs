@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::record::DataLine;
 use super::size::{SizeSum, bounds_distance};
@@ -69,6 +69,8 @@ pub struct DataFacts {
     /// The extents of dummy arrays that were derived from the calls of each procedure, keyed by the procedure's unique
     /// name.
     pub(super) caller_facts: FxHashMap<String, Vec<CallerFact>>,
+    /// The data names to which nothing in the project can give storage.
+    pub(super) never_allocated: FxHashSet<String>,
 }
 
 impl DataFacts {
@@ -76,6 +78,12 @@ impl DataFacts {
     pub(in crate::program) fn add_digests(&self, digests: &mut FactDigests) {
         self.facts.iter().for_each(|(name, fact)| digests.add(FactKey::new(FactKind::Data, name), fact));
         self.caller_facts.iter().for_each(|(name, facts)| digests.add(FactKey::new(FactKind::Data, name), facts));
+    }
+
+    /// Returns whether nothing in the project can allocate or associate the deferred array with a data name. The answer
+    /// has no digest, so a cached result must not depend on it.
+    pub fn is_never_allocated(&self, array: &str) -> bool {
+        self.never_allocated.contains(array)
     }
 
     /// Returns the fact about the variable or component with a data name such as `grid::nx`.

@@ -40,6 +40,9 @@ pub(crate) fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> D
         let fact = program.bounds_fact(name, history).or_else(|| program.relation_fact(name, history));
         let fact = fact.or_else(|| program.range_fact(history).filter(|_| has_all_values));
         facts.facts.extend(fact.map(|fact| (name.to_owned(), fact)));
+        if history.is_never_allocated() {
+            facts.never_allocated.insert(name.to_owned());
+        }
     }
     program.drop_reshaped(&mut facts);
     add_caller_facts(&procedures, effects, has_main, &mut facts);
@@ -57,9 +60,16 @@ struct DataHistory<'f> {
     bounds_definitions: Vec<LocatedDataDefinition<'f>>,
     /// Whether a structure constructor may set the component.
     is_constructed: bool,
+    /// Whether a statement or a callee may give the array storage.
+    may_be_allocated: bool,
 }
 
 impl DataHistory<'_> {
+    fn is_never_allocated(&self) -> bool {
+        let has_target = self.declarations.iter().any(|(_, declaration)| declaration.initial != InitialData::Undefined);
+        !self.may_be_allocated && !self.is_constructed && !has_target
+    }
+
     /// Returns whether the project initialises or assigns this integer scalar. Otherwise other code must set it, at an
     /// unknown time.
     fn is_set_in_project(&self) -> bool {
@@ -118,8 +128,10 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                     DataChange::ShapeOf(_) | DataChange::Release => (false, true),
                     DataChange::Unknown => (true, true),
                 };
+                let may_allocate = may_allocate(definition, node, effects);
                 for name in names {
                     let Some(history) = histories.get_mut(name) else { continue };
+                    history.may_be_allocated |= may_allocate;
                     history.value_definitions.extend(changes_value.then_some((node, definition)));
                     history.bounds_definitions.extend(changes_bounds.then_some((node, definition)));
                 }
@@ -264,6 +276,21 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 facts.facts.remove(&name);
             }
         }
+    }
+}
+
+/// Returns whether a definition in the procedure `node` may give an array storage.
+fn may_allocate(definition: &DataDefinition, node: usize, effects: &ProgramEffects) -> bool {
+    match &definition.change {
+        DataChange::Passed(argument) => {
+            let argument = LinkedArgument::new(&effects.graph, node, argument);
+            match definition.subject {
+                DataSubject::Components(_) => effects.dummies.may_overwrite(argument),
+                DataSubject::Exact(_) | DataSubject::LastName(_) => effects.dummies.may_allocate(argument),
+            }
+        }
+        DataChange::Formula(_) | DataChange::ShapeOf(_) | DataChange::Unknown => true,
+        DataChange::Value | DataChange::Release => false,
     }
 }
 

@@ -103,8 +103,14 @@ impl DummyEffects {
         self.any_dummy(argument, &is_changed, &|name| argument.is_changed_by_library(name))
     }
 
-    /// Returns whether a call may change the bounds of an array argument.
+    /// Returns whether a call may change the bounds of an array that the project allocates. A callee without source,
+    /// as in `call put_field(u)`, is assumed not to allocate it again.
     pub(crate) fn may_reshape(&self, argument: LinkedArgument<'_>) -> bool {
+        self.any_dummy(argument, &|_, dummy| dummy.is_reshaped, &|_| false)
+    }
+
+    /// Returns whether a call may give storage to an array that has none.
+    pub(crate) fn may_allocate(&self, argument: LinkedArgument<'_>) -> bool {
         self.any_dummy(argument, &|_, dummy| dummy.is_reshaped, &|name| library_procedure(name).is_none())
     }
 
