@@ -5,6 +5,7 @@ use rustc_hash::FxHashMap;
 
 use super::repair::UseRepair;
 use crate::align::dimensions::LayoutChange;
+use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{ArrayDeclaration, Provenance, subscripts_text};
 
 /// The possible verdicts on an array use, the most suspicious first.
@@ -137,6 +138,8 @@ pub struct ArrayReport {
     pub new_declaration: Option<ArrayDeclaration>,
     /// The ALLOCATE statement that changed the layout, if the declaration has no bounds.
     pub allocation: Option<ChangedAllocation>,
+    /// The old and the new bounds of the declaration or allocation. They are empty if they are not known.
+    pub(crate) bounds: [Vec<SymbolicSubscript>; 2],
     /// The change of the array's dimensions.
     pub layout: LayoutChange,
     /// The array's uses in the new program, sorted by verdict and then by location.
@@ -175,6 +178,7 @@ impl ArrayReport {
             old_declaration: None,
             new_declaration: None,
             allocation: None,
+            bounds: Default::default(),
             layout: LayoutChange::identity(0),
             uses: Vec::new(),
             removed_uses: 0,

@@ -110,8 +110,9 @@ impl<'p> Machine<'p> {
         let mut lower_bounds = Vec::new();
         let mut extents = Vec::new();
         let axes = Layout::axes(source.layout.as_deref(), view.dimensions.len());
-        for Axis { position, margins: [below, above], .. } in axes {
+        for Axis { position, margins, .. } in axes {
             let dimension = view.dimensions[position];
+            let [below, above] = margins.widths(dimension.lower.value);
             lower_bounds.push(dimension.lower.value + below);
             extents.push(dimension.length() - below - above);
         }

@@ -12,8 +12,31 @@ pub struct Axis {
     pub position: usize,
     /// Whether the indices count from the first element that both versions have, because they may have shifted.
     pub is_shifted: bool,
-    /// The numbers of elements that only this version has, at the lower and at the upper end.
-    pub margins: [i64; 2],
+    /// The elements that only this version has.
+    pub margins: Margins,
+}
+
+/// The elements at the ends of a dimension that the other version lacks.
+#[derive(Clone, Copy, Debug)]
+pub enum Margins {
+    /// Their numbers at the lower and at the upper end.
+    Fixed([i64; 2]),
+    /// The elements below this index, and as many at the upper end. From `a(0:n+1)` to `a(1-h:n+h)`, the index is 0.
+    Below(i64),
+}
+
+impl Margins {
+    /// The other version has all elements.
+    pub const NONE: Self = Margins::Fixed([0; 2]);
+
+    /// Returns the numbers of elements at the lower and at the upper end, given the dimension's lower bound. They are
+    /// negative if a halo of named width is narrower than that of the other version.
+    pub(super) fn widths(self, lower: i64) -> [i64; 2] {
+        match self {
+            Margins::Fixed(widths) => widths,
+            Margins::Below(first) => [first.saturating_sub(lower); 2],
+        }
+    }
 }
 
 /// The correspondence between the elements of an array and those of its other version.
@@ -22,13 +45,17 @@ pub struct Layout {
     /// The dimensions that both versions have, in an order that both share. In any further dimension, the other
     /// version has only the elements with the first index.
     pub axes: Vec<Axis>,
+    /// Whether the elements that only this version has are inputs, as those of a removed halo were. Otherwise they are
+    /// undefined until they are assigned.
+    pub has_surplus_inputs: bool,
 }
 
 impl Layout {
     /// Returns a layout in which elements correspond by their positions, whatever their bounds.
     pub(super) fn by_position(layout: Option<&Layout>, rank: usize) -> Layout {
         let shifted = |axis: Axis| Axis { is_shifted: true, ..axis };
-        Layout { axes: Layout::axes(layout, rank).map(shifted).collect() }
+        let has_surplus_inputs = layout.is_some_and(|layout| layout.has_surplus_inputs);
+        Layout { axes: Layout::axes(layout, rank).map(shifted).collect(), has_surplus_inputs }
     }
 
     /// Returns the axes of an array with this rank. Without a layout, both versions have the same subscripts.
@@ -37,7 +64,7 @@ impl Layout {
         let plain = (0..if stated.is_some() { 0 } else { rank }).map(|position| Axis {
             position,
             is_shifted: false,
-            margins: [0; 2],
+            margins: Margins::NONE,
         });
         stated.into_iter().flatten().copied().chain(plain)
     }
@@ -45,8 +72,12 @@ impl Layout {
     /// Returns the elements of an array that both versions have, in the order that both share.
     pub(super) fn shared_part(&self, array: &View) -> Option<View> {
         let mut view = View { dimensions: Vec::new(), ..array.clone() };
-        for &Axis { position, margins: [below, above], .. } in &self.axes {
+        for &Axis { position, margins, .. } in &self.axes {
             let Dimension { lower, upper, stride } = *array.dimensions.get(position)?;
+            let [below, above] = margins.widths(lower.value);
+            if below < 0 {
+                return None;
+            }
             view.offset = view.offset.saturating_add(below.saturating_mul(stride));
             view.dimensions.push(Dimension { lower: lower.plus(below), upper: upper.plus(-above), stride });
         }
@@ -57,7 +88,8 @@ impl Layout {
     pub(super) fn surplus(&self, dimensions: &[Dimension], subscripts: &[i64]) -> Option<Surplus> {
         (0..).zip(dimensions.iter().zip(subscripts)).find_map(|(position, (Dimension { lower, upper, .. }, &index))| {
             match self.axes.iter().find(|axis| axis.position == position) {
-                Some(&Axis { margins: [below, above], .. }) => {
+                Some(&Axis { margins, .. }) => {
+                    let [below, above] = margins.widths(lower.value);
                     (below > index - lower.value || above > upper.value - index).then_some(Surplus::Halo)
                 }
                 None => (index != lower.value).then_some(Surplus::Slice),

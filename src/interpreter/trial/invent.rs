@@ -273,13 +273,16 @@ impl<'p> Machine<'p> {
         let mut bounds = Vec::new();
         for (dimension, (lower, upper)) in declared.into_iter().enumerate() {
             // Both versions invent the bounds of the part that they share, and each adds its halo to these.
-            let [below, above] = source.margins(dimension);
+            let margins = source.margins(dimension);
             let lower = match lower {
                 None if slot.storage != Storage::Fixed => {
-                    self.invent_integer(&source.property("lbound", Some(dimension)), InputKind::LowerBound).plus(-below)
+                    let shared =
+                        self.invent_integer(&source.property("lbound", Some(dimension)), InputKind::LowerBound);
+                    shared.plus(-margins.widths(shared.value)[0])
                 }
                 _ => lower.unwrap_or(Integer::constant(1)),
             };
+            let [below, above] = margins.widths(lower.value);
             let upper = match upper {
                 Some(upper) => upper,
                 // A dimension that the other version lacks gets one element.
@@ -356,9 +359,9 @@ impl<'p> Machine<'p> {
             self.world.execution.sliced_array = Some(Rc::clone(&source.name));
         }
         // A new INTENT(OUT) argument has no value until a call sets it, and the caller has none for a new halo.
-        if (source.is_undefined && source.salt.is_none() || element.surplus.is_some())
-            && !matches!(type_, Type::Derived(_))
-        {
+        let is_input =
+            element.surplus.is_none() || source.layout.as_ref().is_some_and(|layout| layout.has_surplus_inputs);
+        if (source.is_undefined && source.salt.is_none() || !is_input) && !matches!(type_, Type::Derived(_)) {
             return Ok(Data::Undefined(type_).into());
         }
         self.defined_value(region, &element).map_or_else(|| self.invent_value(&source, element, type_), Ok)

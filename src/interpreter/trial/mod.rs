@@ -32,7 +32,7 @@ use std::rc::Rc;
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
-pub use self::counterparts::{Axis, DummyRole, Extent, Layout, Move};
+pub use self::counterparts::{Axis, DummyRole, Extent, Layout, Margins, Move};
 use self::invent::Region;
 use self::observe::Root;
 use self::opaque::CallLog;

@@ -51,7 +51,7 @@ impl Observation {
         }
         let dimensions = slot.allocated_view().into_iter().flat_map(|view| &view.dimensions);
         for (position, dimension) in dimensions.enumerate().filter(|&(position, _)| !source.is_added(position)) {
-            let [below, above] = source.margins(position);
+            let [below, above] = source.margins(position).widths(dimension.lower.value);
             let lower = if source.is_shifted(position) { 1 } else { dimension.lower.value + below };
             let bounds = format!("{lower}:{}", lower + dimension.length() - below - above - 1);
             self.add(&source.property("bounds", Some(position)), Data::Text(bounds.as_bytes().into()), trace, None);
@@ -103,7 +103,8 @@ impl Machine<'_> {
         for (position, dimension) in
             view.dimensions.iter().enumerate().rev().skip(1).filter(|&(position, _)| !source.is_added(position))
         {
-            let extent = Data::integer(dimension.length() - source.margins(position).iter().sum::<i64>());
+            let [below, above] = source.margins(position).widths(dimension.lower.value);
+            let extent = Data::integer(dimension.length() - below - above);
             observation.add(&source.property("size", Some(position)), extent.clone(), trace, Some(extent));
         }
         self.world.execution.outputs.append(&mut observation.outputs);

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use super::counterparts::Trail;
-use super::{Axis, Environment, Layout};
+use super::{Axis, Environment, Layout, Margins};
 use crate::execution::{Element, Origin};
 use crate::hash::{hash_text, mix};
 use crate::machine::memory::View;
@@ -112,8 +112,8 @@ impl Source {
         self.axis(dimension).is_some_and(|(_, axis)| axis.is_shifted)
     }
 
-    pub(super) fn margins(&self, dimension: usize) -> [i64; 2] {
-        self.axis(dimension).map_or([0; 2], |(_, axis)| axis.margins)
+    pub(super) fn margins(&self, dimension: usize) -> Margins {
+        self.axis(dimension).map_or(Margins::NONE, |(_, axis)| axis.margins)
     }
 
     /// Returns whether the other version of the array lacks a dimension.
@@ -127,7 +127,8 @@ impl Source {
         let mut key = self.key;
         let mut sum = 0_i64;
         for Axis { position, is_shifted, margins } in Layout::axes(self.layout.as_deref(), subscripts.len()) {
-            let origin = if is_shifted { view.dimensions[position].lower.value + margins[0] - 1 } else { 0 };
+            let lower = view.dimensions[position].lower.value;
+            let origin = if is_shifted { lower + margins.widths(lower)[0] - 1 } else { 0 };
             key = mix(key, (subscripts[position] - origin) as u64);
             sum = sum.wrapping_add(subscripts[position] - origin);
         }

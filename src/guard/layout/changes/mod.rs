@@ -261,6 +261,7 @@ impl<'s> ChangedArrays<'s> {
                 old_declaration: Some(old_declaration.clone()),
                 new_declaration: Some(new_declaration.clone()),
                 allocation: if is_changed_by_allocation { declarations.changed_allocation() } else { None },
+                bounds: self.bounds(name).unwrap_or_default().map(<[_]>::to_vec),
                 uses: Vec::new(),
                 removed_uses: 0,
                 is_settled: layout.is_known

@@ -9,7 +9,7 @@
 
 mod canonical;
 pub(super) mod declarations;
-mod layouts;
+pub(crate) mod layouts;
 pub(super) mod liveness;
 mod meaning;
 pub(super) mod moves;

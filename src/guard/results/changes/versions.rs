@@ -82,7 +82,7 @@ impl Surroundings {
 
         let moved =
             correspondence.units.iter().filter(|pair| pair.has_other_arguments || pair.paths[Old] != pair.paths[New]);
-        let layouts = Layouts::new(&comparison.arrays);
+        let layouts = Layouts::new(comparison);
         let has_other_result =
             |unit: &ProgramUnit<'_>| unit.result().is_some_and(|result| layouts.of(New, result).is_some());
         let functions = FxHashSet::from_iter(

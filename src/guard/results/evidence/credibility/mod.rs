@@ -4,6 +4,7 @@
 //! Entry point: [`Critic::review`]. An *objection* turns the verdict "differs" into "not compared", never into "same".
 
 mod arrays;
+mod layouts;
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -113,6 +114,8 @@ impl<'c> Critic<'c> {
             .or_else(|| self.guessed_work_array())
             .or_else(|| self.other_slice())
             .or_else(|| self.foreign_layout(difference))
+            .or_else(|| self.unmapped_layout(difference, sources))
+            .or_else(|| self.other_iteration(difference))
             // The compiled program may take another course than the runs did.
             .or_else(|| self.crossed_call(difference))
             .or_else(|| self.fatal_call(difference))
