@@ -25,6 +25,7 @@
 //! 9. [`results`]: runs both versions of each changed procedure, if the user asks for that (G012 to G015).
 //! 10. `findings`: runs steps 7 and 8, turns the results into findings, and adds the new suspect stencils.
 //! 11. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
+//! 12. `index_changes`: selects the code in which the command looks for new overruns.
 
 mod align;
 pub mod base;
@@ -32,6 +33,7 @@ pub mod comments;
 mod compare;
 mod findings;
 mod footprint;
+mod index_changes;
 mod layout;
 mod record;
 pub mod results;
@@ -54,6 +56,7 @@ pub use findings::causes::Causes;
 pub use findings::document_schema::document_schema;
 pub use findings::{GuardOutcome, compare_versions};
 pub use footprint::{FootprintChange, FootprintComparison};
+pub use index_changes::{IndexChange, IndexChanges};
 pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 pub use layout::repair::{NewSubscript, UseRepair};
 pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};

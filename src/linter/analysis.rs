@@ -228,7 +228,16 @@ impl Family for CheckedFamily {
 }
 
 /// The A rules, from the analysis of the command `shapes`.
-struct ArrayRules(AnalysisState<Shapes>);
+pub struct ArrayRules(AnalysisState<Shapes>);
+
+impl ArrayRules {
+    /// Creates the family for the files of one program.
+    pub fn new(options: ShapeOptions, program: Arc<ProgramModel>) -> Self {
+        let mut state = AnalysisState::<Shapes>::new(options);
+        state.analysis_mut().set_program(program);
+        ArrayRules(state)
+    }
+}
 
 impl Family for ArrayRules {
     fn rules(&self) -> &'static [&'static Rule] {

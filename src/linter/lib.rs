@@ -16,6 +16,6 @@ pub mod flood;
 mod report;
 mod stencil_sketch;
 
-pub use analysis::{Lint, LintOptions, LintOutcome};
+pub use analysis::{ArrayRules, Lint, LintOptions, LintOutcome};
 pub use comparison::compare_twins;
 pub use report::Reporter;

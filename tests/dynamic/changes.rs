@@ -20,6 +20,7 @@ pub fn trials() -> Vec<Trial> {
         table("dimensions.txt", |case| assert_lines(case, &[], is_layout_fault)),
         table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
         table("moves.txt", agrees_with_the_compiled_programs),
+        table("overruns.txt", has_the_expected_errors),
     ];
     let mut trials = trial_for_each(folders_in("changes"), has_the_expected_output);
     trials.extend(tables.into_iter().flatten());
@@ -67,6 +68,19 @@ fn assert_lines(case: &str, options: &[&str], is_result: fn(&str) -> bool) {
     let expected = lines_with(case, &['>']);
     assert_eq!(actual.len(), expected.lines().count(), "{report}");
     assert!(actual.iter().zip(expected.lines()).all(|(line, part)| line.contains(part.trim())), "{report}");
+}
+
+/// Compares the errors of plain `guard` on a whole program with the expected ones.
+fn has_the_expected_errors(case: &str) {
+    let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
+    let outcome = guard(&folder, &["--format", "concise"]);
+    let report = format!("{case}\n{}{}", outcome.output, outcome.notes);
+
+    let errors = Vec::from_iter(outcome.output.lines().filter(|line| line.contains(" error: ")));
+    let expected = lines_with(case, &['>']);
+    assert_eq!(errors.len(), expected.lines().count(), "{report}");
+    assert!(errors.iter().zip(expected.lines()).all(|(line, part)| line.contains(part.trim())), "{report}");
+    assert_eq!(outcome.status, i32::from(!errors.is_empty()), "{report}");
 }
 
 /// The gate must pass exactly if both versions print the same, and `--fix-code` must restore the old output if it

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 13] = [
+const STEPS: [&str; 14] = [
     "rules",
     "base",
     "side",
@@ -17,6 +17,7 @@ const STEPS: [&str; 13] = [
     "results",
     "findings",
     "scope",
+    "index_changes",
 ];
 
 #[test]

@@ -394,7 +394,7 @@ fn only_the_named_files_are_edited() {
 fn other_findings_are_reported_only_for_the_named_files() {
     let folder = model();
     edit(&folder, "step/calm.f90", "0.5*wind(i,j)", "0.5*wind(i-1,j)");
-    expect(&folder, ".", "guard", 0, "G008");
+    expect(&folder, ".", "guard", 1, "G008");
     edit(&folder, "tools/fill.f90", "  w(4)", "  x = 1\n  w(4)");
     assert!(!expect(&folder, ".", "guard tools", 0, "3 procedures or modules compared").contains("G008"));
 }

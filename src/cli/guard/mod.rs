@@ -1,7 +1,10 @@
 //! `camfort-rs guard`: compares a program with an older version.
 
+mod allocations;
 mod directives;
 mod edits;
+mod new_findings;
+mod overruns;
 mod report;
 
 use std::cell::LazyCell;
@@ -219,6 +222,7 @@ impl GuardRun<'_> {
 
         let results =
             same_results.map(|sameness| self.add_results(sameness, &mut recordings, &mut outcome)).transpose()?;
+        self.add_overruns(&recordings, &mut outcome);
         let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal);
         let has_pending_repairs = diff && !edits.is_empty();
         if fix || diff {

@@ -25,7 +25,7 @@ mod status;
 mod tracker;
 mod variable;
 
-pub use rules::RULES;
+pub use rules::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, RULES};
 
 use std::cell::LazyCell;
 use std::cmp::Reverse;

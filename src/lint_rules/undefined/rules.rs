@@ -53,7 +53,7 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-pub(super) static ELEMENTS_NOT_DEFINED: Rule = Rule {
+pub static ELEMENTS_NOT_DEFINED: Rule = Rule {
     code: "U002",
     name: "elements-not-defined",
     is_rarely_harmful: true,
@@ -62,7 +62,8 @@ pub(super) static ELEMENTS_NOT_DEFINED: Rule = Rule {
 **What it does.** Reports a read of a local or INTENT(OUT) array that goes past the defined elements by a constant
 distance, such as a read of `flux(0:n)` when only `flux(1:n)` was assigned. The finding names the missing elements and
 the loop or statement that falls short. It is a note if a mask may exclude those elements, if the read covers a
-whole dimension, or if the element is only copied to a local array.
+whole dimension, or if the element is only copied to a local array. `guard` fails on a new finding after a range or an
+offset has changed.
 
 **Why it matters.** The result is wrong at one edge of the domain, and changes from run to run. This typically happens
 when a stencil is widened and the loop that fills its work array is not.",
@@ -139,7 +140,7 @@ end subroutine
     ..UNDEFINED_RULE
 };
 
-pub(super) static NOT_ALLOCATED: Rule = Rule {
+pub static NOT_ALLOCATED: Rule = Rule {
     code: "U004",
     name: "not-allocated",
     is_rarely_harmful: true,
@@ -148,7 +149,8 @@ pub(super) static NOT_ALLOCATED: Rule = Rule {
 **What it does.** Reports an allocatable variable or a pointer that is used or deallocated where it certainly has no
 storage, an allocatable variable that is allocated twice, and ASSOCIATED of a local pointer that nothing has set. It
 checks local variables, dummy arguments and their components, and follows calls of subroutines in the same file. The
-finding is a note if the variable is only passed to procedures that may ignore it.
+finding is a note if the variable is only passed to procedures that may ignore it. `guard` also reports a module
+array or a component that a change has left without any allocation.
 
 **Why it matters.** The program stops, or accesses memory that belongs to another variable.",
     bad_example: Example::File(

@@ -1,0 +1,204 @@
+//! Reports the overruns, the reads of undefined elements and the missing allocations that a change of layouts, halo
+//! widths, ranges or offsets has caused.
+//!
+//! The A rules, U002 and U004 run on the affected files of the new version. The old version is analysed only for the
+//! files in which they find something.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Note, Severity, paths, sort_findings};
+use camfort_guard::snapshot::unqualified_name;
+use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope};
+use camfort_lint_rules::Family;
+use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
+use camfort_linter::ArrayRules;
+use camfort_project::analysis::Analysis;
+use camfort_project::program::{Collector, ProgramModel};
+use camfort_project::workspace::program::{Program, SourceFile};
+use camfort_project::workspace::{Driver, OtherFiles, Project};
+use camfort_shapes::{ShapeOptions, Shapes};
+
+use super::GuardRun;
+use super::allocations::MissingAllocations;
+use super::new_findings::{self, PlacedFinding};
+
+/// The reasons with which `lint` excuses a fault as code for another build. They also apply to `u(i+2)` if a module
+/// sets the width of the halo to 1.
+const OTHER_BUILD_REASONS: [&str; 2] = ["degenerate-constant", "depends-on-constant"];
+
+/// The number of further places that the text of a merged finding lists.
+const MAX_LISTED_PLACES: usize = 3;
+
+impl GuardRun<'_> {
+    /// Adds the new overruns to the outcome. Analyses nothing unless a layout, a width, a range or an offset changed.
+    pub(super) fn add_overruns(&self, recordings: &RecordedVersions, outcome: &mut GuardOutcome) {
+        let GuardRun { driver, scope, .. } = self;
+        let changes = &IndexChanges::new(recordings, &outcome.comparison, scope);
+        if changes.is_empty() {
+            return;
+        }
+        let base = Path::new(&self.arguments.base);
+        let other_files = scope.compared().other_files(base, &self.named_paths, &self.exclusions);
+        let mut options = self.settings.shape_options();
+        options.levels.mark_selected();
+        let search = OverrunSearch { driver, scope, changes, options, other_files };
+        let findings = search.new_findings(outcome);
+        outcome.footprints.extend(findings);
+    }
+}
+
+/// The search for the new faults that some changes explain.
+struct OverrunSearch<'s> {
+    driver: &'s Driver,
+    scope: &'s Scope,
+    changes: &'s IndexChanges,
+    options: ShapeOptions,
+    /// The files of the old and the new project that the scope lacks.
+    other_files: [Vec<PathBuf>; 2],
+}
+
+impl OverrunSearch<'_> {
+    /// Returns one finding for each cause that `outcome` does not report yet. It is an error by default.
+    fn new_findings(&self, outcome: &GuardOutcome) -> Vec<Finding> {
+        let versions = self.scope.compared();
+        let [old_others, new_others] = &self.other_files;
+        let project = self.index(&versions.new, new_others);
+        let mut new = self.analyse(&project, &self.changes.files(self.driver, self.scope, &project));
+        drop(project);
+        new.retain(|file, findings| findings.iter().any(|finding| self.cause(file, finding, outcome).is_some()));
+        if new.is_empty() {
+            return Vec::new();
+        }
+
+        let correspondence = &outcome.comparison.correspondence;
+        let old_names = BTreeSet::from_iter(new.keys().flat_map(|file| correspondence.old_files(file)));
+        let old_files = Vec::from_iter(versions.old.files.iter().filter(|file| old_names.contains(file.name.as_str())));
+        let mut old = self.analyse(&self.index(&versions.old, old_others), &old_files);
+        for placed in old.values_mut().flatten() {
+            let unit = placed.unit.clone();
+            placed.rename(|text| correspondence.with_new_names(unit.as_deref(), text));
+            // A read of undefined elements is a note in `b = c(:)`, and the same fault once that has become a loop.
+            if placed.finding.rule == &ELEMENTS_NOT_DEFINED {
+                placed.finding.severity = Severity::Error;
+            }
+        }
+
+        let mut by_cause: BTreeMap<&IndexChange, Vec<Finding>> = BTreeMap::new();
+        for (file, mut findings) in new {
+            let origins = BTreeSet::from_iter(correspondence.old_files(file));
+            new_findings::remove_known(
+                &mut findings,
+                origins.iter().filter_map(|name| old.get(name)).flatten().collect(),
+            );
+            for placed in findings {
+                if let Some(cause) = self.cause(file, &placed, outcome) {
+                    by_cause.entry(cause).or_default().push(Finding { severity: Severity::Error, ..placed.finding });
+                }
+            }
+        }
+        by_cause.values_mut().for_each(|findings| self.options.levels.apply(findings));
+        let mut findings = Vec::from_iter(by_cause.into_iter().filter_map(|(cause, findings)| merge(cause, findings)));
+        sort_findings(&mut findings);
+        findings
+    }
+
+    fn index(&self, program: &Program, other_files: &[PathBuf]) -> Project {
+        let paths = program.paths();
+        let others = || other_files.to_vec();
+        self.driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
+    }
+
+    /// Returns the findings in some files of a project, by the names of the files.
+    fn analyse<'f>(&self, project: &Project, files: &[&'f SourceFile]) -> BTreeMap<&'f str, Vec<PlacedFinding>> {
+        let program = Arc::new(ProgramModel::new(&mut Collector::parallel(project, self.driver, &mut || ())));
+        let arrays = ArrayRules::new(self.options.clone(), Arc::clone(&program));
+        let families: [&dyn Family; 3] = [&arrays, &MissingAllocations(&program), &Undefined];
+        let findings = self.driver.map(files, |file| {
+            // The comparison has already reported a file that cannot be read.
+            let Ok(view) = project.read(&file.path) else { return Vec::new() };
+            let mut findings = new_findings::findings(&view, &families, &self.options.levels);
+            findings.retain(|placed| is_wanted(&placed.finding));
+            for placed in findings.iter_mut().filter(|placed| is_for_other_build(&placed.finding)) {
+                placed.finding.severity = Severity::Error;
+                placed
+                    .finding
+                    .notes
+                    .retain(|note| !matches!(note, Note::Remark(text) if text.ends_with("other builds")));
+            }
+            findings
+        });
+        files.iter().map(|file| file.name.as_str()).zip(findings).collect()
+    }
+
+    /// Returns the change to blame for a finding of the new version, unless the finding is not to be reported.
+    fn cause(&self, file: &str, placed: &PlacedFinding, outcome: &GuardOutcome) -> Option<&IndexChange> {
+        let PlacedFinding { finding, unit, statement } = placed;
+        if finding.severity == Severity::Note || is_reported(placed, outcome) {
+            return None;
+        }
+        let code = Vec::from_iter(finding.subjects.iter().chain([statement]).map(String::as_str)).join(" ");
+        let cause = self.changes.cause(file, unit.as_deref(), &code)?;
+        let selects_other_build = is_for_other_build(finding) && self.changes.is_new_size(cause);
+        (!selects_other_build).then_some(cause)
+    }
+}
+
+fn is_wanted(finding: &Finding) -> bool {
+    // A shifted array may still be passed to a helper that declares `a(m,n)`. G006 decides that, and not A007.
+    Shapes::RULES.contains(&finding.rule) && finding.rule.name != "dummy-bounds-differ"
+        || [&ELEMENTS_NOT_DEFINED, &NOT_ALLOCATED].contains(&finding.rule)
+}
+
+fn is_for_other_build(finding: &Finding) -> bool {
+    matches!(&finding.reasons[..], [reason] if OTHER_BUILD_REASONS.contains(&reason.as_str()))
+}
+
+/// Returns whether the outcome has the same finding, or an error about the layout in its statement or of its array.
+fn is_reported(PlacedFinding { finding, unit, .. }: &PlacedFinding, outcome: &GuardOutcome) -> bool {
+    let is_repeated =
+        outcome.results.iter().any(|known| known.rule == finding.rule && known.location == finding.location);
+    is_repeated
+        || outcome.groups.iter().any(|group| {
+            let name = unqualified_name(&group.array);
+            // `module::procedure::name` has namesakes in other procedures.
+            let is_visible = group
+                .array
+                .rsplit_once("::")
+                .and_then(|(owner, _)| owner.rsplit_once("::"))
+                .is_none_or(|(_, owner)| unit.as_deref() == Some(owner));
+            let is_subject = is_visible && finding.subjects.iter().any(|subject| unqualified_name(subject) == name);
+            let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error);
+            errors.any(|error| is_subject || finding.location.encloses(&error.location))
+        })
+}
+
+/// Merges the findings with one cause into the first of the most severe ones.
+fn merge(cause: &IndexChange, mut findings: Vec<Finding>) -> Option<Finding> {
+    sort_findings(&mut findings);
+    findings.dedup_by(|one, other| one.location == other.location);
+    findings.sort_by_key(|finding| std::cmp::Reverse(finding.severity));
+    let (first, others) = findings.split_first()?;
+    let mut merged = first.clone();
+    merged.add_remark(match cause {
+        IndexChange::Value(name) => format!("This is new, and the definition of '{name}' has changed"),
+        IndexChange::Bounds(description) => format!("This is new, and a layout has changed: {description}"),
+        IndexChange::Storage(array) => {
+            format!("This is new, and the declaration or allocation of '{array}' has changed")
+        }
+        IndexChange::Unit(unit) => format!("This is new, and the ranges or subscripts in '{unit}' have changed"),
+    });
+    if others.is_empty() {
+        return Some(merged);
+    }
+
+    merged.withhold_replacement("it would correct only some of the places");
+    merged.repeats.extend(others.iter().map(|other| other.suspect_location().clone()));
+    let places = merged.repeats.iter().take(MAX_LISTED_PLACES);
+    let places = Vec::from_iter(places.map(|place| format!("{}:{}", paths::text(&place.path), place.start.line)));
+    let count = counted(others.len(), "more statement");
+    merged.add_remark(format!("The same change breaks {count}, starting with {}", places.join(", ")));
+    Some(merged)
+}
