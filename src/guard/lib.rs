@@ -51,7 +51,7 @@ pub use comments::out_of_date::UseOutcomes;
 pub use comments::region_variables::{CommentUpdate, RegionUpdate, region_updates};
 pub use compare::{ProgramComparison, compare};
 pub use findings::by_array::{ArrayFindings, closing_text, findings_by_array};
-pub use findings::causes::Causes;
+pub use findings::causes::{Causes, add_places};
 #[cfg(feature = "schema")]
 pub use findings::document_schema::document_schema;
 pub use findings::{GuardOutcome, compare_versions};

@@ -8,10 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Note, Severity, paths, sort_findings};
+use camfort_diagnostics::{Finding, Severity, sort_findings};
 use camfort_guard::snapshot::unqualified_name;
-use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope};
+use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, add_places};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
 use camfort_linter::ArrayRules;
@@ -28,9 +27,6 @@ use super::new_findings::{self, PlacedFinding};
 /// The reasons with which `lint` excuses a fault as code for another build. They also apply to `u(i+2)` if a module
 /// sets the width of the halo to 1.
 const OTHER_BUILD_REASONS: [&str; 2] = ["degenerate-constant", "depends-on-constant"];
-
-/// The number of further places that the text of a merged finding lists.
-const MAX_LISTED_PLACES: usize = 3;
 
 impl GuardRun<'_> {
     /// Adds the new overruns to the outcome. Analyses nothing unless a layout, a width, a range or an offset changed.
@@ -123,10 +119,6 @@ impl OverrunSearch<'_> {
             findings.retain(|placed| is_wanted(&placed.finding));
             for placed in findings.iter_mut().filter(|placed| is_for_other_build(&placed.finding)) {
                 placed.finding.severity = Severity::Error;
-                placed
-                    .finding
-                    .notes
-                    .retain(|note| !matches!(note, Note::Remark(text) if text.ends_with("other builds")));
             }
             findings
         });
@@ -195,10 +187,6 @@ fn merge(cause: &IndexChange, mut findings: Vec<Finding>) -> Option<Finding> {
     }
 
     merged.withhold_replacement("it would correct only some of the places");
-    merged.repeats.extend(others.iter().map(|other| other.suspect_location().clone()));
-    let places = merged.repeats.iter().take(MAX_LISTED_PLACES);
-    let places = Vec::from_iter(places.map(|place| format!("{}:{}", paths::text(&place.path), place.start.line)));
-    let count = counted(others.len(), "more statement");
-    merged.add_remark(format!("The same change breaks {count}, starting with {}", places.join(", ")));
+    add_places(&mut merged, "more statement", others.iter().map(|other| other.suspect_location().clone()).collect());
     Some(merged)
 }

@@ -101,7 +101,7 @@ impl Causes {
                 merged.marks = evidence.cloned().collect();
             }
             let others = findings.into_iter().map(|(_, finding)| finding.location);
-            add_places(&mut merged, others.collect());
+            add_places(&mut merged, "use", others.collect());
             groups[position].uses.push(merged);
         }
 
@@ -120,8 +120,8 @@ impl Causes {
     }
 }
 
-/// Adds further places with the same cause to a finding, and names the first of them.
-fn add_places(finding: &mut Finding, mut places: Vec<Location>) {
+/// Adds further places with the same cause to a finding, and names the first of them. `noun` says what they are.
+pub fn add_places(finding: &mut Finding, noun: &str, mut places: Vec<Location>) {
     places.dedup();
     places.retain(|place| *place != finding.location);
     if places.is_empty() {
@@ -138,8 +138,8 @@ fn add_places(finding: &mut Finding, mut places: Vec<Location>) {
         });
     }
     names.dedup();
-    let rest = if names.len() > MAX_NAMED_PLACES { ", … (--verbose lists all)" } else { "" };
+    let rest = if names.len() > MAX_NAMED_PLACES { ", …" } else { "" };
     names.truncate(MAX_NAMED_PLACES);
-    finding.add_remark(format!("This also concerns {}: {}{rest}", counted(places.len(), "use"), names.join(", ")));
-    finding.repeats = places;
+    finding.add_remark(format!("This also concerns {}: {}{rest}", counted(places.len(), noun), names.join(", ")));
+    finding.repeats.extend(places);
 }

@@ -27,6 +27,7 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
             (Arc::clone(&mention.name), mention.provenance.start)
         });
         extend_with_new(&mut unit.definitions, new.definitions, Clone::clone);
+        unit.variables.extend(new.variables);
         for (name, value) in new.constants {
             unit.constants.entry(name).or_insert(value);
         }

@@ -3,14 +3,14 @@
 #![deny(clippy::wildcard_enum_match_arm)]
 
 use std::cell::{LazyCell, OnceCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_semantics::flow::{FlowPosition, own_statements};
 use camfort_semantics::names::{
-    BaseType, Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolType,
+    BaseType, Bounds, ExpressionContext, Resolved, ScopeKind, Symbol, SymbolId, SymbolKind, SymbolType,
 };
 use camfort_source::Span;
 use camfort_syntax::*;
@@ -20,7 +20,9 @@ use super::collect::UseCollector;
 use super::definitions::integer_definitions;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
 use super::written::Branches;
-use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, TextualSum, names_in_list, names_in_sum, sum_of};
+use crate::snapshot::affine::{
+    SumEvaluator, SymbolicSubscript, TextualSum, names_in_list, names_in_sum, sum_of, variable_of,
+};
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
     StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
@@ -46,16 +48,16 @@ fn record_unit(recorder: &FileRecorder<'_>, id: UnitId, statements: &[StatementI
         kind: tree.units[id].kind,
         file: file.to_owned(),
         dummies: dummies(tree, id),
-        arrays: statements.iter().flat_map(|&id| recorder.declarations(id)).collect(),
+        arrays: Vec::new(),
         statements: Arc::default(),
         mentions: Vec::new(),
         definitions: Vec::new(),
         constants: BTreeMap::new(),
+        variables: BTreeSet::new(),
         not_understood: 0,
         footprints: None,
         bound_dummies: Vec::new(),
     };
-    unit.constants.extend(unit.arrays.iter().flat_map(|array| array.written_bounds.constants.iter().cloned()));
     for (position, &id) in statements.iter().enumerate() {
         let evaluate = |index: &Expression| values.evaluate_in_names(FlowPosition::new(position), index);
         recorder.record_statement(id, &evaluate, &mut unit);
@@ -288,6 +290,22 @@ impl<'t> FileRecorder<'t> {
         Blocks(collect_exact(blocks.into_iter().rev()))
     }
 
+    /// Records whether a name on which a shape may depend is a constant or a variable, if that is known.
+    fn record_size(&self, id: StatementId, name: &str, unit: &mut UnitSnapshot) {
+        let variable = variable_of(name);
+        if unit.variables.contains(variable) {
+            return;
+        }
+        let symbol = self.tree.names.get(variable).and_then(|name| self.resolved.symbol_at(id, name));
+        let Some(symbol) = symbol.map(|symbol| self.resolved.symbol(symbol)) else { return };
+        // An undeclared name may be a macro that the build defines.
+        let is_declared = symbol.declaration_span.is_some() || symbol.use_associated;
+        if matches!(symbol.kind, SymbolKind::Variable) && is_declared && !symbol.is_doubtful {
+            unit.variables.insert(variable.to_owned());
+        }
+        unit.constants.extend(self.integer_constant(id, name));
+    }
+
     /// Adds a statement to its unit. `evaluate` returns the value of an index in the statement.
     fn record_statement(&self, id: StatementId, evaluate: SumEvaluator<'_>, unit: &mut UnitSnapshot) {
         let statement = &self.tree.statements[id];
@@ -295,7 +313,10 @@ impl<'t> FileRecorder<'t> {
         unit.not_understood += usize::from(matches!(statement.kind, StatementKind::Unparsed(_)));
         unit.mentions.extend(mentions);
         let definitions = integer_definitions(self, id, &loops, &masked_spans);
-        unit.constants.extend(size_names(&uses, &definitions).filter_map(|name| self.integer_constant(id, name)));
+        let arrays = self.declarations(id);
+        let in_bounds = arrays.iter().flat_map(|array| names_in_list(&array.bounds));
+        in_bounds.chain(size_names(&uses, &definitions)).for_each(|name| self.record_size(id, name, unit));
+        unit.arrays.extend(arrays);
         unit.definitions.extend(definitions);
 
         if uses.is_empty() && loops.is_empty() {

@@ -11,7 +11,7 @@ pub(crate) mod written;
 
 use std::borrow::Borrow;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{Display, Formatter};
 use std::hash::Hash;
 use std::path::PathBuf;
@@ -60,6 +60,8 @@ pub struct UnitSnapshot {
     pub definitions: Vec<IntegerDefinition>,
     /// The values of the integer constants that the bounds, sections, arguments and definitions name.
     pub constants: BTreeMap<String, i64>,
+    /// The other names in these places that are known to be variables, without their components.
+    pub variables: BTreeSet<String>,
     /// The number of unparsed statements.
     pub not_understood: usize,
     /// The reads and ranges of the statements. They are recorded only if the file differs from its other version.

@@ -186,7 +186,7 @@ impl<'s> Case<'_, 's> {
                 }
             }
         }
-        false
+        names_in_sum(difference).any(|name| self.comparer.sizes(New).is_reassigned(name, &[unit]))
     }
 
     /// Returns whether this case matters although the arrays agree in another.

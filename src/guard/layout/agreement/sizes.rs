@@ -184,12 +184,18 @@ impl<'s> Sizes<'s> {
         }
 
         // After `isd = is-h` and `ied = ie+h`, the difference of `isd:ied` and `is:ie` is `2*h`.
-        if let (Some((_, factor)), 0, false) = (sum.single_term(), sum.constant_term(), is_default) {
+        if let (Some((_, factor @ (2 | -2))), 0) = (sum.single_term(), sum.constant_term()) {
             return Relation::from_signs([factor]);
         }
 
+        // Two widths in one scope are different things. But `nh` in one procedure may be `ng` in another.
+        let unit = context.units[0];
+        let is_in_scope = |name: &String| {
+            unit.has_dummy(name) || self.find(name, &context.units).is_some_and(|found| found.owner.is_empty())
+        };
+        let has_two_widths = has_only_widths && difference.atoms().all(is_in_scope);
         let has_only_inputs = !is_default && sum.atoms().all(|(source, _)| *source == Source::Input);
-        if has_only_inputs || has_only_widths || context.mixes_dimensions(difference) {
+        if has_only_inputs || has_two_widths || context.mixes_dimensions(difference) {
             Relation::Unrelated
         } else {
             Relation::Unknown
@@ -290,9 +296,10 @@ impl<'s> Sizes<'s> {
             return Value::variable(Source::Computed, self.variable("", atom));
         }
 
-        // `halo(1)` and `grid%halo` vary with the caller if they are parts of a dummy argument.
-        let is_argument = units.iter().any(|unit| unit.has_dummy(variable_of(first_name)));
-        Value::variable(if is_argument { Source::Computed } else { Source::Unknown }, self.variable("", atom))
+        // `halo(1)` and `grid%halo` may vary although no definition of them was recorded.
+        let variable = variable_of(first_name);
+        let is_variable = units.iter().any(|unit| unit.has_dummy(variable) || unit.variables.contains(variable));
+        Value::variable(if is_variable { Source::Computed } else { Source::Unknown }, self.variable("", atom))
     }
 
     fn value_of(&self, variable: Variable<'s>, depth: usize) -> Value<'s> {

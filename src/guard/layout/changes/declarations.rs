@@ -13,7 +13,9 @@ use crate::side::Side;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_list, names_in_sum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, UnitSnapshot, subscripts_text, unqualified_name};
+use crate::snapshot::{
+    ArrayDeclaration, Provenance, Snapshot, Target, UnitSnapshot, subscripts_text, unqualified_name,
+};
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
 /// declaration per unit.
@@ -91,7 +93,11 @@ impl<'s> DeclarationPair<'s> {
         let scopes = self.new.units.iter().copied().chain(modules);
         let mut lost_names = names_in_list(old).filter(|&name| names_in_list(new).all(|other| other != name));
         lost_names.any(|name| {
+            let is_shared =
+                |target: &Target| matches!(target, Target::Host(shared) | Target::Global(shared) if **shared == *name);
+            let mut definitions = program.units.iter().flat_map(|unit| &unit.definitions);
             scopes.clone().any(|unit| unit.has_dummy(name) || unit.defines(name) || unit.constants.contains_key(name))
+                || definitions.any(|definition| is_shared(&definition.target))
         })
     }
 

@@ -18,8 +18,8 @@ use crate::snapshot::affine::{
     SumText, SymbolicSubscript, TextualSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of,
 };
 use crate::snapshot::{
-    ArrayDeclaration, ArrayUse, MentionKind, UnitSnapshot, UseKind, host_name, plain_name, subscripts_text,
-    unqualified_name,
+    ArrayDeclaration, ArrayUse, MentionKind, StatementSnapshot, UnitSnapshot, UseKind, host_name, plain_name,
+    subscripts_text, unqualified_name,
 };
 
 /// A dummy array whose actual arguments have all changed alike.
@@ -137,7 +137,7 @@ impl<'s> ChangedArrays<'s> {
     /// Returns the names of the changed arrays that other files may use, and of the procedures that get a changed array
     /// or have one as a dummy argument. The comparison needs all files that mention these.
     pub(crate) fn wanted_words(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
-        let mut words = BTreeSet::new();
+        let mut words = self.partners_without_bounds(versions);
         for unit in &versions.new.units {
             for array_use in unit.uses().filter(|array_use| self.is_changed(&array_use.array)) {
                 if let UseKind::Argument(procedure, Some(_)) = &array_use.role {
@@ -150,6 +150,36 @@ impl<'s> ChangedArrays<'s> {
             }
         }
         words
+    }
+
+    /// Returns the names of the arrays that meet a resized array, and whose declaration or allocation was not recorded.
+    fn partners_without_bounds(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        let resized = self.changed_arrays().filter(|(_, layout)| layout.is_resized());
+        let resized = FxHashSet::from_iter(resized.map(|(array, _)| array));
+        if resized.is_empty() {
+            return names;
+        }
+
+        let procedures = procedures_by_name(versions.new);
+        let lacks_bounds = |array: &str| {
+            !self.declarations.contains_key(array) || self.has_deferred_shape(array) && !self.is_allocated(array)
+        };
+        for unit in &versions.new.units {
+            for StatementSnapshot { uses, .. } in unit.statements.iter() {
+                for partner in
+                    uses.iter().filter(|partner| partner.spanned_dimensions != 0 && lacks_bounds(&partner.array))
+                {
+                    let operands =
+                        uses.iter().filter(|other| partner.is_combined_with(other)).map(|other| &*other.array);
+                    let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| dummy.array.as_str());
+                    if operands.chain(dummy).any(|array| resized.contains(array)) && !unit.declares(&partner.array) {
+                        names.insert(unqualified_name(&partner.array).to_owned());
+                    }
+                }
+            }
+        }
+        names
     }
 
     /// Reports the dummy arrays that still have their old bounds, although all their actual arguments have changed.

@@ -16,7 +16,7 @@ use crate::layout::repair::NewSubscript;
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
 use crate::snapshot::footprints::range_ends;
-use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
+use crate::snapshot::{ArrayUse, Target, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
 
 /// A use with subscripts that both versions have.
 struct Witness<'s> {
@@ -31,6 +31,11 @@ struct Witness<'s> {
 impl Witness<'_> {
     fn is_edited(&self) -> bool {
         self.uses[Old].subscripts != self.uses[New].subscripts
+    }
+
+    fn has_tested_index(&self) -> bool {
+        let mut targets = self.unit.definitions.iter().map(|definition| &definition.target);
+        targets.any(|target| matches!(target, Target::Tested(name) if self.uses[New].is_indexed_by(name)))
     }
 
     /// Returns whether the use selects its old elements if the array has a given layout.
@@ -145,7 +150,7 @@ fn is_confirmed(
 ) -> bool {
     let [old, new] = [Old, New].map(|side| {
         let ranges = followers.iter().flat_map(|witness| witness.ranges[side].iter().zip(bounds));
-        Vec::from_iter(ranges.flat_map(|(range, bounds)| clearances(range, bounds, &[])))
+        Vec::from_iter(ranges.flat_map(|(range, bounds)| telling_clearances(range, bounds)))
     });
     let outside_count = |ends: &[Option<i64>]| ends.iter().flatten().filter(|&&distance| distance < 0).count();
     let unrelated_count = |ends: &[Option<i64>]| ends.iter().filter(|distance| distance.is_none()).count();
@@ -166,11 +171,19 @@ fn is_confirmed(
     // Where only the header of a loop has moved, that header or the subscripts are as likely to be wrong.
     let has_edited_use = followers.iter().any(|witness| witness.is_edited());
     let is_part_of_shift = changes.changed_arrays().any(|(_, other)| other.shifts_indices());
-    // Reads alone may move under a condition that keeps them inside, and an old `a(1)` stands for `a(*)`.
-    let has_moved_write = followers.iter().any(|witness| witness.uses[New].role == UseKind::Write);
+    // Reads alone are a new stencil, `if (i == n) cycle` may keep the uses inside, and an old `a(1)` stands for `a(*)`.
+    let has_moved_write =
+        followers.iter().any(|witness| witness.uses[New].role == UseKind::Write && !witness.has_tested_index());
     let has_true_bounds = bounds.last().and_then(extent).is_none_or(|extent| !is_zero(&extent));
     let is_outside = has_left_bounds && has_true_bounds && (is_part_of_shift || has_moved_write && !is_one_formula);
     has_edited_use && (is_outside || has_companion && !fits_better && !is_one_formula)
+}
+
+/// Returns the distances of a range from its bounds, with `None` for an end of a loop that is unrelated to them. A single
+/// index, as in `a(2,j)`, is not expected to be near a bound.
+fn telling_clearances(range: &SymbolicSubscript, bounds: &SymbolicSubscript) -> impl Iterator<Item = Option<i64>> {
+    let is_range = matches!(range, SymbolicSubscript::Section(..));
+    clearances(range, bounds, &[]).into_iter().filter(move |distance| is_range || distance.is_some())
 }
 
 /// Returns old subscripts in a layout that has the same rank.
