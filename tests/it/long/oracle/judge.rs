@@ -125,7 +125,8 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
             other_region.map_or(&specification.region, |(_, region)| region).clone()
         };
         if kernel.silent.contains(array) {
-            for specification @ InferredSpecification { text, .. } in specifications {
+            for specification in specifications {
+                let text = specification.text();
                 let region = region_of(specification);
                 let is_open =
                     region.schemes().iter().any(|scheme| scheme.components.contains(&Component::Unconstrained));
@@ -140,7 +141,7 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
         assert!(!specifications.is_empty(), "no specification of {array}:\n{source}\n{:?}", result.inference);
         let is_read_once = reads.iter().collect::<BTreeSet<_>>().len() == reads.len();
         for specification in specifications {
-            let context = || format!("{array} in\n{source}\n{}", specification.text);
+            let context = || format!("{array} in\n{source}\n{}", specification.text());
             assert_eq!(specification.kind, kernel.kind, "{}", context());
             assert_eq!(specification.read_once, is_read_once, "{}", context());
             assert_eq!(specification.approximation, Approximation::Exact, "{}", context());
