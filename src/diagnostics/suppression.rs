@@ -151,6 +151,11 @@ impl Suppressions {
         self.malformed_comments.extend(other.malformed_comments);
     }
 
+    /// Keeps the suppressions that `is_kept` accepts, given the rule and the location of its name in the comment.
+    pub fn retain(&mut self, mut is_kept: impl FnMut(&'static Rule, &Location) -> bool) {
+        self.suppressions.retain(|(location, _), suppression| is_kept(suppression.rule, location));
+    }
+
     /// Returns whether a comment suppresses a finding, and marks that comment as used. The comment may cover the
     /// finding's own location, or `anchor`, the statement that the finding is about.
     pub fn suppress(&mut self, finding: &Finding, anchor: Option<&Location>) -> bool {

@@ -28,7 +28,8 @@ pub struct Component<'p> {
 }
 
 impl<'p> DerivedType<'p> {
-    pub(crate) fn new(file: &'p File, construct: ConstructId) -> Self {
+    /// Returns the type that a TYPE construct defines.
+    pub fn new(file: &'p File, construct: ConstructId) -> Self {
         DerivedType { file, construct }
     }
 
@@ -37,7 +38,8 @@ impl<'p> DerivedType<'p> {
         (self.file.id, self.construct)
     }
 
-    pub(crate) fn header(self) -> StatementId {
+    /// Returns the TYPE statement.
+    pub fn header(self) -> StatementId {
         self.file.tree.constructs[self.construct].headers[0]
     }
 
@@ -71,7 +73,7 @@ impl<'p> DerivedType<'p> {
     }
 
     /// Returns the functions of the generic interface that has the type's name.
-    pub(crate) fn constructors(self) -> Vec<&'p str> {
+    pub fn constructors(self) -> Vec<&'p str> {
         let file = self.file;
         let tree = &*self.file.tree;
         let mut names = Vec::new();

@@ -49,7 +49,7 @@ pub(crate) struct Effects {
 
 impl Entity<'_> {
     /// Returns whether the entity belongs to a module or a COMMON block.
-    pub(crate) fn is_global(self) -> bool {
+    pub fn is_global(self) -> bool {
         self.symbol().use_associated || self.symbol().in_common
     }
 
@@ -96,6 +96,16 @@ impl Program<'_> {
         let declarations = dummy.file.declaring_statements(dummy.symbol().scope, dummy.symbol().name);
         self.effects(procedure).used_locals.contains(&dummy.id)
             || statements.any(|id| !declarations.contains(&id) && is_named(id))
+    }
+
+    /// Returns whether a procedure or one of its known callees has a statement that may change a module variable, a
+    /// COMMON variable, or a dummy argument of that procedure.
+    pub fn may_change(&self, procedure: ProgramUnit<'_>, variable: Entity<'_>) -> bool {
+        let effects = self.effects(procedure);
+        if variable.is_global() {
+            return effects.changed.contains(&variable.storage_key());
+        }
+        variable.file.id == procedure.file.id && effects.changed_locals.contains(&variable.id)
     }
 
     /// Returns whether a procedure certainly changes nothing but its result and its local variables.

@@ -145,7 +145,7 @@ impl File {
     }
 
     /// Returns whether a statement may call an impure procedure without naming it, such as a final procedure.
-    pub(crate) fn has_implicit_call(&self, id: StatementId) -> bool {
+    pub fn has_implicit_call(&self, id: StatementId) -> bool {
         let calls = self.implicit_calls.get_or_init(|| {
             let procedures = FileProcedures::new(&self.tree, &self.names);
             let effects = procedures.implicit_effects(StatementId::new(0)..=self.tree.statements.last_idx());
@@ -263,7 +263,7 @@ impl File {
     }
 
     /// Returns a scope and the scopes around it, the innermost first.
-    pub(crate) fn scopes(&self, scope: ScopeId) -> impl Iterator<Item = ScopeId> {
+    pub fn scopes(&self, scope: ScopeId) -> impl Iterator<Item = ScopeId> {
         std::iter::successors(Some(scope), |&scope| self.names.parent_scope(scope))
     }
 

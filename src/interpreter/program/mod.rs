@@ -228,7 +228,7 @@ impl<'p> Program<'p> {
     }
 
     /// Returns the external procedure with a lower-case name. Of several, only one that is nearest to `user` counts.
-    pub(crate) fn external<'a>(&'a self, user: &'a File, name: &str) -> Option<ProgramUnit<'a>> {
+    pub fn external<'a>(&'a self, user: &'a File, name: &str) -> Option<ProgramUnit<'a>> {
         let defined_in = |file: &'a File| {
             let id = file.unit(None, name).filter(|&id| file.tree.subprogram(id).is_some())?;
             Some(ProgramUnit { file, id })
@@ -304,7 +304,7 @@ impl<'p> Program<'p> {
 
     /// Returns the entity that a lower-case name denotes in a scope, or in one of the modules that the scope uses. The
     /// file need not mention the name.
-    pub(crate) fn entity_named<'a>(&'a self, file: &'a File, scope: ScopeId, name: &str) -> Option<Entity<'a>> {
+    pub fn entity_named<'a>(&'a self, file: &'a File, scope: ScopeId, name: &str) -> Option<Entity<'a>> {
         if let Some(id) = file.tree.names.get(name).and_then(|name| file.names.find(scope, name)) {
             return Some(Entity { file, id });
         }

@@ -294,7 +294,8 @@ impl<'p> Machine<'p> {
 
         let type_ = if slot.declared_type == Type::Character(UNKNOWN_LENGTH) {
             let is_long = self.world.inputs.scenario.stress == Some(Stress::LargeValues);
-            Type::Character(if is_long { LONG_STRING_LENGTH } else { STRING_LENGTH })
+            let usual_length = STRING_LENGTH.saturating_add(self.world.environment.appended_length());
+            Type::Character(if is_long { LONG_STRING_LENGTH } else { usual_length.min(LONG_STRING_LENGTH) })
         } else {
             slot.declared_type
         };

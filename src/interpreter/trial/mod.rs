@@ -58,6 +58,8 @@ pub trait Environment {
     fn shares_component(&self, component: &Component<'_>) -> bool;
     /// Returns whether the changed statements of only one version have a lower-case name.
     fn is_one_sided(&self, name: &str) -> bool;
+    /// Returns the number of characters that either version may append to a string. Invented strings leave that room.
+    fn appended_length(&self) -> u32;
     /// Returns the other version.
     fn other_program(&self) -> &Program<'_>;
     /// Returns the role of the tested procedure's dummy argument at a position.

@@ -4,7 +4,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use camfort_project::program::definitions::{
-    AllocatingCall, AllocationSite, Answer, Place, Relation, RelationKind, Variable,
+    AllocatingCall, AllocationSite, Answer, Definitions, Place, Relation, RelationKind, Variable,
 };
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::forms::as_name;
@@ -70,8 +70,9 @@ impl<'p> Machine<'p> {
     /// Returns the relation that a run uses for an element.
     fn relation(&mut self, shared: &Shared, element: &[i64]) -> Option<Arc<Relation>> {
         let reader = self.world.entry.path();
+        let value = if self.is_one_sided(shared) { Definitions::value_for_new_reader } else { Definitions::value };
         let look_up =
-            |program: &Program<'_>| program.definitions.value(program.project, &shared.variable, element, &reader);
+            |program: &Program<'_>| value(&program.definitions, program.project, &shared.variable, element, &reader);
         let relation = self.answered(shared, look_up(self.program))?;
         if !shared.is_in_both_versions {
             return Some(relation);

@@ -21,6 +21,10 @@ struct Unchanged<'p> {
 }
 
 impl Environment for Unchanged<'_> {
+    fn appended_length(&self) -> u32 {
+        0
+    }
+
     fn inlines(&self, _: ProgramUnit<'_>) -> bool {
         false
     }

@@ -29,7 +29,7 @@ pub struct Program {
     pub options: SourceOptions,
     /// The git revision from which the program is read, if any.
     pub revision: Option<Revision>,
-    /// The directories that are searched for changed include files.
+    /// The directories that are searched for changed files, in the same order for both versions.
     roots: Vec<PathBuf>,
 }
 
@@ -60,43 +60,40 @@ impl Program {
     /// Returns a word from the name of each non-Fortran file that differs between this program and `other`. A source
     /// file that includes such a file counts as changed too.
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
-        let words: BTreeSet<String> =
-            self.changed_non_fortran_files(other).iter().filter_map(|path| include_word(path)).collect();
+        let files = self.changed_files(other, &|path| !discovery::is_fortran(path));
+        let words: BTreeSet<String> = files.iter().filter_map(|[_, path]| include_word(path)).collect();
         words.into_iter().collect()
     }
 
-    /// Returns the non-Fortran files that differ between this program and `other`, by their paths in `other` if it has
-    /// them.
-    fn changed_non_fortran_files(&self, other: &Program) -> BTreeSet<PathBuf> {
-        let is_not_fortran = |path: &Path| !discovery::is_fortran(path);
+    /// Returns the wanted files of any kind that differ between this program and `other`. Each is given by its path in
+    /// both programs, although one of them may lack it.
+    pub fn changed_files(&self, other: &Program, is_wanted: &dyn Fn(&Path) -> bool) -> BTreeSet<[PathBuf; 2]> {
         if let Some(revision) = &self.revision {
             let paths = revision.changed_paths().chain(other.revision.iter().flat_map(Revision::changed_paths));
             // A file that a sparse checkout omits differs from the disk in both versions.
             let is_same = |path| other.revision.as_ref().is_some_and(|current| current.has_same_entry(revision, path));
-            return paths.filter(|&path| is_not_fortran(path) && !is_same(path)).cloned().collect();
+            let changed_paths = paths.filter(|&path| is_wanted(path) && !is_same(path));
+            return changed_paths.map(|path| [path.clone(), path.clone()]).collect();
         }
-        let non_fortran_files = |program: &Program| {
-            let mut files: HashMap<PathBuf, PathBuf> = HashMap::new();
-            for root in &program.roots {
-                for entry in WalkDir::new(root).into_iter().filter_map(Result::ok) {
-                    let is_small = entry
-                        .metadata()
-                        .is_ok_and(|metadata| metadata.is_file() && metadata.len() <= MAX_INCLUDE_BYTES);
-                    if is_small && is_not_fortran(entry.path()) {
-                        let relative_path = entry.path().strip_prefix(root).unwrap_or(entry.path()).to_path_buf();
-                        files.insert(relative_path, entry.into_path());
-                    }
-                }
+
+        let mut pairs = BTreeSet::new();
+        for roots in self.roots.iter().zip(&other.roots).map(<[&PathBuf; 2]>::from) {
+            for path in roots.into_iter().flat_map(|root| small_files(root)).filter(|path| is_wanted(path)) {
+                pairs.insert(roots.map(|root| root.join(&path)));
             }
-            files
-        };
-        let (these_files, other_files) = (non_fortran_files(self), non_fortran_files(other));
-        let read = |path: Option<&PathBuf>| path.and_then(|path| files::read(path).ok());
-        let is_changed =
-            |relative_path: &&PathBuf| read(these_files.get(*relative_path)) != read(other_files.get(*relative_path));
-        let changed_paths = these_files.keys().chain(other_files.keys()).filter(is_changed);
-        changed_paths.filter_map(|path| other_files.get(path).or(these_files.get(path))).cloned().collect()
+        }
+        pairs.retain(|[path, other_path]| files::read(path).ok() != files::read(other_path).ok());
+        pairs
     }
+}
+
+/// Returns the files below a directory that are small enough to be included, by their relative paths.
+fn small_files(root: &Path) -> impl Iterator<Item = PathBuf> {
+    let is_small = |metadata: std::fs::Metadata| metadata.is_file() && metadata.len() <= MAX_INCLUDE_BYTES;
+    let entries = WalkDir::new(root).min_depth(1).into_iter().filter_map(Result::ok);
+    entries
+        .filter(move |entry| entry.metadata().is_ok_and(is_small))
+        .map(move |entry| entry.path().strip_prefix(root).unwrap_or(entry.path()).to_path_buf())
 }
 
 /// Returns a word that each INCLUDE line for a file must contain: the longest word of its stem, in lower case.
@@ -216,12 +213,14 @@ pub fn versions_from_directory(
             let source_file = |file: PathBuf| SourceFile { name: label(&old_root, &file), path: file };
             programs.0.extend(old_files.files.into_iter().map(source_file));
             roots.0.push(old_root);
+        } else {
+            roots.0.push(base.join(path));
         }
         let new_files = discovery::find(std::slice::from_ref(path), exclusions);
         programs.1.extend(new_files.files.into_iter().map(|file| SourceFile { name: label(path, &file), path: file }));
         roots.1.push(path.clone());
     }
-    if roots.0.is_empty() {
+    if named_paths.iter().all(|path| counterpart(path).is_none()) {
         bail!("none of the paths is below '{}'", base.display());
     }
     if programs.0.is_empty() {

@@ -11,10 +11,12 @@ use camfort_syntax::print::{Style, expression_text, statement_text};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::copies::CopiedIntegers;
 use super::shortcuts::Shortcuts;
 use crate::results::changes::moves::Moves;
 use crate::results::changes::statements::{called_names, callees_at};
 use crate::results::changes::variant::Variant;
+use crate::results::changes::versions::with_internal_procedures;
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::unqualified_name;
 
@@ -45,6 +47,8 @@ pub(crate) struct OtherVersion<'p> {
     layout_callees: FxHashSet<&'p str>,
     /// The words that the changed statements of only one version have.
     pub(crate) one_sided_words: FxHashSet<String>,
+    copied_integers: CopiedIntegers<'p>,
+    appended_length: u32,
     pub(crate) shortcuts: Shortcuts,
     roles: Vec<DummyRole<'p>>,
     moves: Moves,
@@ -90,6 +94,8 @@ impl<'p> OtherVersion<'p> {
             one_sided_callees: &old_callees ^ &new_callees,
             recounted_callees: surplus.into_iter().filter_map(|(name, count)| (count != 0).then_some(name)).collect(),
             one_sided_words: &old_words ^ &new_words,
+            copied_integers: CopiedIntegers::new(&variant),
+            appended_length: appended_length(variant.units[Old]).max(appended_length(variant.units[New])),
             shortcuts: Shortcuts::default(),
             skippable: RefCell::default(),
             opaque: FxHashMap::default(),
@@ -115,6 +121,9 @@ impl<'p> OtherVersion<'p> {
         // The other version may have a loop in place of `call scale(a, n)`, and only executing the call compares them.
         let may_replace_code = !takes_only_strings(callee);
         if may_replace_code && self.one_sided_callees.contains(callee.name()) {
+            return Inlining::Optional;
+        }
+        if self.copied_integers.may_change_in(&self.variant.pair.programs[self.side], callee) {
             return Inlining::Optional;
         }
         // A callee that declares `a(:,:)` may adapt to a new layout by itself.
@@ -189,6 +198,22 @@ impl<'p> OtherVersion<'p> {
     }
 }
 
+/// Returns the total length of the assignments with a concatenation in a procedure. That is enough for the literals
+/// that they append, as in `path = trim(path)//'/salt.dat'`.
+fn appended_length(procedure: ProgramUnit<'_>) -> u32 {
+    let file = procedure.file;
+    let mut length = 0;
+    for &id in with_internal_procedures(procedure).flat_map(ProgramUnit::statements) {
+        let text = file.source_text(id);
+        if let StatementKind::Assignment { .. } = file.tree.statements[id].kind.executed_statement()
+            && contains_word(text, b"//")
+        {
+            length += text.len() as u32;
+        }
+    }
+    length
+}
+
 /// Returns whether a procedure has arguments, and all but the optional ones are strings, as in `call start('solver')`.
 /// It is then a timer or a logger, and not code that was moved.
 fn takes_only_strings(procedure: ProgramUnit<'_>) -> bool {
@@ -246,6 +271,10 @@ impl Environment for OtherVersion<'_> {
 
     fn is_one_sided(&self, name: &str) -> bool {
         self.one_sided_words.contains(name)
+    }
+
+    fn appended_length(&self) -> u32 {
+        self.appended_length
     }
 
     fn other_program(&self) -> &Program<'_> {

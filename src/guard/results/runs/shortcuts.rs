@@ -52,10 +52,10 @@ pub(crate) fn shrink_constants(variant: &Variant<'_>, versions: &mut [OtherVersi
     if versions[Old].shortcuts.kept_values.is_some() || has_other_integer_kinds(variant) {
         return false;
     }
-    let [old, new] = [Old, New].map(|side| large_numbers(variant.units[side].file, variant.changed_ids(side)));
+    let limit = MAX_SMALL_CONSTANT - MAX_OFFSET as i64;
+    let [old, new] = [Old, New].map(|side| numbers_above(limit, variant.units[side].file, variant.changed_ids(side)));
     // An edit from `min(nx, 100)` to `min(nx, 200)` would not show with a small `nx`.
-    let has_limit = || variant.changed_words().iter().flatten().any(|word| LIMITS.contains(&word.as_str()));
-    if old != new && has_limit() {
+    if old != new && has_limit(variant) {
         return false;
     }
 
@@ -90,9 +90,24 @@ fn has_other_integer_kinds(variant: &Variant<'_>) -> bool {
     kinds(Old).iter().any(|(name, bytes)| new_kinds.get(name).is_some_and(|new_bytes| new_bytes != bytes))
 }
 
-/// Returns the large integer literals and named constants in some statements, each with its text.
+/// Returns whether one number has replaced another, and the first iterations of a loop may not tell them apart. They
+/// agree for `mod(step, 200)` and `mod(step, 20)`.
+fn has_other_interval(variant: &Variant<'_>) -> bool {
+    let [old, new] = [Old, New].map(|side| {
+        let numbers = numbers_above(i64::from(MAX_ITERATIONS) - 1, variant.units[side].file, variant.changed_ids(side));
+        FxHashSet::from_iter(numbers.into_iter().map(|(_, value)| value))
+    });
+    old != new && (has_limit(variant) || !old.is_subset(&new) && !new.is_subset(&old))
+}
+
+/// Returns whether a changed statement calls one of the [`LIMITS`].
+fn has_limit(variant: &Variant<'_>) -> bool {
+    variant.changed_words().iter().flatten().any(|word| LIMITS.contains(&word.as_str()))
+}
+
+/// Returns the literals and integer named constants above a limit in some statements, each with its text.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the walk visits the operands of any other expression")]
-fn large_numbers(file: &File, statements: impl Iterator<Item = StatementId>) -> FxHashSet<(String, i64)> {
+fn numbers_above(limit: i64, file: &File, statements: impl Iterator<Item = StatementId>) -> FxHashSet<(String, i64)> {
     let mut numbers = FxHashSet::default();
     for statement in statements {
         let context = ExpressionContext { tree: &file.tree, resolved: &file.names, statement };
@@ -104,7 +119,7 @@ fn large_numbers(file: &File, statements: impl Iterator<Item = StatementId>) -> 
                 ExpressionKind::Reference(_) => context.integer_constant(expression),
                 _ => None,
             };
-            let large = value.filter(|&value| value > MAX_SMALL_CONSTANT - MAX_OFFSET as i64);
+            let large = value.filter(|&value| value > limit);
             numbers.extend(large.map(|value| (context.text(expression.span).to_lowercase(), value)));
         });
     }
@@ -127,7 +142,7 @@ pub(crate) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'
     let Some(pair) = headers.into_iter().filter_map(|(_, header)| twins(variant, header)).find(is_time_loop) else {
         return false;
     };
-    if has_other_integer_kinds(variant) {
+    if has_other_integer_kinds(variant) || has_other_interval(variant) {
         return false;
     }
 

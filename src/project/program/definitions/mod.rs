@@ -87,6 +87,8 @@ pub struct Definitions {
     values: Memo<Elements, Answer<Relation>>,
     /// Whether a relation that replaces an initial value holds in a procedure.
     readers: Memo<(Elements, String), Result<(), Refusal>>,
+    /// Whether a procedure is not called before a variable is first assigned.
+    orders: Memo<(Variable, String), Result<(), Refusal>>,
     allocations: Memo<Variable, Answer<Allocation>>,
 }
 
@@ -108,9 +110,30 @@ impl Definitions {
         let (search, key) = (Search { index: self, project }, (variable.clone(), relevant));
         let changes = || Vec::from_iter(key.1.iter().map(|&index| history[index].clone()));
         let relation = self.values.get(&key, || search.relation(variable, &changes()))?;
-        if let Some(replacement) = &relation.replacement {
-            self.readers.get(&(key, reader.to_owned()), || search.check_reader(variable, replacement, reader))?;
+        if let Some(initial) = &relation.replaced {
+            self.readers.get(&(key, reader.to_owned()), || {
+                search.check_reader(variable, &relation.assignments, initial, reader)
+            })?;
         }
+        Ok(relation)
+    }
+
+    /// Like [`Definitions::value`], but does not trust that `reader` uses the variable only after the set-up. That
+    /// suits code which has only just begun to read the variable.
+    ///
+    /// # Errors
+    ///
+    /// Also if a main program calls `reader` before the set-up.
+    pub fn value_for_new_reader(
+        &self,
+        project: &Project,
+        variable: &Variable,
+        element: &[i64],
+        reader: &str,
+    ) -> Answer<Relation> {
+        let relation = self.value(project, variable, element, reader)?;
+        let check = || Search { index: self, project }.check_order(variable, &relation.assignments, reader);
+        self.orders.get(&(variable.clone(), reader.to_owned()), check)?;
         Ok(relation)
     }
 

@@ -236,6 +236,28 @@ impl<'g, 'f> FormulaSites<'g, 'f> {
                 && unprepared.all(|&(caller, _)| self.precede(caller, visited))
     }
 
+    /// Returns whether a main program calls a procedure before any statement that may evaluate the formula.
+    pub(super) fn follow(&self, procedure: usize) -> bool {
+        let nodes = &self.program.nodes;
+        let is_untimed = self.formulas.iter().any(|formula| self.program.untimed[formula.event.procedure]);
+        if is_untimed || self.may_evaluate(procedure) {
+            return false;
+        }
+        let early_callers = transitive_closure(nodes.len(), vec![procedure], &|node, pending| {
+            let calls = nodes[node].callers.iter().filter(|(caller, call)| !self.may_evaluate_above(*caller, call));
+            pending.extend(calls.map(|(caller, _)| caller));
+        });
+        early_callers.ones().any(|caller| nodes[caller].is_main)
+    }
+
+    /// Returns whether a statement of a procedure that is written before a position may evaluate the formula.
+    fn may_evaluate_above(&self, procedure: usize, position: &ControlPosition) -> bool {
+        let mut events = self.formulas.iter().map(|formula| formula.event);
+        let calls = self.program.nodes[procedure].calls.iter().filter(|call| call.position.index < position.index);
+        events.any(|event| event.procedure == procedure && event.position.index < position.index)
+            || calls.flat_map(|call| call.callees).any(|&callee| self.may_evaluate(callee))
+    }
+
     /// Returns the positions of the statements of a procedure that always evaluate the formula, also in a callee.
     fn evaluations(&self, procedure: usize) -> impl Iterator<Item = &ControlPosition> {
         let events = || self.formulas.iter().map(|formula| formula.event);

@@ -22,8 +22,9 @@ pub struct Relation {
     pub sequences: Vec<Vec<(Place, usize)>>,
     /// Whether only the variable's own module can change it.
     pub is_protected: bool,
-    /// The assignments, and the declaration whose different initial value they replace, if there is one.
-    pub(super) replacement: Option<(Vec<Found>, Found)>,
+    pub(super) assignments: Vec<Found>,
+    /// The declaration whose different initial value the assignments replace, if there is one.
+    pub(super) replaced: Option<Found>,
 }
 
 /// The kinds of statements in a [`Relation`].
@@ -116,7 +117,7 @@ impl Search<'_> {
         {
             return Err(initial.obstacle(still_initial(variable)));
         }
-        let replacement = initial.map(|&initial| (assignments.iter().copied().cloned().collect(), initial.clone()));
+        let replaced = initial.map(|&initial| initial.clone());
         for (step, formula) in formulas().enumerate() {
             let copies = Vec::from_iter(sequences.iter().map(|sequence| sequence[step]));
             self.check_operands(variable, formula, &copies, None)?;
@@ -124,7 +125,8 @@ impl Search<'_> {
         let step = |change: &&Found| (change.place.clone(), assignment(change).map_or(0, |assigned| assigned.loops.0));
         let is_protected = changes.iter().all(|change| change.is_protected);
         let sequences = sequences.iter().map(|sequence| sequence.iter().map(step).collect()).collect();
-        Ok(Arc::new(Relation { kind, sequences, is_protected, replacement }))
+        let assignments = assignments.iter().copied().cloned().collect();
+        Ok(Arc::new(Relation { kind, sequences, is_protected, assignments, replaced }))
     }
 
     /// Checks that a procedure, given by its path, cannot run while a variable still has an initial value that some
@@ -132,7 +134,8 @@ impl Search<'_> {
     pub(super) fn check_reader(
         self,
         variable: &Variable,
-        (assignments, initial): &(Vec<Found>, Found),
+        assignments: &[Found],
+        initial: &Found,
         reader: &str,
     ) -> Result<(), Refusal> {
         let is_set_up = || {
@@ -143,6 +146,19 @@ impl Search<'_> {
             Some((0..readers.len()).all(|reader| sites.precede(reader, &mut FxHashSet::default())))
         };
         if is_set_up() == Some(true) { Ok(()) } else { Err(initial.obstacle(still_initial(variable))) }
+    }
+
+    /// Checks that no main program can be seen to call a procedure, given by its path, before all of some assignments.
+    pub(super) fn check_order(self, variable: &Variable, assignments: &[Found], reader: &str) -> Result<(), Refusal> {
+        let (Some(first), Some(readers)) = (assignments.first(), self.procedures(reader)) else { return Ok(()) };
+        let procedures = readers.iter().cloned().chain(assignments.iter().filter_map(Found::node));
+        let Some(callers) = self.callers(procedures) else { return Ok(()) };
+        let order = callers.order();
+        let sites = FormulaSites::new(&order, formula_sites(&callers, &Vec::from_iter(assignments)), None);
+        if (0..readers.len()).any(|reader| sites.follow(reader)) {
+            return Err(first.obstacle(format!("'{reader}' is called before '{}' is set", variable.name)));
+        }
+        Ok(())
     }
 
     /// Checks that no operand of a formula can change without one of its copies being evaluated again. `releases` are

@@ -36,6 +36,11 @@ impl CloneGaps {
         self.unchanged_submodules.extend(other.unchanged_submodules);
     }
 
+    /// Returns the submodules that are not checked out, and whose commit has changed.
+    pub fn changed_submodules(&self) -> &BTreeSet<PathBuf> {
+        &self.changed_submodules
+    }
+
     /// Returns a sentence about the source files that could not be read, if there are any.
     pub fn sources_text(&self) -> Option<String> {
         let (example, count) = (display_path(self.sources.first()?), counted(self.sources.len(), "source file"));
