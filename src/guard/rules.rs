@@ -333,7 +333,8 @@ pub static RESULTS_DIFFER: Rule = Rule {
     explanation: "\
 **What it does.** Runs the old and the new version of a changed procedure on the same invented inputs, and reports an
 element that both assign but that gets another value. It marks the edit that causes this, and shows the old
-statement. It also reports a fault, such as a subscript out of bounds, that only the new version has.
+statement. It also reports a fault, such as a subscript out of bounds, that only the new version has. Another initial
+value of a variable, or another default of a component, is reported without a run.
 
 **Why it matters.** A reversed condition, a lost floor or a recurrence that became a section changes no layout and no
 read, but changes the results.
@@ -386,10 +387,11 @@ pub static RESULTS_NOT_COMPARED: Rule = Rule {
 **What it does.** Reports a changed procedure in which the runs found no credible difference, but were not a full
 test. It gives the reason: a missing module, a feature that the interpreter lacks, a change in which a slip would not
 have shown, a difference for inputs that the program may never have, a removed synchronisation, or an exhausted budget.
+It also reports any other changed line that nothing has tested, such as a binding, an attribute or a template.
 
 **Why it matters.** Such a procedure needs another test, or a careful reading.
 
-**Options.** Needs `--same-results`. Once you have tested the procedure in another way, accept the finding with an
+**Options.** Needs `--same-results`. Once you have tested the procedure in another way, accept the finding with a new
 `allow` comment. To accept all such procedures, use `--ignore G015`.",
     bad_example: Example::Versions {
         before: OLD_LOOP,

@@ -125,7 +125,8 @@ impl Fingerprint {
 }
 
 impl Data {
-    pub(crate) fn integer(value: i64) -> Data {
+    /// Returns a constant of the default integer kind.
+    pub fn integer(value: i64) -> Data {
         Data::Integer(Integer::constant(value), 4)
     }
 

@@ -37,7 +37,12 @@ pub fn verdict(document: &Value) -> &str {
 
 /// Compiles and runs one version, and returns what it prints. Undefined reals are NaN.
 pub fn compiled_output(folder: &Folder, side: &str) -> String {
-    let script = "gfortran -w -std=legacy -finit-real=nan f*.f90 -o program && ./program";
+    output_of_build(folder, side, "f*.f90")
+}
+
+/// Like [`compiled_output`], given the options and files for the compiler.
+pub fn output_of_build(folder: &Folder, side: &str, arguments: &str) -> String {
+    let script = &format!("gfortran -w -std=legacy -finit-real=nan {arguments} -o program && ./program");
     let run = Command::new("sh").args(["-c", script]).current_dir(folder.path(side)).output().unwrap();
     assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));
     String::from_utf8(run.stdout).unwrap()

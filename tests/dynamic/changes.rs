@@ -7,7 +7,7 @@ use libtest_mimic::Trial;
 
 use crate::common::Folder;
 use crate::common::fixtures::{fixture, folders_in, read_files};
-use crate::common::guarded::{OPENING, compiled_output, guard, program_versions};
+use crate::common::guarded::{OPENING, compiled_output, guard, output_of_build, program_versions};
 use crate::{trial, trial_for_each};
 
 const COMMAND: [&str; 6] = ["guard", "--base", "old", "new", "--format", "concise"];
@@ -21,6 +21,7 @@ pub fn trials() -> Vec<Trial> {
         table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
         table("moves.txt", agrees_with_the_compiled_programs),
         table("overruns.txt", has_the_expected_errors),
+        table("declarations.txt", passes_only_the_right_version),
     ];
     let mut trials = trial_for_each(folders_in("changes"), has_the_expected_output);
     trials.extend(tables.into_iter().flatten());
@@ -96,5 +97,25 @@ fn agrees_with_the_compiled_programs(case: &str) {
     assert_eq!(is_repaired, lines_with(case, &['>']).trim() == "repaired", "{case}");
     if is_repaired {
         assert_eq!(compiled_output(&folder, "new"), expected, "{case}");
+    }
+}
+
+fn passes_only_the_right_version(case: &str) {
+    let choices = regex::Regex::new(r"\{(?<old>[^|]*)\|(?<right>[^|]*)\|(?<wrong>[^}]*)\}").unwrap();
+    let mut files = Vec::new();
+    for version in ["old", "right", "wrong"] {
+        let program = choices.replace_all(case, format!("${version}"));
+        let texts = program.split("! file ").skip(1).map(|file| file.split_once('\n').unwrap());
+        let texts = texts.filter(|(_, text)| !text.trim().is_empty()).chain([("camfort.toml", "")]);
+        files.extend(texts.map(|(name, text)| (format!("{version}/{name}"), format!("{text}\n"))));
+    }
+    let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))));
+
+    let build = format!("{} [0-9]*90", lines_with(case, &['>']).trim());
+    let expected = output_of_build(&folder, "old", &build);
+    for (version, status) in [("right", 0), ("wrong", 1)] {
+        let gate = folder.run_in(version, &["guard", "--same-results", "--base", "../old"]);
+        assert_eq!(gate.status, status, "{version}\n{}{}", gate.output, gate.notes);
+        assert_eq!(output_of_build(&folder, version, &build) == expected, status == 0, "the output of {version}");
     }
 }

@@ -27,6 +27,7 @@ mod directives;
 mod docs;
 mod edit;
 mod engines;
+mod every_change;
 mod examples;
 mod expansion;
 mod experiments;

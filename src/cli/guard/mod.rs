@@ -15,7 +15,7 @@ use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::{Contents, Finding};
 use camfort_guard::base;
-use camfort_guard::results::{self, ProcedureResult, ResultComparer, ResultProgress, Verdict};
+use camfort_guard::results::{self, ComparedResults, ResultComparer, ResultProgress, Verdict};
 use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
 use camfort_project::workspace::discovery::{self, Exclusions};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
@@ -44,7 +44,7 @@ Examples:
                                             show the new subscripts of the stale uses as a diff
 
 Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself failed.
-With --same-results, a changed procedure that differs or is not compared is an error.";
+With --same-results, any change that differs or is not compared is an error.";
 
 /// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round,
 /// and each call through which a layout passes needs two.
@@ -110,6 +110,9 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         bail!("guard compares files, and cannot read standard input");
     }
     arguments.paths.iter().try_for_each(|path| refuse_option_value(path))?;
+    if arguments.same_results.is_some() {
+        refuse_partial_selection(&arguments.output_options)?;
+    }
 
     let options = &arguments.output_options;
     let flags = run::common_flags(&paths, &arguments.source, options);
@@ -186,6 +189,18 @@ fn refuse_option_value(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Fails if `--select` would turn off a rule of `--same-results` that `--ignore` does not name.
+fn refuse_partial_selection(options: &OutputArguments) -> anyhow::Result<()> {
+    let ignored = Vec::from_iter(options.ignore.iter().flat_map(|selector| RULES.select(selector)));
+    let omitted =
+        run::unselected_rules(&results::GATE_RULES, options).into_iter().filter(|rule| !ignored.contains(rule));
+    let codes = Vec::from_iter(omitted.map(|rule| rule.code)).join(",");
+    if !options.select.is_empty() && !codes.is_empty() {
+        bail!("--select leaves out rules of --same-results: add {codes} to it, or pass `--ignore {codes}`");
+    }
+    Ok(())
+}
+
 /// A run of `guard` whose versions have been opened.
 struct GuardRun<'a> {
     driver: Driver,
@@ -220,8 +235,7 @@ impl GuardRun<'_> {
             }
         }
 
-        let results =
-            same_results.map(|sameness| self.add_results(sameness, &mut recordings, &mut outcome)).transpose()?;
+        let results = same_results.map(|sameness| self.add_results(sameness, &recordings, &mut outcome)).transpose()?;
         self.add_overruns(&recordings, &mut outcome);
         let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal);
         let has_pending_repairs = diff && !edits.is_empty();
@@ -230,12 +244,12 @@ impl GuardRun<'_> {
             edits.write(&output_settings, terminal)?;
         }
 
-        let closing_lines = self.closing_lines(&outcome, &recordings, results.as_deref());
+        let closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref());
         if !output_options.verbose {
             outcome.causes.merge(&mut outcome.groups);
         }
         let source = &self.scope.named.new.options;
-        let counts = report::print_findings(outcome, results.as_deref(), &output_settings, source, terminal)?;
+        let counts = report::print_findings(outcome, results.as_ref(), &output_settings, source, terminal)?;
         if !output_options.quiet {
             if fix || diff {
                 terminal.note(&edits.summary(self.arguments));
@@ -286,36 +300,40 @@ impl GuardRun<'_> {
         (recordings, outcome)
     }
 
-    /// Runs both versions of each changed procedure in the named files, and adds the findings to the outcome.
+    /// Runs both versions of each changed procedure that the paths select, and adds the findings to the outcome.
     fn add_results(
         &self,
         sameness: Sameness,
-        recordings: &mut RecordedVersions,
+        recordings: &RecordedVersions,
         outcome: &mut GuardOutcome,
-    ) -> anyhow::Result<Vec<ProcedureResult>> {
+    ) -> anyhow::Result<ComparedResults> {
         let versions = &self.scope.named;
         let projects = LazyCell::new(|| {
             let others = versions.other_files(Path::new(&self.arguments.base), &self.named_paths, &self.exclusions);
             results::index_versions(&self.driver, versions, &others)
         });
+        let gaps = self.clone_gaps();
         let comparer = ResultComparer {
             driver: &self.driver,
-            versions,
+            versions: self.scope.compared(),
+            named: (&self.named_paths, versions),
+            missing_submodules: gaps.changed_submodules(),
+            rules: RULES,
             word_cache: &self.scope.word_cache,
             projects: &|| &projects,
             comparison: &outcome.comparison,
             assumptions: &self.settings.assumptions()?,
             runs_unchanged: self.arguments.debug_unchanged,
         };
-        let mut results = run_procedures(&comparer, self.arguments.output_options.quiet)?;
+        let mut compared = run_procedures(&comparer, self.arguments.output_options.quiet)?;
 
-        if !results.is_empty() {
+        if compared.results.iter().any(|result| result.is_procedure) {
             let levels = &self.settings.stencils.levels;
-            outcome.results = directives::new_findings(&self.driver, &projects, levels, &results);
+            outcome.results = directives::new_findings(&self.driver, &projects, levels, &compared.results);
         }
         let mut faults = [&outcome.syntax_errors[..], &outcome.results].concat();
         self.settings.stencils.levels.apply(&mut faults);
-        for result in &mut results {
+        for result in &mut compared.results {
             if let Some(Finding { rule, location, .. }) =
                 faults.iter().find(|fault| directives::concerns(fault, result))
             {
@@ -327,9 +345,17 @@ impl GuardRun<'_> {
         }
 
         let accepted = if let Sameness::Algebraic = sameness { Verdict::SameUpToRounding } else { Verdict::Same };
-        outcome.add_results(&results, accepted, &mut recordings.new.suppressions);
+        outcome.add_results(&mut compared, accepted);
         self.scope.narrow(outcome, &recordings.new.snapshot);
-        Ok(results)
+        Ok(compared)
+    }
+
+    fn clone_gaps(&self) -> CloneGaps {
+        let versions = &self.scope.named;
+        CloneGaps::new(
+            versions.old.revision.iter().chain(&versions.new.revision),
+            self.settings.source.roots.projects(),
+        )
     }
 
     /// Reports the files and submodules that could not be compared. Returns whether the run has failed because of them.
@@ -339,14 +365,12 @@ impl GuardRun<'_> {
         comparison: &ProgramComparison,
         terminal: &mut Terminal,
     ) -> bool {
-        let versions = &self.scope.named;
         let has_changed_layout = comparison.has_changed_layout();
-        let revisions = versions.old.revision.iter().chain(&versions.new.revision);
-        let gaps = CloneGaps::new(revisions, self.settings.source.roots.projects());
+        let gaps = self.clone_gaps();
         let mut errors = [&recordings.old.failures[..], &recordings.new.failures].concat();
         let mut warnings = Vec::from_iter(gaps.submodule_texts(has_changed_layout));
-        if has_changed_layout {
-            // The missing files may have stale uses.
+        if has_changed_layout || self.arguments.same_results.is_some() {
+            // The missing files may have stale uses, or other results.
             errors.extend(gaps.sources_text());
         } else {
             warnings.extend(gaps.sources_text());
@@ -362,7 +386,7 @@ impl GuardRun<'_> {
         &self,
         outcome: &GuardOutcome,
         recordings: &RecordedVersions,
-        results: Option<&[ProcedureResult]>,
+        results: Option<&ComparedResults>,
     ) -> String {
         let comparison = &outcome.comparison;
         let unchanged_count = recordings.unaffected_files;
@@ -374,14 +398,20 @@ impl GuardRun<'_> {
             _ => lines.push(format!("{unchanged_count} files are unchanged and unaffected")),
         }
         lines.extend(comparison.correspondence.summary());
-        if let Some(results) = results {
-            lines.push(results::closing_text(results));
+        if let Some(compared) = results {
+            if self.arguments.output_options.verbose {
+                lines.extend(compared.changes.iter().map(ToString::to_string));
+            }
+            lines.extend(compared.foreign_files_text());
+            lines.push(results::closing_text(&compared.results));
             lines.extend(report::acceptance_hint(&outcome.results, &self.settings.stencils.levels));
         } else if !comparison.footprints.changes.is_empty() {
             let changed = counted(comparison.footprints.changes.len(), "changed procedure");
             lines.push(format!("reads, ranges and stencil formulas compared in {changed}; pointwise formulas are not"));
         }
-        if !recordings.has_changed_file && results.is_none_or(<[_]>::is_empty) {
+        if !recordings.has_changed_file
+            && results.is_none_or(|compared| compared.results.is_empty() && compared.changes.is_empty())
+        {
             lines.push(format!(
                 "no statement differs from the base '{}'; name another with --base, such as `--base main`",
                 self.arguments.base
@@ -391,7 +421,7 @@ impl GuardRun<'_> {
     }
 }
 
-fn run_procedures(comparer: &ResultComparer<'_>, quiet: bool) -> anyhow::Result<Vec<ProcedureResult>> {
+fn run_procedures(comparer: &ResultComparer<'_>, quiet: bool) -> anyhow::Result<ComparedResults> {
     let mut progress = Progress::new(0, !quiet);
     let results = comparer.compare(&mut |event| match event {
         ResultProgress::Planned(procedures) => progress.extend(procedures),

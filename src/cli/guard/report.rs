@@ -5,7 +5,7 @@ use std::io;
 use std::path::PathBuf;
 
 use camfort_diagnostics::{Document, Finding, FindingCounts, Levels, Output, Report, Severity};
-use camfort_guard::results::{self, ProcedureResult};
+use camfort_guard::results::{self, ComparedResults, ProcedureResult};
 use camfort_guard::{ArrayFindings, GuardOutcome};
 use camfort_project::workspace::SourceOptions;
 use camfort_source::SourceTexts;
@@ -16,7 +16,7 @@ use crate::terminal::Terminal;
 /// Prints the findings, grouped by array.
 pub(super) fn print_findings(
     outcome: GuardOutcome,
-    results: Option<&[ProcedureResult]>,
+    results: Option<&ComparedResults>,
     output_settings: &OutputSettings,
     source: &SourceOptions,
     terminal: &mut Terminal,
@@ -46,8 +46,9 @@ pub(super) fn print_findings(
     if !pairs.is_empty() {
         text.push_str(&document.add_list("pair", &pairs));
     }
-    if let Some(results) = results {
+    if let Some(ComparedResults { results, changes, .. }) = results {
         text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
+        text.push_str(&document.add_list("change", changes));
         document.set_closing(&results::closing_text(results));
     }
     output_settings.print(&text, terminal)?;

@@ -2,7 +2,7 @@
 
 use super::by_array::{ArrayRecord, UseRecord};
 use crate::align::correspondence::PairRecord;
-use crate::results::{DifferenceRecord, ResultRecord};
+use crate::results::{ChangeRecord, DifferenceRecord, ResultRecord};
 use camfort_diagnostics::documented::schema_of;
 use camfort_diagnostics::render::json::{FindingRecord, VERSION};
 use camfort_stencil::check::WitnessRecord;
@@ -19,6 +19,9 @@ struct GuardDocument<'d> {
     /// With `--same-results`: the verdict on each changed procedure.
     #[serde(skip_serializing_if = "Option::is_none")]
     results: Option<Vec<ResultRecord<'d>>>,
+    /// With `--same-results`: the account of each changed line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    changes: Option<Vec<ChangeRecord>>,
     /// The procedures and variables that are assumed to have been renamed or moved, if there are any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pairs: Option<Vec<PairRecord>>,

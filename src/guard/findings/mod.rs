@@ -21,7 +21,7 @@ use crate::compare::{ProgramComparison, compare};
 use crate::layout::repair;
 use crate::record::spelling::Speller;
 use crate::record::{Guard, RecordedVersions};
-use crate::results::{ProcedureResult, Verdict};
+use crate::results::{ComparedResults, ProcedureResult, Verdict};
 use crate::rules;
 use camfort_stencil::CheckOptions;
 
@@ -134,19 +134,20 @@ fn new_syntax_errors(old: &[(String, Finding)], new: &[(String, Finding)]) -> Ve
 impl GuardOutcome {
     /// Adds the findings from running both versions, and drops the static findings that the runs have refuted. A
     /// procedure counts as the same if its verdict is at most `accepted`.
-    pub fn add_results(&mut self, results: &[ProcedureResult], accepted: Verdict, suppressions: &mut Suppressions) {
-        for result in results {
+    pub fn add_results(&mut self, compared: &mut ComparedResults, accepted: Verdict) {
+        let ComparedResults { results, allowances, .. } = compared;
+        for result in &*results {
             let is_accepted =
                 |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS && accepted >= Verdict::SameUpToRounding;
             for finding in result.findings.iter().filter(|finding| !is_accepted(finding)) {
-                let is_suppressed = suppressions.suppress(finding, None);
+                let is_suppressed = allowances.accepts(finding);
                 if !is_suppressed {
                     self.results.push(finding.clone());
                 }
             }
         }
         sort_findings(&mut self.results);
-        self.unused_suppressions = suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME)).collect();
+        self.unused_suppressions.extend(allowances.unused_findings());
 
         // The layout of a local array cannot matter if its procedure has the same results. A dummy array has callers.
         let cleared = || results.iter().filter(|result| result.verdict <= Verdict::SameUpToRounding);

@@ -74,6 +74,7 @@ impl FileWords {
                     words.all.extend(word.splitn(2, |&byte| byte == b'_').nth(1).map(hash));
                 }
             }
+            words.all.extend(included_name(&statement).map(include_hash));
             // A preprocessor line or a character constant defines nothing.
             if statement.first().is_some_and(u8::is_ascii_alphanumeric) {
                 words.add_definition(statement.split(|byte| b"'\"".contains(byte)).next().unwrap_or_default());
@@ -99,6 +100,23 @@ impl FileWords {
     /// Returns whether the file contains a word, which must be in lower case.
     pub(crate) fn contains(&self, word: &str) -> bool {
         self.all.contains(&hash(word.as_bytes()))
+    }
+
+    /// Returns whether the file may include one with this name, which is in lower case and has no directory.
+    pub(crate) fn may_include(&self, name: &str) -> bool {
+        // The build may name a header, as in `#include OPTIONS_FILE`.
+        self.all.contains(&include_hash(name.as_bytes()))
+            || name.ends_with(".h") && self.all.contains(&include_hash(b""))
+    }
+
+    /// Returns whether the file mentions a module, a procedure or a COMMON block that another defines.
+    pub(crate) fn uses(&self, other: &FileWords) -> bool {
+        !self.all.is_disjoint(&other.defined)
+    }
+
+    /// Lets the modules of another file count as defined here.
+    pub(crate) fn add_modules(&mut self, other: &FileWords) {
+        self.defined.extend(&other.modules);
     }
 
     /// Returns whether the file defines a procedure, module or COMMON block with this name. For `part%procedure`, only
@@ -127,13 +145,13 @@ impl FileWords {
     }
 
     /// Adds a lower-case name as if the file defined it.
-    pub(super) fn add_defined(&mut self, name: &str) {
+    pub(crate) fn add_defined(&mut self, name: &str) {
         self.all.insert(hash(name.as_bytes()));
         self.defined.insert(hash(name.as_bytes()));
     }
 
     /// Adds the words of another file.
-    pub(super) fn add(&mut self, other: &FileWords) {
+    pub(crate) fn add(&mut self, other: &FileWords) {
         self.all.extend(&other.all);
         self.defined.extend(&other.defined);
         self.modules.extend(&other.modules);
@@ -149,6 +167,22 @@ fn significant_words(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
         _ => 0,
     };
     camfort_source::words(statement).skip(skipped_count)
+}
+
+/// Returns the file that a line includes or that a macro names, without its directory. The name is empty if the line
+/// includes the value of a macro.
+fn included_name(statement: &[u8]) -> Option<&[u8]> {
+    let quoted = || statement.split(|byte| b"'\"<>".contains(byte)).nth(1);
+    let path = match (camfort_source::words(statement).next()?, statement.starts_with(b"#")) {
+        (b"include", true) => quoted().unwrap_or_default(),
+        (b"include", false) | (b"define", true) => quoted()?,
+        _ => return None,
+    };
+    path.rsplit(|&byte| byte == b'/').next()
+}
+
+fn include_hash(name: &[u8]) -> u64 {
+    FxBuildHasher.hash_one(("include", name))
 }
 
 /// Returns the plain text after a keyword, for each statement of some files that has it.

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 // The names are part of the JSON document, and `docs/reference/same-results.md` lists them.
-/// The kind of reason why a procedure is not compared.
+/// The kind of reason why a procedure or another change is not compared.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -50,8 +50,14 @@ pub enum Cause {
     Shortcut,
     /// Calls have changed their order, or may read a variable that has another value.
     SideEffects,
-    /// A BLOCK DATA unit has changed.
+    /// The initial values in a COMMON block have changed.
     BlockData,
+    /// A declaration or an initial value has changed in a way that no run tests.
+    ChangedDeclaration,
+    /// A binding may call another procedure than before.
+    ChangedBinding,
+    /// Text has changed that was not read as Fortran, such as a template.
+    UnreadText,
     /// Lines changed that no preprocessor configuration compiles.
     UncompiledLines,
     /// An argument has become INTENT(OUT), but a path does not assign it.

@@ -3,7 +3,7 @@
 //! This is a test with a witness, and not a proof. A procedure counts as the same only if all outputs agree in every
 //! run, and a slip in each of its changes would have shown.
 //!
-//! Entry point: [`ResultComparer::compare`]; result: one [`ProcedureResult`] for each changed procedure.
+//! Entry point: [`ResultComparer::compare`]; result: [`ComparedResults`].
 //!
 //! Each step is a folder, and imports only the steps before it in this list:
 //!
@@ -14,9 +14,13 @@
 //! 5. `evidence` decides whether a difference is credible, and blames an edit.
 //! 6. `search` chooses scenarios until the changes are tested or the versions differ.
 //! 7. `verdict` sums up.
+//! 8. `acceptance` applies the `allow` comments.
+//! 9. `account` checks that these steps have dealt with every changed line.
 //!
 //! The steps share the `obstacle` that keeps a procedure from being compared, its `cause`, and some `wording`.
 
+mod acceptance;
+mod account;
 mod cause;
 mod changes;
 mod coverage;
@@ -32,23 +36,33 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
+use camfort_diagnostics::Registry;
+use camfort_diagnostics::counts::counted;
 use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{Program, ProgramUnit};
-use camfort_project::workspace::program::{SourceFile, Versions};
+use camfort_project::workspace::program::Versions;
 use camfort_project::workspace::{Driver, OtherFiles, Project};
-use rustc_hash::FxHashSet;
+use camfort_source::join_with_and;
 
+use self::acceptance::Allowances;
+pub use self::acceptance::GATE_RULES;
+use self::acceptance::other_edits::Retrial;
+use self::account::Auditor;
+pub use self::account::ChangeRecord;
 pub use self::cause::Cause;
-use self::changes::versions::{self, ProgramPair, Surroundings};
+use self::changes::files::{Files, ForeignFiles};
+use self::changes::versions::{ProgramPair, Surroundings};
 #[cfg(feature = "schema")]
 pub(crate) use self::evidence::witness::DifferenceRecord;
 use self::selection::ChangedProcedure;
+use self::selection::dependents::{DependentSearch, Dependents};
+use self::selection::paths::PathSelection;
 use self::verdict::judgement::judge;
 use self::verdict::unpaired;
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 use crate::compare::ProgramComparison;
-use crate::record::words::{WordCache, WordScanner};
+use crate::record::words::WordCache;
 use crate::side::Side::{New, Old};
 
 /// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
@@ -76,12 +90,40 @@ pub fn index_versions(driver: &Driver, versions: &Versions, other_files: &[Vec<P
     })
 }
 
+/// The outcome of `--same-results`.
+#[derive(Debug, Default)]
+pub struct ComparedResults {
+    /// The verdicts, in the order of the files and of the procedures in them. New procedures and other changes follow.
+    pub results: Vec<ProcedureResult>,
+    /// The account of each changed line.
+    pub changes: Vec<ChangeRecord>,
+    pub(crate) allowances: Allowances,
+    foreign_files: ForeignFiles,
+}
+
+impl ComparedResults {
+    /// Returns the line that counts the changed files in other languages, if there are any.
+    pub fn foreign_files_text(&self) -> Option<String> {
+        let counts = [(self.foreign_files.c, "C file"), (self.foreign_files.build, "build file")];
+        let parts = Vec::from_iter(
+            counts.into_iter().filter(|&(count, _)| count > 0).map(|(count, noun)| counted(count, noun)),
+        );
+        (!parts.is_empty()).then(|| format!("{} changed; only Fortran is compared", join_with_and(parts)))
+    }
+}
+
 /// Compares the results of two versions of a program.
 pub struct ResultComparer<'c> {
     /// The driver that runs procedures in parallel.
     pub driver: &'c Driver,
-    /// The files whose changed procedures are compared.
+    /// All files of the project, as far as both versions are known.
     pub versions: &'c Versions,
+    /// The paths that select the changes, and the files there.
+    pub named: (&'c [PathBuf], &'c Versions),
+    /// The submodules of git that have changed, and are not checked out.
+    pub missing_submodules: &'c BTreeSet<PathBuf>,
+    /// The rules that `allow` comments can name.
+    pub rules: Registry,
     /// The words of the texts that the run has already scanned.
     pub word_cache: &'c WordCache,
     /// The old and the new project, as [`index_versions`] returns them. They are indexed only if a file was edited.
@@ -95,72 +137,89 @@ pub struct ResultComparer<'c> {
 }
 
 impl ResultComparer<'_> {
-    /// Returns the verdicts, in the order of the files and of the procedures in them. New procedures come last.
+    /// Returns the verdicts, and the account of the changed lines.
     ///
     /// # Errors
     ///
     /// If no inputs of some procedure satisfy the assumptions.
-    pub fn compare(&self, progress: &mut dyn FnMut(ResultProgress)) -> anyhow::Result<Vec<ProcedureResult>> {
-        let edited_files = versions::edited_files(self.driver, self.versions, self.word_cache);
-        if edited_files[New].is_empty() {
-            return Ok(Vec::new());
+    pub fn compare(&self, progress: &mut dyn FnMut(ResultProgress)) -> anyhow::Result<ComparedResults> {
+        let files = Files::new(self.driver, self.versions, self.word_cache);
+        let mut compared =
+            if files.texts.is_empty() { ComparedResults::default() } else { self.compare_files(&files, progress)? };
+        compared.foreign_files = files.foreign;
+        for directory in self.missing_submodules {
+            account::missing_submodule(directory).add_to(&mut compared.results);
         }
-        let projects = (self.projects)();
-        let primary = projects.each_ref().map(Program::new);
-        let surroundings =
-            self.driver.install(|| Surroundings::new(self.versions, &primary, &edited_files, self.comparison));
-        let files = self.affected_files(&edited_files[New], &surroundings);
-
-        let runs_unchanged = self.runs_unchanged;
-        let configurations = self.driver.map(&files, |file| {
-            if runs_unchanged { Vec::new() } else { versions::configurations(projects, surroundings.paths_of(file)) }
-        });
-        let mut pairs: Vec<ProgramPair<'_>> = Vec::new();
-        let mut further_programs = Vec::new();
-        for wanted in configurations.iter().flatten() {
-            if !further_programs.iter().any(|known: &[Program<'_>; 2]| known[New].configuration() == &wanted[New]) {
-                further_programs.push([Old, New].map(|side| primary[side].in_configuration(wanted[side].clone())));
-            }
-        }
-        pairs.extend(
-            [&primary].into_iter().chain(&further_programs).map(|programs| ProgramPair::new(programs, &surroundings)),
-        );
-
-        let work = Vec::from_iter(files.iter().zip(&configurations).map(|(file, wanted)| {
-            let is_wanted = |pair: &&ProgramPair<'_>| {
-                wanted.iter().any(|configurations| pair.programs[New].configuration() == &configurations[New])
-            };
-            (*file, Vec::from_iter(pairs[..1].iter().chain(pairs[1..].iter().filter(is_wanted))))
-        }));
-        let procedures: Vec<ChangedProcedure<'_>> = self
-            .driver
-            .map(&work, |(file, pairs)| selection::changed_procedures(file, pairs, runs_unchanged))
-            .into_iter()
-            .flatten()
-            .collect();
-
-        let mut results = self.run_all(&procedures, &surroundings, progress)?;
-        results.extend(unpaired::unpaired_results(&pairs[0], &results));
-        Ok(results)
+        Ok(compared)
     }
 
-    /// Returns the edited files, and those that mention something whose declaration, layout or arguments changed.
-    fn affected_files<'f>(
-        &'f self,
-        edited_files: &[&'f SourceFile],
-        surroundings: &Surroundings,
-    ) -> Vec<&'f SourceFile> {
-        let new = &self.versions.new;
-        let edited: FxHashSet<&str> = edited_files.iter().map(|file| file.name.as_str()).collect();
-        let scanner = WordScanner::new(&new.options, self.word_cache);
-        let is_affected = |file: &SourceFile| {
-            edited.contains(file.name.as_str()) || surroundings.may_affect(|| Some(scanner.words(&new.read(file)?)))
+    fn compare_files(
+        &self,
+        files: &Files,
+        progress: &mut dyn FnMut(ResultProgress),
+    ) -> anyhow::Result<ComparedResults> {
+        let ResultComparer { driver, assumptions, .. } = *self;
+        let projects = (self.projects)();
+        let primary = &projects.each_ref().map(Program::new);
+        let mut surroundings = driver.install(|| Surroundings::new(self.versions, primary, files, self.comparison));
+        let search = DependentSearch { driver, projects, primary, surroundings: &surroundings, files };
+        let dependents = &search.run(&Vec::from_iter(files.edited()));
+        let selection = &PathSelection::new(&search, self.named, dependents.files());
+        surroundings.changed_names = dependents.changed_names();
+
+        let programs = [primary].into_iter().chain(&dependents.further_programs);
+        let pairs = Vec::from_iter(programs.map(|programs| ProgramPair::new(programs, &surroundings)));
+        let procedures = &self.changed_procedures(files, dependents, &pairs, selection);
+        let mut results = self.run_all(procedures, &surroundings, progress)?;
+
+        let readings = &dependents.readings(&pairs, files);
+        let mut allowances = Allowances::new(readings, self.rules);
+        let budget = Budget { steps: EDITED_STEPS, bytes: runs::MAX_RUN_BYTES };
+        verdict::acquit_cleared_procedures(&mut results);
+        Retrial { driver, projects, assumptions, budget }.add_hidden_edits(
+            procedures,
+            &mut results,
+            &mut allowances,
+        )?;
+        verdict::merge_causes(&mut results);
+        unpaired::require_callers(procedures, &mut results);
+        verdict::inherit_from_callees(procedures, &mut results);
+        let unpaired = unpaired::unpaired_results(&pairs[0], &results);
+        results.extend(unpaired.into_iter().filter(|result| selection.has_path(&result.path)));
+
+        let auditor = Auditor {
+            project: &projects[New],
+            primary: &pairs[0],
+            files,
+            dependents,
+            readings,
+            selection,
+            procedures,
+            results: &results,
         };
-        new.files
-            .iter()
-            .zip(self.driver.map(&new.files, is_affected))
-            .filter_map(|(file, is_affected)| is_affected.then_some(file))
-            .collect()
+        let (changes, untested) = driver.install(|| auditor.audit(&mut allowances));
+        untested.into_iter().for_each(|change| change.add_to(&mut results));
+        Ok(ComparedResults { results, changes, allowances, ..ComparedResults::default() })
+    }
+
+    /// Returns the procedures that need a verdict. `pairs` has an entry for each build of the `dependents`.
+    fn changed_procedures<'p>(
+        &self,
+        files: &Files,
+        dependents: &Dependents<'_>,
+        pairs: &'p [ProgramPair<'p>],
+        selection: &PathSelection,
+    ) -> Vec<ChangedProcedure<'p>> {
+        let runs_unchanged = self.runs_unchanged;
+        let pairs = if runs_unchanged { &pairs[..1] } else { pairs };
+        let lists = self.driver.map(&Vec::from_iter(dependents.files()), |&index| {
+            let builds = pairs.iter().zip(&dependents.builds).filter(|(_, build)| build.files.contains(&index));
+            let pairs = Vec::from_iter(builds.map(|(pair, _)| pair));
+            let mut procedures = selection::changed_procedures(&files.pairs[index], &pairs, runs_unchanged);
+            procedures.retain(|procedure| selection.has_name(index, procedure.unit().name()));
+            procedures
+        });
+        lists.into_iter().flatten().collect()
     }
 
     /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run unless a
@@ -212,13 +271,7 @@ impl ResultComparer<'_> {
                 .map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
         );
         results.extend(through_callers);
-
-        let mut results = Vec::from_iter(results.into_values());
-        verdict::acquit_cleared_procedures(&mut results);
-        verdict::merge_causes(&mut results);
-        unpaired::require_callers(procedures, &mut results);
-        verdict::inherit_from_callees(procedures, &mut results);
-        Ok(results)
+        Ok(results.into_values().collect())
     }
 
     /// Runs some procedures in parallel, each with an equal share of the remaining `steps`. Those that need more are

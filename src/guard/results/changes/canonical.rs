@@ -8,7 +8,7 @@ use std::hash::{BuildHasher, Hash};
 
 use camfort_diagnostics::Location;
 use camfort_interpreter::Axis;
-use camfort_interpreter::program::{Entity, File};
+use camfort_interpreter::program::{Entity, File, Program};
 use camfort_semantics::names::{ExpressionContext, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::intrinsics::{Intrinsic, ResultShape};
@@ -18,6 +18,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::layouts::ChangedLayout;
 use super::meaning::Meanings;
+use super::resolution::Dispatch;
 use super::signature::{Fate, Signature};
 use crate::side::Side::{New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
@@ -25,6 +26,9 @@ use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};
 
 /// The intrinsic functions whose specific names may also choose the kind of the result.
 const CONVERSIONS: [&str; 5] = ["cmplx", "dble", "int", "nint", "real"];
+
+/// The intrinsic functions that depend on all components of an object.
+const STORAGE_FUNCTIONS: [&str; 4] = ["c_sizeof", "sizeof", "storage_size", "transfer"];
 
 /// The writer of the canonical text in the scope of one statement.
 #[derive(Clone, Copy)]
@@ -43,7 +47,7 @@ impl Substitution for Canonical<'_, '_> {
 
     fn reference(&self, reference: &Reference) -> String {
         let Some(id) = self.file.names.symbol_at(self.id, reference.parts[0].name.name) else {
-            return self.written(&reference.parts);
+            return self.written(reference, 0);
         };
         let entity = Entity { file: self.file, id };
         if let Some((function, _)) = self.context().intrinsic(reference) {
@@ -52,17 +56,31 @@ impl Substitution for Canonical<'_, '_> {
         self.moved_call(entity, reference).or_else(|| self.moved_variable(entity, reference)).unwrap_or_else(|| {
             let names =
                 reference.parts.iter().skip(usize::from(!is_shared(entity))).map(|part| self.file.text(part.name.name));
-            let declarations = (self.entity(entity, true), self.overloads(entity, reference), self.redeclared(names));
-            with_hash(self.written(&reference.parts), declarations)
+            let declarations =
+                (self.declarations(entity, reference), self.overloads(entity, reference), self.unmatched(names));
+            with_hash(self.written(reference, 0), declarations)
         })
     }
 
     fn literal(&self, literal: &Literal) -> String {
         let text = self.file.text(literal.text);
         let bytes = self.context().literal_type(literal).and_then(|type_| type_.kind.bytes());
-        match text.split_once('_').filter(|_| matches!(literal.kind, LiteralKind::Integer(_) | LiteralKind::Real)) {
-            Some((number, _)) if bytes.is_some() => with_hash(number.to_owned(), bytes),
-            parts => with_hash(text.to_owned(), (bytes, self.redeclared(parts.map(|(_, kind)| kind)))),
+        if !matches!(literal.kind, LiteralKind::Integer(_) | LiteralKind::Real) {
+            return with_hash(text.to_owned(), bytes);
+        }
+
+        let (number, kind) = text.split_once('_').unwrap_or((text, ""));
+        match bytes {
+            // Respelling `6371000.0` as `6.371e6` in a declaration must not change all statements that use it.
+            Some(4 | 8)
+                if self.depth > 0
+                    && literal.kind == LiteralKind::Real
+                    && let Ok(value) = number.replace('d', "e").parse::<f64>() =>
+            {
+                with_hash(format!("{value:e}"), bytes)
+            }
+            Some(_) => with_hash(number.to_owned(), bytes),
+            None => with_hash(text.to_owned(), self.named(kind)),
         }
     }
 
@@ -92,24 +110,45 @@ impl<'m> Canonical<'_, 'm> {
         if is_needed { self.meanings.side.name() } else { "" }
     }
 
-    /// Returns the mark if a module entity or a component with one of these names has another declaration.
-    fn redeclared<'n>(&self, names: impl IntoIterator<Item = &'n str>) -> &'static str {
-        self.mark(names.into_iter().any(|name| self.meanings.pair.surroundings.redeclared_names.contains(name)))
+    pub(super) fn program(&self) -> &'m Program<'m> {
+        &self.meanings.pair.programs[self.meanings.side]
     }
 
-    /// Hashes what decides which procedures a reference and the operators around it call.
+    /// Returns the mark if an array with one of these names has a new layout whose elements could not be matched.
+    fn unmatched<'n>(&self, names: impl IntoIterator<Item = &'n str>) -> &'static str {
+        self.mark(names.into_iter().any(|name| self.meanings.pair.surroundings.unmatched_arrays.contains(name)))
+    }
+
+    /// Returns the mark if anything with this name has changed in some module. It serves names that are not resolved.
+    pub(super) fn changed(&self, name: &str) -> &'static str {
+        self.mark(self.meanings.pair.surroundings.changed_names.contains(name))
+    }
+
+    /// Hashes the declaration of a name that is not part of a reference, such as the kind in `1.0_wp`.
+    pub(super) fn named(&self, name: &str) -> u64 {
+        let entity = self.program().entity_named(self.file, self.file.names.scope_of(self.id), name);
+        let declared = entity.filter(|entity| !matches!(entity.symbol().kind, SymbolKind::Unknown));
+        declared.map_or(0, |entity| self.entity(entity, true))
+    }
+
+    /// Hashes the declarations of the names in a reference, apart from those in its subscripts and arguments.
+    pub(super) fn declarations(&self, entity: Entity<'m>, reference: &Reference) -> u64 {
+        FxBuildHasher.hash_one((self.entity(entity, true), self.components(entity, reference)))
+    }
+
+    /// Hashes the procedures that a generic name may call, and marks a call whose procedure has other arguments.
     fn overloads(&self, entity: Entity<'_>, reference: &Reference) -> u64 {
         let has_other_arguments =
             |name: &str| self.meanings.pair.surroundings.correspondence.callers.contains_key(name);
         if let SymbolKind::Generic { specifics, .. } = &entity.symbol().kind {
-            return FxBuildHasher.hash_one(self.mark(specifics.iter().any(|name| has_other_arguments(name))));
-        } else if entity.symbol().type_.is_none_or(|type_| type_.derived().is_none()) {
-            return 0;
+            let positional = reference.arguments().take_while(|argument| argument.keyword.is_none());
+            let types = Vec::from_iter(positional.map(|argument| self.type_of(argument.expression()?)));
+            let mark = self.mark(specifics.iter().any(|name| has_other_arguments(name)));
+            return FxBuildHasher.hash_one((self.specifics(entity.name(), &types), mark));
         }
-        let bytes = self.context().declared_type(reference).and_then(|type_| type_.bytes());
-        let bound = self.file.names.binding_of(&self.file.tree, self.id, reference).map(|binding| binding.procedure);
-        let mark = self.mark(bound.flatten().is_some_and(|(_, name)| has_other_arguments(name)));
-        FxBuildHasher.hash_one((&self.meanings.operators, bound, bytes, mark))
+        let bound =
+            self.file.names.binding_of(&self.file.tree, self.id, reference).and_then(|binding| binding.procedure);
+        FxBuildHasher.hash_one(self.mark(bound.is_some_and(|(_, name)| has_other_arguments(name))))
     }
 
     fn argument(&self, argument: &Argument) -> String {
@@ -124,18 +163,29 @@ impl<'m> Canonical<'_, 'm> {
         lists.map(list).collect()
     }
 
-    /// Returns some parts of a reference with the names that they have in this version.
-    fn written(&self, parts: &[Part]) -> String {
-        let part = |part: &Part| {
-            format!("{}{}{}", self.file.text(part.name.name), part.lists.len(), self.lists(part.all_lists()))
-        };
-        Vec::from_iter(parts.iter().map(part)).join("%")
+    /// Returns the parts of a reference from a position on, with the names that they have in this version. A binding is
+    /// replaced by its procedures.
+    fn written(&self, reference: &Reference, start: usize) -> String {
+        let mut names = Vec::from_iter(reference.parts.iter().map(|part| self.file.text(part.name.name).to_owned()));
+        let bindings = self.bindings(reference);
+        if let Some(last) = names.last_mut()
+            && bindings.iter().any(Dispatch::is_resolved)
+        {
+            *last = with_hash(String::new(), bindings);
+        }
+        let parts = names.iter().zip(&reference.parts).skip(start);
+        Vec::from_iter(parts.map(|(name, part)| format!("{name}{}{}", part.lists.len(), self.lists(part.all_lists()))))
+            .join("%")
     }
 
     fn intrinsic(&self, function: &Intrinsic, call: &Part) -> String {
         let name = if CONVERSIONS.contains(&function.name) { self.file.text(call.name.name) } else { function.name };
         let known_count = self.meanings.reordered_values.get();
-        let arguments = self.lists(call.all_lists());
+        let mut arguments = self.lists(call.all_lists());
+        if STORAGE_FUNCTIONS.contains(&function.name) {
+            let objects = call.all_lists().flat_map(|list| &list.items).filter_map(Argument::expression);
+            arguments.extend(objects.map(|object| self.contents(self.file, self.type_of(object)).to_string()));
+        }
         // A sum of the same elements in another order is rounded differently.
         let may_depend_on_order = function.shape != ResultShape::Elemental && !function.is_inquiry();
         format!(
@@ -271,7 +321,8 @@ impl<'m> Canonical<'_, 'm> {
             return None;
         }
         self.meanings.has_moves.set(true);
-        let (steps, (parts, rest)) = (&designator.steps, reference.parts.split_at(designator.steps.len()));
+        let steps = &designator.steps;
+        let parts = &reference.parts[..steps.len()];
         let (name, paired) = shared.map_or_else(|| (text_of(steps), 0..0), |name| (name.text, name.paired));
         let variable = match paired.contains(&0) {
             true if designator.lifetime != Lifetime::Constant => None,
@@ -281,7 +332,10 @@ impl<'m> Canonical<'_, 'm> {
             .then(|| self.moved_declaration(entity, reference, &paired, &layouts));
         let unpaired_steps =
             (usize::from(!is_shared(entity))..steps.len()).filter(|position| !paired.contains(position));
-        let mark = self.redeclared(unpaired_steps.map(|position| steps[position].unqualified_name()));
+        let components = (1..).zip(self.components(entity, reference));
+        let components =
+            Vec::from_iter(components.filter(|(position, _)| !paired.contains(position)).map(|(_, hash)| hash));
+        let mark = self.unmatched(unpaired_steps.map(|position| steps[position].unqualified_name()));
         let (mut subscripts, mut other_lists) = (Vec::new(), String::new());
         for ((part, step), layout) in parts.iter().zip(steps).zip(&layouts) {
             let span = Span::new(parts[0].name.span.start, part.end());
@@ -291,8 +345,8 @@ impl<'m> Canonical<'_, 'm> {
         }
         let is_object = designator.last().is_derived;
         let overloads = is_object.then(|| self.overloads(entity, reference));
-        let text = format!("{name}({}){other_lists}%{}", subscripts.join(","), self.written(rest));
-        Some(with_hash(text, (variable, moved, mark, overloads)))
+        let text = format!("{name}({}){other_lists}%{}", subscripts.join(","), self.written(reference, steps.len()));
+        Some(with_hash(text, (variable, moved, components, mark, overloads)))
     }
 
     /// Returns whether a subscript is a section over a whole dimension, or over its old constant bounds.

@@ -1,149 +1,305 @@
-//! Hashes the properties of declarations that can affect a result.
+//! Hashes the parts of declarations that runs can test: types, bounds, storage and the values of constants.
+//!
+//! A name in a declaration is followed to its own declaration, in whichever module that is. All other parts of a
+//! declaration are [facts](super::facts).
 
-use std::hash::{Hash, Hasher};
+use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::Range;
 
 use camfort_interpreter::program::{Declaration, Entity, File, ProgramUnit};
-use camfort_semantics::names::{BaseType, SymbolKind, SymbolType};
-use camfort_syntax::print::{Style, Substitution, statement_text};
+use camfort_interpreter::{Holder, initial_values};
+use camfort_semantics::names::{BaseType, ScopeKind, SymbolKind, SymbolType};
+use camfort_source::limits;
+use camfort_syntax::print::Substitution;
 use camfort_syntax::*;
-use rustc_hash::FxHasher;
+use rustc_hash::{FxBuildHasher, FxHasher};
 
 use super::canonical::Canonical;
 use super::layouts::ChangedLayout;
-use super::meaning::Meanings;
-use super::versions::{ProgramPair, is_procedure, units};
-use crate::side::Side;
+use super::meaning::Declared;
+use super::versions::is_procedure;
 
-/// The depth to which the names in a declaration are followed.
-const MAX_DECLARATION_DEPTH: usize = 5;
+/// The depth to which the names in a declaration are followed. A longer chain counts as changed.
+const MAX_DECLARATION_DEPTH: usize = 100;
+/// The size up to which the initial values of a local variable are evaluated. `work(10**7) = 0` is compared as text.
+const MAX_EVALUATED_BYTES: i64 = 1 << 16;
 
 impl<'m> Canonical<'_, 'm> {
     /// Hashes the declaration of an entity. `with_shape` includes the bounds of an array.
     pub(crate) fn entity(&self, entity: Entity<'m>, with_shape: bool) -> u64 {
-        // A constant means the same in whichever module it is.
-        let is_constant = matches!(entity.symbol().kind, SymbolKind::Parameter(_));
-        let entity = if is_constant { self.meanings.pair.programs[self.meanings.side].home(entity) } else { entity };
-        let key = (entity.file.id, entity.id, self.depth, with_shape);
-        if self.depth >= MAX_DECLARATION_DEPTH {
-            return 0;
-        } else if let Some(&hash) = self.meanings.declarations.borrow().get(&key) {
+        self.cached(Declared::Entity(entity.file.id, entity.id, with_shape), || match entity.symbol().kind {
+            SymbolKind::Variable | SymbolKind::ProcedurePointer => {
+                self.variable(self.program().home(entity), with_shape)
+            }
+            SymbolKind::Parameter(_) => self.constant(self.program().home(entity), with_shape),
+            SymbolKind::Namelist => self.namelist(self.program().home(entity)),
+            SymbolKind::StatementFunction { statement } => {
+                FxBuildHasher.hash_one((self.entity_type(entity), self.inside(entity.file, statement).statement()))
+            }
+            SymbolKind::DerivedType => self.constructor(entity),
+            SymbolKind::Function { .. }
+            | SymbolKind::Subroutine { .. }
+            | SymbolKind::ExternalProcedure
+            | SymbolKind::Unknown => self.procedure(entity),
+            SymbolKind::Intrinsic => FxBuildHasher.hash_one("intrinsic"),
+            // The arguments decide what a generic name means, and the selector what an associate name does.
+            SymbolKind::Generic { .. } | SymbolKind::AssociateName { .. } => 0,
+            SymbolKind::Module | SymbolKind::ConstructName => 0,
+        })
+    }
+
+    /// Returns the hash of a declaration, which is computed only once.
+    pub(super) fn cached(&self, key: Declared, compute: impl FnOnce() -> u64) -> u64 {
+        let hashes = &self.meanings.declarations;
+        if let Some(&hash) = hashes.borrow().get(&key) {
             return hash;
         }
-        let hash = self.new_entity(entity, with_shape);
-        self.meanings.declarations.borrow_mut().insert(key, hash);
+        if limits::exceeds!(self.depth, MAX_DECLARATION_DEPTH) {
+            return FxBuildHasher.hash_one(self.mark(true));
+        }
+
+        // A declaration may name its own entity, as in `real, parameter :: small = epsilon(small)`.
+        hashes.borrow_mut().insert(key.clone(), 0);
+        let hash = compute();
+        hashes.borrow_mut().insert(key, hash);
         hash
     }
 
     /// Returns the writer for a declaring statement.
-    fn inside(&self, file: &'m File, id: StatementId) -> Self {
+    pub(super) fn inside(&self, file: &'m File, id: StatementId) -> Self {
         Canonical { file, id, depth: self.depth + 1, ..*self }
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "the declaration shows all that any other statement adds")]
-    fn new_entity(&self, entity: Entity<'m>, with_shape: bool) -> u64 {
-        let (file, symbol, mut hasher) = (entity.file, entity.symbol(), FxHasher::default());
-        let is_constant = matches!(symbol.kind, SymbolKind::Parameter(_));
-        let is_value =
-            is_constant || matches!(symbol.kind, SymbolKind::Variable | SymbolKind::StatementFunction { .. });
-        let shape = symbol.shape.as_ref().filter(|_| with_shape).map(|shape| (shape.rank, &shape.bounds));
-        (
-            self.type_text(file, symbol.type_.filter(|_| is_value || matches!(symbol.kind, SymbolKind::DerivedType))),
-            shape,
-            &symbol.elements,
-        )
-            .hash(&mut hasher);
-        symbol.real_values.iter().flat_map(|values| values.iter()).for_each(|value| value.to_bits().hash(&mut hasher));
-        if is_value && !is_constant {
-            (symbol.is_pointer, symbol.is_allocatable, symbol.is_value, symbol.is_equivalenced).hash(&mut hasher);
-            (symbol.is_saved && !symbol.use_associated, symbol.use_associated, symbol.in_common).hash(&mut hasher);
-            (symbol.intent == Some(Intent::Out)).hash(&mut hasher);
+    /// Returns the canonical text of the writer's statement.
+    pub(super) fn statement(&self) -> String {
+        <dyn Substitution>::statement_text(self, &self.file.tree.statements[self.id].kind)
+    }
+
+    /// Hashes a constant, which means the same in whichever module it is.
+    fn constant(&self, constant: Entity<'m>, with_shape: bool) -> u64 {
+        let declaration = constant.declaration();
+        let value = match constant.symbol().kind {
+            SymbolKind::Parameter(Some(value)) => vec![value.to_string()],
+            _ if declaration.values.is_empty() => {
+                self.statements_around(constant, |kind| matches!(kind, StatementKind::Enumerator(_)))
+            }
+            _ => self.initialisers(constant),
+        };
+        let bounds = with_shape.then(|| self.bounds(constant.file, &declaration));
+        FxBuildHasher.hash_one((self.entity_type(constant), bounds, value))
+    }
+
+    fn variable(&self, variable: Entity<'m>, with_shape: bool) -> u64 {
+        let symbol = variable.symbol();
+        let declaration = variable.declaration();
+        let mut hasher = FxHasher::default();
+        self.entity_type(variable).hash(&mut hasher);
+        if with_shape {
+            (symbol.shape.as_ref().map(|shape| shape.rank), self.bounds(variable.file, &declaration)).hash(&mut hasher);
         }
-        // A procedure that has moved to another module may see a namesake there.
-        let is_in_module = entity.owner().is_some_and(|owner| !is_procedure(owner))
-            && !symbol.in_common
-            && symbol.declaration_span.is_some();
-        let is_imported = file.names.origin(&file.tree, entity.id).is_some();
-        (is_imported || is_in_module && !is_constant).then(|| entity.qualified_name()).hash(&mut hasher);
-        let mut statements = file.declaring_statements(symbol.scope, symbol.name).to_vec();
-        match &symbol.kind {
-            SymbolKind::Parameter(Some(value)) => {
-                value.hash(&mut hasher);
-                return hasher.finish();
-            }
-            SymbolKind::Generic { specifics, .. } => specifics.hash(&mut hasher),
-            SymbolKind::Intrinsic => "intrinsic".hash(&mut hasher),
-            SymbolKind::DerivedType => {
-                let table = symbol.type_.and_then(|type_| file.names.derived_type(type_.derived()?));
-                table.iter().flat_map(|table| &table.components).for_each(|component| component.name.hash(&mut hasher));
-            }
-            SymbolKind::Variable if symbol.is_equivalenced => {
-                let in_owner = entity.owner().map_or(&[][..], ProgramUnit::statements).iter().copied();
-                statements.extend(
-                    in_owner.filter(|&id| matches!(file.tree.statements[id].kind, StatementKind::Equivalence(_))),
-                );
-            }
-            SymbolKind::StatementFunction { statement } => statements.push(*statement),
-            _ => {}
+        (symbol.is_pointer, symbol.is_allocatable, symbol.is_value, symbol.is_result).hash(&mut hasher);
+        (symbol.intent == Some(Intent::Out)).hash(&mut hasher);
+
+        if symbol.is_equivalenced {
+            self.statements_around(variable, |kind| matches!(kind, StatementKind::Equivalence(_))).hash(&mut hasher);
         }
-        for id in statements {
-            let Statement { kind, span, .. } = &file.tree.statements[id];
-            match kind {
-                // A COMMON block in a header changes for all its users alike.
-                StatementKind::Common(_) if !file.tree.source.texts.is_in_root(*span) => {}
-                StatementKind::Common(_)
-                | StatementKind::Data(_)
-                | StatementKind::Namelist(_)
-                | StatementKind::Equivalence(_) => {
-                    statement_text(kind, &file.tree.names, Style::Fortran).hash(&mut hasher)
-                }
-                StatementKind::Assignment { .. } => {
-                    <dyn Substitution>::statement_text(&self.inside(file, id), kind).hash(&mut hasher)
-                }
-                _ => {}
-            }
+        if symbol.in_common {
+            // A COMMON block in a header changes for all its users alike.
+            let offset = (!is_in_header(variable)).then(|| self.offset_in_common(variable));
+            (variable.common_block(), offset).hash(&mut hasher);
+        } else if symbol.use_associated {
+            // A procedure that has moved to another module may see a namesake there.
+            variable.qualified_name().hash(&mut hasher);
+        } else {
+            (symbol.is_saved || declaration.is_initialised(), self.locality(variable)).hash(&mut hasher);
+            self.add_initial_values(variable, with_shape, &mut hasher);
         }
-        let declaration = entity.declaration();
-        self.add_declaration(
-            file,
-            &Declaration { shape: declaration.shape.filter(|_| with_shape), ..declaration },
-            &mut hasher,
-        );
         hasher.finish()
     }
 
-    /// Describes a type with its kind and length, or with the version if the order of its components has changed.
-    fn type_text(&self, file: &File, type_: Option<SymbolType>) -> Option<String> {
-        type_.map(|type_| match type_.base {
-            BaseType::Derived(id) | BaseType::Class(id) => {
-                let is_reordered = self.meanings.pair.surroundings.has_reordered_type(file, type_);
-                format!("{:?} {}", file.names.derived_type(id).map(|table| &table.name), self.mark(is_reordered))
-            }
-            _ => format!(
-                "{:?} {:?} {:?}",
-                type_.intrinsic().map(|intrinsic| intrinsic.category),
-                type_.bytes(),
-                type_.length
-            ),
-        })
+    /// Returns whether a local variable belongs to the host, and whether to a BLOCK. Deleting its declaration there
+    /// makes its name denote another variable.
+    fn locality(&self, variable: Entity<'_>) -> [bool; 2] {
+        let host = self.meanings.unit.host_procedure().map(ProgramUnit::key);
+        let is_in_block = matches!(variable.file.names.scope_kind(variable.symbol().scope), ScopeKind::Block(_));
+        [variable.owner().map(ProgramUnit::key) == host, is_in_block]
     }
 
-    fn add_declaration(&self, file: &'m File, declaration: &Declaration<'_>, hasher: &mut FxHasher) {
-        let Some(writer) = declaration.statement.map(|id| self.inside(file, id)) else { return };
-        if let Some(TypeSpecKind::Intrinsic { kind: Some(KindSelector::Kind(kind)), .. }) =
-            declaration.type_spec.map(|type_spec| &type_spec.kind)
-            && writer.context().integer_constant(kind).is_none()
+    /// Hashes the initial values of a local variable, so that DATA agrees with an initialiser.
+    fn add_initial_values(&self, variable: Entity<'m>, with_shape: bool, hasher: &mut FxHasher) {
+        let symbol = variable.symbol();
+        let is_small = symbol.byte_size().is_some_and(|size| size <= MAX_EVALUATED_BYTES);
+        if !variable.declaration().is_initialised() {
+            return;
+        }
+        if with_shape
+            && is_small
+            && let Some(values) = initial_values(self.program(), Holder::Variable(variable), &[])
         {
-            writer.expression(kind).hash(hasher);
+            values.hash(hasher);
+        } else {
+            self.initialisers(variable).hash(hasher);
         }
-        let bounds =
-            declaration.shape.iter().flat_map(|shape| &shape.dimensions).flat_map(|dimension| match dimension {
-                DimensionSpec::Explicit(lower, upper) => [lower.as_ref(), Some(upper)],
-                DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => [lower.as_ref(), None],
-            });
-        for expression in bounds.chain(declaration.values.iter().map(Some)) {
-            expression.map(|expression| writer.expression(expression)).hash(hasher);
+    }
+
+    /// Returns the texts of the initialiser and the DATA statements of a variable, or of the value of a constant.
+    pub(super) fn initialisers(&self, entity: Entity<'m>) -> Vec<String> {
+        let Entity { file, .. } = entity;
+        let statements = file.declaring_statements(entity.symbol().scope, entity.symbol().name);
+        statements.iter().flat_map(|&id| self.inside(file, id).initialisers_of(entity.name())).collect()
+    }
+
+    /// Returns the texts of the values that the writer's statement gives a name.
+    pub(super) fn initialisers_of(&self, name: &str) -> Vec<String> {
+        let kind = &self.file.tree.statements[self.id].kind;
+        if let StatementKind::Data(_) = kind {
+            return vec![self.statement()];
         }
+
+        let mut values = Vec::new();
+        if let StatementKind::Parameter(constants) = kind {
+            values.extend(
+                constants.iter().filter(|(constant, _)| self.file.text(constant.name) == name).map(|(_, value)| value),
+            );
+        }
+        for entity in declared_entities(kind).1.iter().filter(|entity| self.file.text(entity.name.name) == name) {
+            match entity.initial.as_deref() {
+                Some(Initializer::Value(value) | Initializer::Pointer(value)) => values.push(value),
+                Some(Initializer::Slashes(list)) => values.extend(list),
+                None => {}
+            }
+        }
+        values.into_iter().map(|value| self.expression(value)).collect()
+    }
+
+    /// Returns the texts of all statements of one kind in the unit that declares an entity.
+    fn statements_around(&self, entity: Entity<'m>, is_wanted: fn(&StatementKind) -> bool) -> Vec<String> {
+        let ids = entity.owner().map_or(&[][..], ProgramUnit::statements).iter();
+        let wanted = ids.filter(|&&id| is_wanted(&entity.file.tree.statements[id].kind));
+        wanted.map(|&id| self.inside(entity.file, id).statement()).collect()
+    }
+
+    /// Describes the storage before a member of a COMMON block: a number of bytes, and the members of unknown size.
+    pub(super) fn offset_in_common(&self, member: Entity<'m>) -> String {
+        let members = group_members(member, member.common_block().unwrap_or_default());
+        let mut bytes: i64 = 0;
+        let mut others = Vec::new();
+        for earlier in members.into_iter().take_while(|earlier| earlier.id != member.id) {
+            match earlier.symbol().byte_size() {
+                Some(size) => bytes = bytes.saturating_add(size),
+                None => others.push((self.entity_type(earlier), self.bounds(earlier.file, &earlier.declaration()))),
+            }
+        }
+        format!("{bytes} {others:?}")
+    }
+
+    /// Hashes a namelist group. The names of its members appear in the data, so they count even if they have pairs.
+    fn namelist(&self, group: Entity<'m>) -> u64 {
+        let mut hasher = FxHasher::default();
+        for member in group_members(group, group.name()) {
+            (member.name(), self.entity(member, true), self.contents(member.file, member.symbol().type_))
+                .hash(&mut hasher);
+        }
+        hasher.finish()
+    }
+
+    /// Hashes the identity of a procedure.
+    fn procedure(&self, procedure: Entity<'m>) -> u64 {
+        let Entity { file, id } = procedure;
+        let symbol = procedure.symbol();
+        let is_external = symbol.kind.interface().is_none_or(|interface| interface.is_external);
+        let origin = file.names.origin(&file.tree, id);
+        if symbol.is_dummy {
+            return FxBuildHasher.hash_one("dummy");
+        }
+        if is_external {
+            // If its source was added or deleted, one version links another procedure of that name.
+            let name = origin.map_or(procedure.name(), |origin| origin.name);
+            let may_be_one_sided = self.meanings.pair.surroundings.changed_names.contains(name);
+            return FxBuildHasher.hash_one((name, may_be_one_sided && self.program().external(file, name).is_some()));
+        }
+        let is_internal = origin.is_none() && procedure.owner().is_some_and(is_procedure);
+        FxBuildHasher.hash_one((!is_internal).then(|| procedure.qualified_name()))
+    }
+
+    /// Describes the declared or implicit type of an entity.
+    pub(super) fn entity_type(&self, entity: Entity<'m>) -> String {
+        let mut declaration = entity.declaration();
+        if declaration.type_spec.is_none()
+            && let Some((id, type_spec)) = implicit_type(entity)
+        {
+            declaration.statement = Some(id);
+            declaration.type_spec = Some(type_spec);
+        }
+        self.declared_type(entity.file, entity.symbol().type_, &declaration)
+    }
+
+    /// Describes a type, with those of its parameters that name resolution could not evaluate.
+    pub(super) fn declared_type(
+        &self,
+        file: &'m File,
+        type_: Option<SymbolType>,
+        declaration: &Declaration<'_>,
+    ) -> String {
+        self.type_text(file, type_) + &self.type_parameters(file, declaration)
+    }
+
+    /// Describes a type with its kind and length, or with the version if the order of its components has changed.
+    pub(super) fn type_text(&self, file: &File, type_: Option<SymbolType>) -> String {
+        let Some(type_) = type_ else { return String::new() };
+        if let BaseType::Derived(id) | BaseType::Class(id) = type_.base {
+            let is_reordered = self.meanings.pair.surroundings.has_reordered_type(file, type_);
+            return format!("{} {}", self.type_name(file, id), self.mark(is_reordered));
+        }
+        let length = type_.is_character().then(|| (type_.length.unwrap_or(1), type_.kind.unwrap_or(1)));
+        format!("{:?} {:?} {length:?}", type_.intrinsic().map(|intrinsic| intrinsic.category), type_.bytes())
+    }
+
+    /// Returns the text of all parts of a declared type that [`Canonical::type_text`] lacks.
+    fn type_parameters(&self, file: &'m File, declaration: &Declaration<'_>) -> String {
+        let (Some(id), Some(type_spec)) = (declaration.statement, declaration.type_spec) else { return String::new() };
+        let writer = self.inside(file, id);
+        let is_unknown = |value: &Expression| writer.context().integer_constant(value).is_none();
+        if let TypeSpecKind::Derived(_, None) | TypeSpecKind::Class(_, None) = type_spec.kind {
+            return String::new();
+        }
+        let TypeSpecKind::Intrinsic { kind, length, .. } = &type_spec.kind else {
+            let alone = TypeDeclaration { type_spec: type_spec.clone(), attributes: Vec::new(), entities: Vec::new() };
+            return <dyn Substitution>::statement_text(&writer, &StatementKind::TypeDeclaration(Box::new(alone)));
+        };
+
+        let mut text = match declaration.length.or(length.as_ref()) {
+            Some(Length::Expression(length)) if is_unknown(length) => writer.expression(length),
+            Some(Length::Assumed) => "*".to_owned(),
+            Some(Length::Deferred) => ":".to_owned(),
+            Some(Length::Expression(_)) | None => String::new(),
+        };
+        if let Some(KindSelector::Kind(kind)) = kind
+            && is_unknown(kind)
+        {
+            text += &format!(" kind={}", writer.expression(kind));
+        }
+        text
+    }
+
+    /// Returns the text of each dimension in a declaration.
+    pub(super) fn bounds(&self, file: &'m File, declaration: &Declaration<'_>) -> Vec<String> {
+        let (Some(id), Some(shape)) = (declaration.statement, declaration.shape) else { return Vec::new() };
+        let writer = self.inside(file, id);
+        let mut texts = Vec::new();
+        for dimension in &shape.dimensions {
+            let (lower, upper) = match dimension {
+                DimensionSpec::Explicit(lower, upper) => (lower, writer.bound(upper)),
+                DimensionSpec::Colon(lower) => (lower, String::new()),
+                DimensionSpec::Star(lower) => (lower, "*".to_owned()),
+            };
+            texts.push(format!("{}:{upper}", lower.as_ref().map_or("1".to_owned(), |lower| writer.bound(lower))));
+        }
+        texts
+    }
+
+    fn bound(&self, bound: &Expression) -> String {
+        self.context().integer_constant(bound).map_or_else(|| self.expression(bound), |value| value.to_string())
     }
 
     /// Hashes the type, the bounds and the attributes of the steps of a reference that have moved, wherever they are
@@ -188,11 +344,8 @@ impl<'m> Canonical<'_, 'm> {
                 has_variable_bounds && !symbol.is_pointer && !symbol.is_allocatable && layouts[0].is_none();
             let is_special = [symbol.is_value, symbol.intent == Some(Intent::Out)];
             (is_special, symbol.is_equivalenced.then_some(self.meanings.side)).hash(&mut hasher);
-            self.add_declaration(
-                file,
-                &Declaration { shape: declaration.shape.filter(|_| is_written), values: &[], ..declaration },
-                &mut hasher,
-            );
+            let written_bounds = is_written.then(|| self.bounds(file, &declaration));
+            (self.type_parameters(file, &declaration), written_bounds).hash(&mut hasher);
         }
         hasher.finish()
     }
@@ -207,41 +360,51 @@ pub(crate) fn declaration_of(declaration: &TypeDeclaration, entity: &camfort_syn
     }
 }
 
-/// Returns a hash of the declaration of each variable, constant and component in the modules of a file of `side`, by
-/// its qualified name. It omits the bounds of an array whose layout has changed in a known way.
-pub(crate) fn module_declarations<'m>(pair: &'m ProgramPair<'m>, side: Side, file: &'m File) -> Vec<(String, u64)> {
-    let mut hashes = Vec::new();
-    for module in units(file).filter(|&unit| !is_procedure(unit)) {
-        let meanings = Meanings::new(module, side, pair);
-        let has_same_layout = |array: &str| pair.surroundings.layouts.get(side, array, || Some(file)).is_none();
-        for &id in module.statements() {
-            let StatementKind::TypeDeclaration(declaration) = &file.tree.statements[id].kind else { continue };
-            let header = file
-                .tree
-                .constructs_around(id)
-                .next()
-                .map(|construct| &file.tree.statements[construct.headers[0]].kind);
-            for entity in &declaration.entities {
-                let (name, writer) = (file.text(entity.name.name), meanings.writer(id));
-                let Some(StatementKind::DerivedType { name: type_name, .. }) = header else {
-                    let variable = module.declared(name).map(|variable| (variable.qualified_name(), variable));
-                    hashes.extend(
-                        variable
-                            .map(|(name, variable)| (name.clone(), writer.entity(variable, has_same_layout(&name)))),
-                    );
-                    continue;
-                };
-                let (name, mut alone) =
-                    (format!("{}%{name}", file.text(type_name.name)), declaration_of(declaration, entity));
-                if !has_same_layout(&name) {
-                    alone.attributes.retain(|attribute| attribute.dimension().is_none());
-                    alone.entities[0].shape = None;
-                }
-                let text =
-                    <dyn Substitution>::statement_text(&writer, &StatementKind::TypeDeclaration(Box::new(alone)));
-                hashes.push((name, camfort_interpreter::hash::hash_text(text)));
-            }
-        }
+/// Returns the attributes that a statement gives, and the entities that get them.
+#[expect(clippy::wildcard_enum_match_arm, reason = "no other statement has a list of attributes and one of entities")]
+pub(super) fn declared_entities(kind: &StatementKind) -> (&[Attribute], &[camfort_syntax::Entity]) {
+    match kind {
+        StatementKind::TypeDeclaration(declaration) => (&declaration.attributes, &declaration.entities),
+        StatementKind::ProcedureDeclaration { attributes, entities, .. } => (attributes, entities),
+        StatementKind::AttributeStatement { attribute, entities, .. } => (std::slice::from_ref(attribute), entities),
+        _ => (&[], &[]),
     }
-    hashes
+}
+
+/// Returns whether an included file puts a variable into COMMON.
+pub(super) fn is_in_header(member: Entity<'_>) -> bool {
+    let tree = &member.file.tree;
+    member.declaration().common.is_some_and(|(id, _)| !tree.source.texts.is_in_root(tree.statements[id].span))
+}
+
+/// Returns the members of the COMMON block or the namelist group with a name. `entity` is a member of that block, or
+/// the group itself.
+fn group_members<'p>(entity: Entity<'p>, name: &str) -> Vec<Entity<'p>> {
+    let Entity { file, .. } = entity;
+    let mut members = Vec::new();
+    for &id in entity.owner().map_or(&[][..], ProgramUnit::statements) {
+        let ((StatementKind::Common(groups), true) | (StatementKind::Namelist(groups), false)) =
+            (&file.tree.statements[id].kind, entity.symbol().in_common)
+        else {
+            continue;
+        };
+        let named = groups.iter().filter(|group| group.name.map_or("", |name| file.text(name.name)) == name);
+        let symbols =
+            named.flat_map(|group| &group.entities).filter_map(|member| file.names.symbol_at(id, member.name.name));
+        members.extend(symbols.map(|id| Entity { file, id }));
+    }
+    members
+}
+
+/// Returns the IMPLICIT statement and the type for the first letter of an entity's name, if there is one.
+fn implicit_type(entity: Entity<'_>) -> Option<(StatementId, &TypeSpec)> {
+    let Entity { file, .. } = entity;
+    let letter = entity.name().bytes().next()?;
+    let units = std::iter::successors(Some(entity.owner()?.id), |&unit| file.tree.units[unit].parent);
+    units.flat_map(|unit| &file.statements[unit]).find_map(|&id| {
+        let StatementKind::Implicit(ImplicitRule::Types(rules)) = &file.tree.statements[id].kind else { return None };
+        let (type_spec, _) =
+            rules.iter().find(|(_, ranges)| ranges.iter().any(|&(first, last)| (first..=last).contains(&letter)))?;
+        Some((id, type_spec))
+    })
 }

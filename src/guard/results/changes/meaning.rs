@@ -1,15 +1,15 @@
 //! Hashes of the meanings of statements and expressions, by which the two versions are compared.
 //!
-//! Equal text has another meaning if a name in it has another type, shape or constant value than before. Other text
+//! Equal text has another meaning if a name in it has another declaration, or resolves to something else. Other text
 //! has the same meaning if only names, labels or layouts have changed. The hashes are those of the
 //! [canonical text](super::canonical).
 
 use std::cell::{Cell, RefCell};
 use std::hash::{BuildHasher, Hash, Hasher};
 
-use camfort_interpreter::program::{FileId, ProgramUnit};
+use camfort_interpreter::program::{Entity, FileId, ProgramUnit};
 use camfort_semantics::flow::{Jumps, may_jump};
-use camfort_semantics::names::SymbolId;
+use camfort_semantics::names::{SymbolId, TypeId};
 use camfort_syntax::print::Substitution;
 use camfort_syntax::*;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet, FxHasher};
@@ -17,6 +17,17 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet, FxHasher};
 use super::canonical::Canonical;
 use super::versions::ProgramPair;
 use crate::side::Side;
+
+/// Something whose declaration has a hash.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) enum Declared {
+    /// An entity, with or without its shape.
+    Entity(FileId, SymbolId, bool),
+    /// A component, by its module and as `type%name`.
+    Component(Option<String>, String),
+    /// All components of a type.
+    Contents(FileId, TypeId),
+}
 
 /// The meanings of the statements of one version of a unit.
 pub(crate) struct Meanings<'m> {
@@ -28,10 +39,8 @@ pub(crate) struct Meanings<'m> {
     formats: Vec<(Option<u32>, &'m str)>,
     /// The labels to which the unit may jump, in their order, each with its number in the old version.
     labels: Vec<[u32; 2]>,
-    /// The statements of the file that define operators.
-    pub(crate) operators: Vec<&'m [u8]>,
-    /// The hashes of declarations, by the entity, the depth, and whether they include the shape.
-    pub(crate) declarations: RefCell<FxHashMap<(FileId, SymbolId, usize, bool), u64>>,
+    /// The hashes of the declarations that the statements have needed so far.
+    pub(super) declarations: RefCell<FxHashMap<Declared, u64>>,
     /// Whether a statement has referred to something that was renamed or moved, or whose layout has changed.
     pub(crate) has_moves: Cell<bool>,
     /// The number of references so far to several elements of an array whose layout has changed.
@@ -45,27 +54,9 @@ impl<'m> Meanings<'m> {
             StatementKind::Format(text) => Some((tree.statements[id].label, file.text(text))),
             _ => None,
         }));
-        let is_operator = |construct: &&Construct| match &tree.statements[construct.headers[0]].kind {
-            StatementKind::Interface { generic: Some(generic), .. } => !matches!(generic, GenericSpec::Name(_)),
-            _ => false,
-        };
-        let interfaces = tree.constructs.iter().filter(is_operator);
-        let definitions = interfaces.flat_map(|construct| construct.headers[0].index()..construct.last.index());
-        let operators = definitions.map(|index| file.source_text(StatementId::new(index))).collect();
         let labels = jump_labels(unit).into_iter().map(|label| [label; 2]).collect();
         let (declarations, has_moves, reordered_values) = Default::default();
-        Meanings {
-            unit,
-            path: unit.path(),
-            side,
-            pair,
-            formats,
-            labels,
-            operators,
-            declarations,
-            has_moves,
-            reordered_values,
-        }
+        Meanings { unit, path: unit.path(), side, pair, formats, labels, declarations, has_moves, reordered_values }
     }
 
     /// Gives the labels the numbers that they have in the old version, if the two have equally many. Those in
@@ -91,6 +82,7 @@ impl<'m> Meanings<'m> {
     pub(crate) fn statement(&self, id: StatementId) -> u64 {
         let mut hasher = self.hasher_with_labels(id);
         self.add_kind(id, &self.unit.file.tree.statements[id].kind, &mut hasher);
+        self.writer(id).implied(&self.unit.file.tree.statements[id].kind).hash(&mut hasher);
         hasher.finish()
     }
 
@@ -103,6 +95,23 @@ impl<'m> Meanings<'m> {
 
     pub(crate) fn expression(&self, id: StatementId, expression: &Expression) -> u64 {
         FxBuildHasher.hash_one(self.writer(id).expression(expression))
+    }
+
+    /// Returns the last name of each reference in a statement, with a hash of the declarations on the way to it.
+    pub(crate) fn names(&self, id: StatementId) -> FxHashSet<(&'m str, u64)> {
+        let file = self.unit.file;
+        let mut names = FxHashSet::default();
+        visit::walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
+            if let (Some(symbol), Some(last)) =
+                (file.names.symbol_at(id, reference.parts[0].name.name), reference.parts.last())
+            {
+                names.insert((
+                    file.text(last.name.name),
+                    self.writer(id).declarations(Entity { file, id: symbol }, reference),
+                ));
+            }
+        });
+        names
     }
 
     /// Starts a hash with the label to which control may jump, the construct name, and the number of constructs that

@@ -3,18 +3,26 @@
 //! Entry point: [`variant::Variant`], which is both versions of a procedure in one configuration; result: its
 //! [changed statements](statements::ChangedStatement).
 //!
-//! `versions` pairs the units and configurations. `signature`, `moves` and `layouts` pair the arguments, variables and
-//! elements. `statements` aligns the statements by their `meaning`, which is their `canonical` text with its
-//! `declarations`, and finds their changed `operands`. `liveness` knows which statements cannot affect a result.
+//! `files` pairs the files, and `text` compares them line by line, with their preprocessor `conditions`. `versions`
+//! pairs the units. `signature`, `moves` and `layouts` pair the arguments, variables and elements.
+//! `statements` aligns the executable statements by their `meaning`, and finds their changed `operands`. A meaning is a
+//! `canonical` text with the `declarations`, `types` and `resolution` of its names. `facts` compares all other
+//! statements. `liveness` knows which statements cannot affect a result.
 
 mod canonical;
+mod conditions;
 pub(super) mod declarations;
+pub(super) mod facts;
+pub(super) mod files;
 pub(crate) mod layouts;
 pub(super) mod liveness;
-mod meaning;
+pub(super) mod meaning;
 pub(super) mod moves;
 pub(super) mod operands;
+pub(super) mod resolution;
 pub(super) mod signature;
 pub(super) mod statements;
+pub(super) mod text;
+mod types;
 pub(super) mod variant;
 pub(super) mod versions;

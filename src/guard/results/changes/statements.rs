@@ -32,6 +32,8 @@ const MIN_RESEMBLANCE: usize = 30;
 #[derive(Clone, Debug)]
 pub(crate) struct ChangedStatement {
     pub(crate) id: StatementId,
+    /// The hash of its meaning.
+    pub(crate) meaning: u64,
     /// The statement at the same place in the other version, if the two differ only in their values and conditions.
     pub(crate) counterpart: Option<StatementId>,
     /// The statement of the other version that this one is a copy of, or that it replaces and resembles most.
@@ -56,6 +58,7 @@ impl ChangedStatement {
             let operands = changed_operands(meanings, id, counts);
             ChangedStatement {
                 id,
+                meaning: meanings.statement(id),
                 counterpart: None,
                 partner: None,
                 place: None,

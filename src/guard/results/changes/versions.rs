@@ -1,18 +1,16 @@
-//! Pairs the files, preprocessor configurations, units and array elements of the two versions.
+//! Pairs the units and array elements of the two versions.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
-use camfort_project::workspace::program::{SourceFile, Versions};
-use camfort_project::workspace::{Driver, FileView, Project};
-use camfort_semantics::names::SymbolType;
-use camfort_source::Configuration;
+use camfort_project::workspace::program::Versions;
+use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::declarations::module_declarations;
+use super::files::Files;
 use super::layouts::Layouts;
 use super::moves::check_initial_values;
 use super::statements::UnitChanges;
@@ -20,42 +18,30 @@ use crate::align::correspondence::{Correspondence, VariablePair};
 
 use crate::align::disambiguate::without_file;
 use crate::compare::ProgramComparison;
-use crate::record::words::{FileWords, WordCache, WordScanner};
 use crate::snapshot::outline::Lifetime;
 
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::{plain_name, unqualified_name};
 
-/// Returns the files of each version that differ from the other version, or that include such a file.
-pub(crate) fn edited_files<'v>(driver: &Driver, versions: &'v Versions, cache: &WordCache) -> [Vec<&'v SourceFile>; 2] {
-    let Versions { old, new } = versions;
-    let includes = old.changed_includes(new);
-    let scanner = WordScanner::new(&new.options, cache);
-    let has_same_includes = |file: &&SourceFile| {
-        let mentions_none = |words: FileWords| !includes.iter().any(|name| words.contains(name));
-        includes.is_empty() || new.read(file).is_some_and(|text| mentions_none(scanner.words(&text)))
-    };
-    let identical_files = versions.identical_files(driver);
-    let verdicts = identical_files.iter().zip(driver.map(&identical_files, has_same_includes));
-    let unchanged: FxHashSet<&str> =
-        verdicts.filter_map(|(file, is_unchanged)| is_unchanged.then_some(file.name.as_str())).collect();
-    [old, new].map(|program| program.files.iter().filter(|file| !unchanged.contains(file.name.as_str())).collect())
-}
-
-/// The facts about a change that hold in all configurations.
+/// The properties of a change that hold in all configurations.
 pub(crate) struct Surroundings {
-    /// The path of each old file by its name.
-    old_paths: FxHashMap<String, PathBuf>,
     /// The edited files of each version, in which a moved procedure is looked for.
     edited_paths: [Vec<PathBuf>; 2],
     /// The files of each version whose changed procedures get a verdict.
     pub(crate) named_paths: [FxHashSet<PathBuf>; 2],
-    /// The module entities and components whose declarations changed in more than a known layout.
-    pub(crate) redeclared_names: FxHashSet<String>,
-    /// The names that may give an unchanged file another meaning.
-    affecting_names: FxHashSet<String>,
-    /// The names that a module has gained or lost, each after the name of that module.
-    exported_names: Vec<[String; 2]>,
+    /// The module arrays and components that have a new layout whose elements could not be matched.
+    pub(crate) unmatched_arrays: FxHashSet<String>,
+    /// The names that have another layout, place or list of arguments, which may concern an unchanged file.
+    pub(crate) affecting_names: FxHashSet<String>,
+    /// The names that mean something else in some module, and the external procedures that only one version has. The
+    /// set is known once the facts have been compared.
+    pub(crate) changed_names: FxHashSet<String>,
+    /// The types that a module has gained or lost.
+    pub(crate) moved_types: FxHashSet<String>,
+    /// The types that have an extension in both versions.
+    pub(crate) extended_types: FxHashSet<String>,
+    /// The old path of each unit that has another one now, by that new path.
+    old_paths: FxHashMap<String, String>,
     /// The old and new names of the procedures that have another name, place, result or list of arguments.
     pub(crate) moved_procedures: FxHashSet<String>,
     pub(crate) correspondence: Correspondence,
@@ -71,10 +57,11 @@ impl Surroundings {
     pub(crate) fn new(
         versions: &Versions,
         programs: &[Program<'_>; 2],
-        edited: &[Vec<&SourceFile>; 2],
+        sources: &Files,
         comparison: &ProgramComparison,
     ) -> Self {
-        let edited_paths = edited.each_ref().map(|files| Vec::from_iter(files.iter().map(|file| file.path.clone())));
+        let edited_paths = [Old, New]
+            .map(|side| Vec::from_iter(sources.edited().filter_map(|index| sources.pairs[index].paths[side].clone())));
         let files = [Old, New]
             .map(|side| Vec::from_iter(edited_paths[side].iter().filter_map(|path| programs[side].file_at(path))));
         let mut correspondence = comparison.correspondence.clone();
@@ -94,13 +81,15 @@ impl Surroundings {
             .chain(functions.clone())
             .collect();
 
-        let [old_macros, new_macros] = [(&versions.old, Old), (&versions.new, New)].map(|(program, side)| {
-            BTreeSet::from_iter(
-                edited[side].iter().filter_map(|file| program.read(file)).flat_map(|text| tested_macros(&text.bytes)),
-            )
+        let [old_macros, new_macros] = [Old, New].map(|side| {
+            BTreeSet::from_iter(sources.texts.iter().flat_map(|text| tested_macros(&text.sources[side].bytes)))
         });
         let one_sided_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
 
+        let paths = correspondence.units.iter().map(|pair| &pair.paths).filter(|[old, new]| old != new);
+        let [old_types, new_types] = files
+            .each_ref()
+            .map(|files| FxHashSet::from_iter(types(files).map(|(_, table)| (&table.module, table.name.as_str()))));
         let mut surroundings = Surroundings {
             // A macro can have been renamed only if one was lost and another gained.
             exchanged_macros: if one_sided_macros.iter().any(BTreeSet::is_empty) {
@@ -108,10 +97,12 @@ impl Surroundings {
             } else {
                 one_sided_macros
             },
-            old_paths: versions.old.files.iter().map(|file| (file.name.clone(), file.path.clone())).collect(),
-            redeclared_names: FxHashSet::default(),
+            old_paths: paths.map(|[old, new]| (new.clone(), old.clone())).collect(),
+            unmatched_arrays: FxHashSet::default(),
             affecting_names: functions,
-            exported_names: Vec::new(),
+            changed_names: FxHashSet::default(),
+            moved_types: old_types.symmetric_difference(&new_types).map(|&(_, name)| name.to_owned()).collect(),
+            extended_types: &extended_types(&files[Old]) & &extended_types(&files[New]),
             moved_procedures,
             correspondence,
             unconfirmed_arguments: OnceLock::new(),
@@ -119,33 +110,22 @@ impl Surroundings {
             edited_paths,
             layouts,
         };
-        // The hashes of declarations depend on the pairs and the layouts, so they come last.
-        let [old, new] = [Old, New].map(|side| {
-            let pair = ProgramPair::new(programs, &surroundings);
-            FxHashMap::from_iter(files[side].iter().flat_map(|file| module_declarations(&pair, side, file)))
-        });
-        surroundings.add_names(&old, &new, comparison);
+        surroundings.add_names(&files[New], comparison);
         surroundings
     }
 
-    /// Finds the redeclared and the affecting names, given the hashes of the old and the new module declarations.
-    fn add_names(
-        &mut self,
-        old: &FxHashMap<String, u64>,
-        new: &FxHashMap<String, u64>,
-        comparison: &ProgramComparison,
-    ) {
+    /// Finds the unmatched arrays and the affecting names, given the edited files of the new version.
+    fn add_names(&mut self, files: &[&File], comparison: &ProgramComparison) {
+        let modules = files.iter().flat_map(|file| units(file)).filter(|&unit| !is_procedure(unit));
+        let modules = FxHashSet::from_iter(modules.map(ProgramUnit::name));
         // The names of other arrays are those of a procedure, followed by their own.
-        let is_global = |name: &&str| new.contains_key(*name) || name.contains(['%', '/']);
-        let edited = new
-            .iter()
-            .filter(|&(name, hash)| old.get(name).is_some_and(|old| old != hash))
-            .map(|(name, _)| name.as_str());
+        let is_in_module = |name: &str| name.rsplit_once("::").is_some_and(|(owner, _)| modules.contains(owner));
+        let is_global = |name: &&str| is_in_module(name) || name.contains(['%', '/']);
         let is_unmatched = |name: &&str| self.layouts.get(New, &without_file(name).0, || None).is_none();
         let moved =
             comparison.arrays.iter().filter(|report| report.layout.moves_indices()).map(|report| report.array.as_str());
-        let names = edited.chain(moved.filter(is_global).filter(is_unmatched));
-        self.redeclared_names = names.map(|name| unqualified_name(name).to_owned()).collect();
+        let names = moved.filter(is_global).filter(is_unmatched);
+        self.unmatched_arrays = names.map(|name| unqualified_name(name).to_owned()).collect();
 
         let arrays = self.layouts.names().filter(is_global).map(unqualified_name);
         // An unchanged file may get such a variable through a module that exports it again.
@@ -157,31 +137,14 @@ impl Surroundings {
             .iter()
             .filter(is_reexported)
             .map(|pair| pair.places[New].last().unqualified_name());
-        let procedures = self.correspondence.callers.keys().chain(&self.redeclared_names).map(String::as_str);
+        let procedures = self.correspondence.callers.keys().chain(&self.unmatched_arrays).map(String::as_str);
         self.affecting_names.extend(arrays.chain(variables).chain(procedures).map(str::to_owned));
         self.affecting_names.extend(self.correspondence.reordered_types.iter().cloned());
-
-        let variables = old.keys().chain(new.keys()).filter(|&name| old.contains_key(name) != new.contains_key(name));
-        let moved = self.correspondence.units.iter().map(|pair| &pair.paths).filter(|[old, new]| old != new).flatten();
-        let names = variables
-            .chain(moved)
-            .chain(self.correspondence.unpaired.iter().flatten().map(|procedure| &procedure.path));
-        self.exported_names = names
-            .filter_map(|name| name.split_once("::"))
-            .map(|(module, name)| [module, name].map(str::to_owned))
-            .collect();
     }
 
-    /// Returns whether an unchanged file may have another meaning. `words` returns its words.
-    pub(crate) fn may_affect(&self, words: impl FnOnce() -> Option<FileWords>) -> bool {
-        if self.affecting_names.is_empty() && self.exported_names.is_empty() {
-            return false;
-        }
-        words().is_some_and(|words| {
-            // With implicit typing, a name that a module gains or loses silently denotes another variable.
-            self.affecting_names.iter().any(|name| words.contains(name))
-                || self.exported_names.iter().any(|names| names.iter().all(|name| words.contains(name)))
-        })
+    /// Returns the path that a unit of one version has in the old version, or else its own.
+    pub(crate) fn old_path(&self, side: Side, path: String) -> String {
+        if side == Old { path } else { self.old_paths.get(&path).cloned().unwrap_or(path) }
     }
 
     /// Returns whether a type of a file, or one that it contains, has its components in another order than before.
@@ -191,11 +154,17 @@ impl Surroundings {
         !self.correspondence.reordered_types.is_empty()
             && file.names.contained_types(type_).into_iter().any(is_reordered)
     }
+}
 
-    /// Returns the paths of a new file's old version, if it has one, and of the file itself.
-    pub(crate) fn paths_of<'s>(&'s self, file: &'s SourceFile) -> [Option<&'s Path>; 2] {
-        [self.old_paths.get(&file.name).map(PathBuf::as_path), Some(&file.path)]
-    }
+/// Returns the types in all modules of a project, given some of its files. Each comes with a file that knows it.
+fn types<'f>(files: &[&'f File]) -> impl Iterator<Item = (&'f File, &'f DerivedTypeTable)> {
+    let known_to =
+        |file: &'f File| (0..).map_while(move |id| Some((file, file.names.derived_type(TypeId::from_raw(id))?)));
+    files.first().copied().into_iter().flat_map(known_to).filter(|(_, table)| table.module.is_some())
+}
+
+fn extended_types(files: &[&File]) -> FxHashSet<String> {
+    types(files).filter_map(|(file, table)| Some(file.names.derived_type(table.parent?)?.name.clone())).collect()
 }
 
 /// Returns the names in the preprocessor conditions of a text.
@@ -211,38 +180,12 @@ fn tested_macros(text: &[u8]) -> Vec<String> {
     names
 }
 
-/// Returns the further configurations of a file in either version, each as it applies to both.
-pub(crate) fn configurations(projects: &[Project; 2], paths: [Option<&Path>; 2]) -> Vec<[Configuration; 2]> {
-    let views = [Old, New].map(|side| projects[side].read(paths[side]?).ok());
-    let mut pairs: Vec<[Configuration; 2]> = Vec::new();
-    for (side, view) in [New, Old].into_iter().filter_map(|side| Some((side, views[side].as_ref()?))) {
-        let openmp = view.depends_on_openmp().then(|| view.in_openmp_build());
-        for configuration in view.configurations()[1..].iter().chain(&openmp).map(FileView::configuration) {
-            let translate = |other: &Option<FileView<'_>>| {
-                other.as_ref().map_or_else(
-                    || configuration.clone(),
-                    |other| other.branch_model().equivalent_configuration(configuration),
-                )
-            };
-            let pair = if side == New {
-                [translate(&views[Old]), configuration.clone()]
-            } else {
-                [configuration.clone(), translate(&views[New])]
-            };
-            if !pairs.contains(&pair) {
-                pairs.push(pair);
-            }
-        }
-    }
-    pairs
-}
-
 /// Both versions of the program in one configuration.
 pub(crate) struct ProgramPair<'p> {
     pub(crate) programs: &'p [Program<'p>; 2],
     pub(crate) surroundings: &'p Surroundings,
-    /// The changes of the units that have been compared, by their new versions.
-    changes: Mutex<FxHashMap<UnitKey, Arc<UnitChanges>>>,
+    /// The changes of the units that have been compared, by their two versions.
+    changes: Mutex<FxHashMap<[UnitKey; 2], Arc<UnitChanges>>>,
 }
 
 impl<'p> ProgramPair<'p> {
@@ -279,10 +222,11 @@ impl<'p> ProgramPair<'p> {
 
     pub(crate) fn changes(&self, units: [ProgramUnit<'_>; 2]) -> Arc<UnitChanges> {
         let table = || self.changes.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = table().get(&units[New].key()).cloned();
+        let key = units.map(ProgramUnit::key);
+        let known = table().get(&key).cloned();
         known.unwrap_or_else(|| {
             let changes = Arc::new(UnitChanges::new(self, units));
-            Arc::clone(table().entry(units[New].key()).or_insert(changes))
+            Arc::clone(table().entry(key).or_insert(changes))
         })
     }
 }

@@ -47,23 +47,8 @@ pub(crate) struct MarkedEdit {
     pub(crate) site: Site,
     /// A noun phrase for the edit, with which the label starts.
     pub(crate) subject: String,
-    /// The note of the finding that quotes the old statement, if it has one.
+    /// The note of the finding that quotes or describes the old statement, if it has one.
     pub(crate) quotation: Option<Note>,
-}
-
-/// A sentence about the old version of an edited statement.
-enum Remark {
-    /// The sentence gives the statement's text.
-    Quotation(String),
-    /// The sentence describes a change around the statement.
-    Context(String),
-}
-
-impl Remark {
-    fn note(&self) -> Note {
-        let (Remark::Quotation(text) | Remark::Context(text)) = self;
-        Note::Remark(text.clone())
-    }
 }
 
 impl<'v> Edit<'v> {
@@ -129,11 +114,10 @@ impl<'v> Edit<'v> {
         let (place, subject, remark) = self.description();
         finding.location = place.clone();
         finding.blame(place, format!("{subject} {predicate}"));
-        finding.notes.extend(remark.as_ref().map(Remark::note));
+        finding.notes.extend(remark.clone());
 
         let (file, id) = self.new;
-        let quotation = remark.filter(|remark| matches!(remark, Remark::Quotation(_)));
-        MarkedEdit { site: file.site(id), subject, quotation: quotation.as_ref().map(Remark::note) }
+        MarkedEdit { site: file.site(id), subject, quotation: remark }
     }
 
     /// Returns the words of the old and the new statement.
@@ -146,11 +130,11 @@ impl<'v> Edit<'v> {
     pub(crate) fn cite(&self, finding: &mut Finding, predicate: &str) {
         let (place, subject, remark) = self.description();
         finding.cite(place, format!("{subject} {predicate}"));
-        finding.notes.extend(remark.as_ref().map(Remark::note));
+        finding.notes.extend(remark);
     }
 
     /// Returns the code to mark, the subject of its label, and a remark on the old statement.
-    fn description(&self) -> (Location, String, Option<Remark>) {
+    fn description(&self) -> (Location, String, Option<Note>) {
         let (file, id) = self.new;
         let has_same_text = self.old.is_some_and(|(old_file, old)| old_file.source_text(old) == file.source_text(id));
         let place = match self.operand {
@@ -164,7 +148,7 @@ impl<'v> Edit<'v> {
             let remark = self.similar.map(|(old_file, old)| {
                 let line = location(old_file, old).start.line;
                 let text = excerpt(old_file, old);
-                Remark::Quotation(format!("Line {line} of the old version is the most similar: `{text}`"))
+                Note::Remark(format!("Line {line} of the old version is the most similar: `{text}`"))
             });
             return (place, "this new statement".to_owned(), remark);
         };
@@ -173,24 +157,24 @@ impl<'v> Edit<'v> {
         let text = one_line(old_file, old);
         let (subject, remark) = if self.is_removal {
             let remark = format!("Line {line} of the old version was removed: `{}`", shortened(&text, 0));
-            ("the removal of a statement before this one".to_owned(), Remark::Quotation(remark))
+            ("the removal of a statement before this one".to_owned(), Note::Remark(remark))
         } else if has_same_text {
             self.describe_surroundings((old_file, old), line)
         } else {
             let text = shortened(&text, first_difference(&text, &one_line(file, id)));
-            ("this edit".to_owned(), Remark::Quotation(format!("Line {line} of the old version: `{text}`")))
+            ("this edit".to_owned(), Note::Remark(format!("Line {line} of the old version: `{text}`")))
         };
         (place, subject, Some(remark))
     }
 
     /// Returns the subject of the label and a remark for a statement whose text has not changed. `line` is its old one.
-    fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, Remark) {
+    fn describe_surroundings(&self, old: Statement<'v>, line: u32) -> (String, Note) {
         let statements = [old, self.new];
         if let Some((name, [before, after])) = self.changed_declaration(statements)
             && !self.is_move
         {
             let remark = format!("'{name}' was {before}, and is now {after}");
-            return (format!("the new meaning of '{name}'"), Remark::Context(remark));
+            return (format!("the new meaning of '{name}'"), Note::Remark(remark));
         }
 
         let [old_headers, new_headers] = statements.map(enclosing_headers);
@@ -211,24 +195,24 @@ impl<'v> Edit<'v> {
             _ if self.is_move => {
                 return (
                     "the new order of this statement".to_owned(),
-                    Remark::Context(format!("It was in line {line} of the old version")),
+                    Note::Remark(format!("It was in line {line} of the old version")),
                 );
             }
             _ if self.new.0.extent(self.new.1).end() > &self.new.1 => {
                 return (
                     "the change of what this statement controls".to_owned(),
-                    Remark::Context(format!("Compare its body with that of line {line} of the old version")),
+                    Note::Remark(format!("Compare its body with that of line {line} of the old version")),
                 );
             }
             _ => {
                 return (
                     "the change of a name that this statement uses".to_owned(),
-                    Remark::Quotation(format!("Line {line} of the old version has the same text")),
+                    Note::Remark(format!("Line {line} of the old version has the same text")),
                 );
             }
         };
         let subject = if is_loop { "the new nesting or order of this loop" } else { "the move of this statement" };
-        (subject.to_owned(), Remark::Context(format!("In line {line} of the old version, it was {place}")))
+        (subject.to_owned(), Note::Remark(format!("In line {line} of the old version, it was {place}")))
     }
 
     /// Returns the first name in two equal statements that is declared differently, with a phrase for each declaration.

@@ -46,7 +46,9 @@ impl<'p> CopiedIntegers<'p> {
         variables: &[Entity<'_>],
     ) {
         let file = unit.file;
-        let StatementKind::Call { procedure } = file.tree.statements[id].kind.executed_statement() else { return };
+        let StatementKind::Call { procedure, launch: None } = file.tree.statements[id].kind.executed_statement() else {
+            return;
+        };
         for (position, argument) in procedure.arguments().enumerate() {
             let actual = argument.reference().and_then(|actual| file.names.symbol_at(id, actual.parts[0].name.name));
             if !variables.iter().any(|variable| Some(variable.id) == actual) {

@@ -186,13 +186,15 @@ impl<'p> OtherVersion<'p> {
         let symbol = other.symbol();
         let is_local = !variable.symbol().use_associated;
         let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer);
-        // Invented values would hide a changed default of a module variable.
+        // Invented values would hide a table whose order does not follow its new layout.
         let is_alike = if is_local {
             symbol.is_saved || other.declaration().has_data
         } else {
             let is_reordered =
                 symbol.type_.is_some_and(|type_| self.variant.pair.surroundings.has_reordered_type(other.file, type_));
-            initial_values(variable) == initial_values(other) && !(is_reordered && other.declaration().is_initialised())
+            let has_other_table =
+                self.layout(variable.file, &name).is_some() && initial_values(variable) != initial_values(other);
+            !has_other_table && !(is_reordered && other.declaration().is_initialised())
         };
         Some(is_variable && is_alike && (rank(variable) == rank(other) || self.layout(variable.file, &name).is_some()))
     }

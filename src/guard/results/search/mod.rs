@@ -160,7 +160,7 @@ impl<'p> Search<'p> {
         self.test_ties();
         if let Some((_, scenario)) = best.first() {
             self.test_long_axes(scenario);
-            for scenario in self.with_true_sizes(scenario) {
+            for (_, scenario) in self.with_true_sizes(scenario) {
                 self.test_optional(scenario);
             }
             self.test_stresses(scenario);
@@ -193,12 +193,12 @@ impl<'p> Search<'p> {
     }
 
     /// Returns a variation of a scenario for each reduced size, in which that size has its true value.
-    fn with_true_sizes(&self, scenario: &Scenario) -> Vec<Scenario> {
+    fn with_true_sizes(&self, scenario: &Scenario) -> Vec<(InputId, Scenario)> {
         let sizes = self.constants.keys().filter_map(|&id| Some((id, self.runner.inputs.true_value(id)?)));
         let vary = |(id, value)| {
             let mut scenario = Scenario { reals: Reals::Positive, comparisons: Comparisons::True, ..scenario.clone() };
             scenario.pinned.insert(id, value);
-            scenario
+            (id, scenario)
         };
         sizes.take(MAX_LONG_RUNS).map(vary).collect()
     }

@@ -142,9 +142,6 @@ impl Search<'_> {
         let mut tight = Scenario { has_tight_bounds: true, ..scenario.clone() };
         // Tight bounds do not shrink an array to fit an empty loop.
         tight.pinned.retain(|&input, value| *value > 2 || !self.runner.inputs.is_size(input));
-        let words = &self.runner.environments[New].one_sided_words;
-        let are_named = Vec::from_iter(self.constants.values().map(|name| words.contains(&**name)));
-
         if let Some(array) = guessed_array {
             let agrees = self.try_agreement(tight);
             if agrees == Some(true) {
@@ -152,7 +149,8 @@ impl Search<'_> {
             }
         }
 
-        for (with_true_size, is_named) in true_sizes.into_iter().zip(are_named) {
+        for (size, with_true_size) in true_sizes {
+            let is_named = self.runner.environments[New].one_sided_words.contains(&*self.constants[&size]);
             let agrees = self.try_agreement(Scenario { reals: scenario.reals, ..with_true_size });
             // If the true size is too large to run, the edit may still rely on the value of a constant that it names.
             if agrees.unwrap_or(is_named) {

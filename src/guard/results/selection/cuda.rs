@@ -17,10 +17,10 @@ use crate::results::obstacle::Obstacle;
 /// Returns the obstacle for two versions of a procedure or a module that use a device in different ways.
 pub(super) fn changed_device_use(variant: &Variant<'_>) -> Option<Obstacle> {
     let [old, new] = variant.units.map(DeviceUse::new);
-    let redeclared_names = &variant.pair.surroundings.redeclared_names;
+    let changed_names = &variant.pair.surroundings.changed_names;
     let change = if old.lines != new.lines {
         "a `!$cuf` or `!@cuf` line has changed, or the code around it"
-    } else if redeclared_names.iter().any(|name| new.line_words.contains(name.as_bytes())) {
+    } else if changed_names.iter().any(|name| new.line_words.contains(name.as_bytes())) {
         "a name in a `!$cuf` or `!@cuf` line has another declaration"
     } else if old != new {
         "an attribute of CUDA Fortran has changed"

@@ -1,23 +1,28 @@
 //! Finds the procedures that changed.
 //!
 //! Entry point: [`changed_procedures`]; result: a [`ChangedProcedure`] for each procedure that needs a verdict. A
-//! change that no run can test, such as a lost safeguard in the `directives`, already gets its obstacle here.
+//! change that no run can test, such as a lost safeguard in the `directives` or another `dispatch`, already gets its
+//! obstacle here. `dependents` finds the files to look at, and `paths` the changes that the user has asked about.
 
 mod cuda;
+pub(super) mod dependents;
 mod directives;
+mod dispatch;
+pub(super) mod paths;
 
 use std::cell::LazyCell;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
-use camfort_project::workspace::program::SourceFile;
-use camfort_source::{BranchModel, PrescanOptions};
 use camfort_syntax::directives::Directives;
 use camfort_syntax::{Intent, UnitKind};
 use rustc_hash::FxHashMap;
 
 use self::cuda::changed_device_use;
+use self::dependents::versions_of;
 use self::directives::{ParallelCode, removed_safeguard};
+use self::dispatch::changed_dispatch;
 use super::cause::Cause;
+use super::changes::files::FilePair;
 use super::changes::liveness::Liveness;
 use super::changes::signature::Fate;
 use super::changes::statements::{called_names, callees_at, running_units};
@@ -25,7 +30,7 @@ use super::changes::variant::Variant;
 use super::changes::versions::{ProgramPair, is_procedure, units};
 use super::obstacle::Obstacle;
 use super::wording::location;
-use crate::side::Side::{self, New, Old};
+use crate::side::Side::{New, Old};
 
 /// A procedure that both versions have, and that changed itself or calls one in its file that did.
 pub(crate) struct ChangedProcedure<'p> {
@@ -67,7 +72,7 @@ impl ChangedProcedure<'_> {
 /// Returns the changed procedures of a file of the new version, given its configurations. With `takes_all`, every
 /// procedure counts as changed.
 pub(crate) fn changed_procedures<'p>(
-    source: &SourceFile,
+    source: &FilePair,
     pairs: &[&'p ProgramPair<'p>],
     takes_all: bool,
 ) -> Vec<ChangedProcedure<'p>> {
@@ -98,15 +103,11 @@ pub(crate) fn changed_procedures<'p>(
 }
 
 /// Returns each procedure of a file that both versions have, in all configurations in which it exists.
-fn variants_by_procedure<'p>(source: &SourceFile, pairs: &[&'p ProgramPair<'p>]) -> Vec<Vec<Variant<'p>>> {
-    let is_compared = |unit: ProgramUnit<'_>| {
-        is_procedure(unit) && unit.host_procedure().is_none()
-            || unit.file.tree.units[unit.id].kind == UnitKind::BlockData
-    };
+fn variants_by_procedure<'p>(source: &FilePair, pairs: &[&'p ProgramPair<'p>]) -> Vec<Vec<Variant<'p>>> {
+    let is_compared = |unit: ProgramUnit<'_>| is_procedure(unit) && unit.host_procedure().is_none();
     let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
     for &pair in pairs {
-        let paths = pair.surroundings.paths_of(source);
-        let [old_file, new_file] = [Old, New].map(|side| pair.programs[side].file_at(paths[side]?));
+        let [old_file, new_file] = versions_of(pair.programs, source);
         for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit) || is_module(unit)) {
             let Some(old) = pair.counterpart(New, unit, old_file) else { continue };
             let variant = Variant { pair, units: [old, unit] };
@@ -136,7 +137,7 @@ fn find_changes<'p>(
         ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
     };
     let device_change = variants.iter().find_map(changed_device_use);
-    let mut untestable_change = device_change.or_else(|| change_outside_runs(&variants));
+    let mut untestable_change = device_change.or_else(|| variants.iter().find_map(changed_dispatch));
     let mut has_changed_directives = false;
     for variant @ &Variant { pair, units } in &variants {
         untestable_change = untestable_change.or_else(|| unassigned_result(variant));
@@ -173,20 +174,6 @@ fn find_changes<'p>(
     }
 }
 
-/// Returns the obstacle for an edit of text that no run executes: BLOCK DATA, or lines that the preprocessor removes.
-fn change_outside_runs(variants: &[Variant<'_>]) -> Option<Obstacle> {
-    let units = variants[0].units;
-    if !is_procedure(units[New]) {
-        let [old, new] =
-            units.map(|unit| Vec::from_iter(unit.statements().iter().map(|&id| unit.file.source_text(id))));
-        return (old != new).then(|| Obstacle::new(Cause::BlockData, "the initial values in COMMON may have changed"));
-    }
-    if uncompiled_lines(variants, Old) == uncompiled_lines(variants, New) {
-        return None;
-    }
-    Some(Obstacle::new(Cause::UncompiledLines, "lines changed that no preprocessor configuration compiles"))
-}
-
 /// Returns the obstacle of a scalar argument that has become INTENT(OUT), although a path does not assign it.
 fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
     let is_out = |dummy: Entity<'_>| dummy.symbol().intent == Some(Intent::Out);
@@ -207,54 +194,4 @@ fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
     );
     let help = format!("assign '{}' on every path, or declare it INTENT(INOUT)", result.name());
     Some(obstacle.marking(result.declaration().statement.map(|id| location(result.file, id))).with_help(help))
-}
-
-/// Returns the code lines of one version of a procedure that are inactive in all its variants, without their blanks.
-/// Lines that no build can compile, such as those after `#if 0`, are omitted.
-fn uncompiled_lines(variants: &[Variant<'_>], side: Side) -> Vec<Vec<u8>> {
-    let unit = variants[0].units[side];
-    let tree = &unit.file.tree;
-    let text = unit.file.tree.source.texts.root();
-    let [first, last] = [tree.units[unit.id].first, tree.units[unit.id].last].map(|id| tree.statements[id].span);
-    if !tree.source.texts.is_in_root(first) || !tree.source.texts.is_in_root(last) {
-        return Vec::new();
-    }
-
-    let is_inactive = |&line: &u32| {
-        let offset = text.line_start(line);
-        variants.iter().all(|variant| {
-            variant.units[side]
-                .file
-                .tree
-                .source
-                .inactive_spans
-                .iter()
-                .any(|span| (span.start..span.end).contains(&offset))
-        })
-    };
-    let is_comment = |line: &[u8]| {
-        tree.source.form == camfort_source::SourceForm::Fixed && matches!(line.first(), Some(b'c' | b'C' | b'*'))
-    };
-    let code = |line: &[u8]| {
-        Vec::from_iter(
-            line.iter()
-                .take_while(|&&byte| byte != b'!')
-                .filter(|byte| !byte.is_ascii_whitespace())
-                .map(u8::to_ascii_lowercase),
-        )
-    };
-
-    // The model gets no macros and no headers, so that only the file's own text can disable a line.
-    let model =
-        LazyCell::new(|| BranchModel::new(&text.path, &text.bytes, tree.source.form, &PrescanOptions::default()));
-    let may_run = |line: &u32| !model.disabled_lines().any(|lines| lines.contains(line));
-    let lines = (text.line_at(first.start)..text.line_at(last.start))
-        .filter(is_inactive)
-        .filter(may_run)
-        .map(|line| text.line(line));
-    lines
-        .filter(|line| !is_comment(line))
-        .map(code)
-        .filter(|line| !line.is_empty() && !line.starts_with(b"#"))
-        .collect()
 }

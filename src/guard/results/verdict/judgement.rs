@@ -3,6 +3,7 @@
 use anyhow::bail;
 use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::execution::{Budget, Resource};
+use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
 use camfort_source::join_with_and;
@@ -25,7 +26,9 @@ use crate::side::Side::{self, New, Old};
 fn position(variant: &Variant<'_>, side: Side, site: Site) -> Option<Position> {
     let file = variant.pair.programs[side].file(site.file)?;
     let Location { path, start, .. } = location(file, site.statement);
-    Some((side, path, start, file.source_text(site.statement).to_vec()))
+    let statements = variant.changed_statements(side, variant.unit_at(side, site)?);
+    let meaning = statements.iter().find(|changed| changed.id == site.statement).map(|changed| changed.meaning);
+    Some((side, path, start, meaning.unwrap_or_else(|| hash_text(file.source_text(site.statement)))))
 }
 
 /// Runs a procedure in the configurations that its changed statements need. `budget` has the steps for all runs.

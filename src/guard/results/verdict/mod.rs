@@ -2,13 +2,15 @@
 //!
 //! Entry point: [`judgement::judge`]; result: a [`ProcedureResult`]. `gaps` explains the untested statements, and
 //! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
-//! of callers and callees.
+//! of callers and callees. `other_changes` adds the changes that no run tests.
 
 mod gaps;
 pub(super) mod judgement;
 mod not_compared;
+mod other_changes;
 pub(super) mod unpaired;
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -23,6 +25,8 @@ use serde::Serialize;
 
 use crate::snapshot::affine::renamed_text;
 
+pub(super) use self::not_compared::OTHER_TEST;
+pub(super) use self::other_changes::OtherChange;
 use super::cause::Cause;
 use super::changes::statements::called_names;
 use super::changes::variant::Variant;
@@ -47,11 +51,13 @@ pub enum Verdict {
     Differs,
 }
 
-/// The result for one changed procedure.
+/// The result for one changed procedure, or for one change outside the procedures that were run.
 #[derive(Clone, Debug)]
 pub struct ProcedureResult {
     /// The procedure with its hosts, in lower case: `module::procedure`.
     pub procedure: String,
+    /// Whether the result is that of a whole procedure. Otherwise `procedure` is the unit or the file of a change.
+    pub is_procedure: bool,
     /// The whole procedure in the new version.
     pub location: Location,
     /// The file of the old version.
@@ -99,7 +105,7 @@ pub struct ResultRecord<'r> {
     path: String,
     /// The procedure's first line there.
     line: u32,
-    /// The procedure with its hosts, in lower case: `module::procedure`.
+    /// The procedure with its hosts, in lower case: `module::procedure`. For another change, its unit or its file.
     procedure: &'r str,
     verdict: Verdict,
     /// The kind of the reason, if the verdict is `not-compared`.
@@ -131,13 +137,29 @@ impl ProcedureResult {
         let [first, last] =
             [unit.file.tree.units[unit.id].first, unit.file.tree.units[unit.id].last].map(|id| location(unit.file, id));
         ProcedureResult {
-            procedure: unit.path(),
+            is_procedure: true,
             old_path,
             path,
-            location: Location { end: last.end.max(first.end), ..first },
+            reason,
+            dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
+            name: spelling(unit),
+            heading: heading(unit),
+            ..ProcedureResult::for_lines(unit.path(), Location { end: last.end.max(first.end), ..first }, verdict)
+        }
+    }
+
+    /// Creates a result without runs or findings for some lines of a unit or a file.
+    fn for_lines(name: String, location: Location, verdict: Verdict) -> Self {
+        ProcedureResult {
+            procedure: name.clone(),
+            is_procedure: false,
+            old_path: location.path.clone(),
+            path: location.path.clone(),
+            heading: location.clone(),
+            location,
             verdict,
             cause: None,
-            reason,
+            reason: None,
             runs: 0,
             differing_runs: 0,
             has_shortcuts: false,
@@ -146,9 +168,8 @@ impl ProcedureResult {
             findings: Vec::new(),
             quotations: Vec::new(),
             has_changed_directives: false,
-            dummies: unit.dummies().iter().flatten().map(|dummy| dummy.name().to_owned()).collect(),
-            name: spelling(unit),
-            heading: heading(unit),
+            dummies: Vec::new(),
+            name,
             tested_callees: Vec::new(),
             reached: Default::default(),
             new_names: FxHashMap::default(),
@@ -195,7 +216,8 @@ impl ProcedureResult {
         let is_blamed = |finding: &Finding| {
             result.location.encloses(&finding.location) && finding.rule != &rules::RESULTS_NOT_COMPARED
         };
-        let blaming = tests.iter().find(|(caller, _)| caller.findings.iter().any(is_blamed));
+        let blaming = tests.iter().filter(|(caller, _)| caller.findings.iter().any(is_blamed));
+        let blaming = blaming.min_by_key(|(caller, _)| Reverse(caller.verdict));
         let cleared = Vec::from_iter(tests.iter().filter(|(caller, _)| caller.verdict <= Verdict::SameUpToRounding));
         // Other callers may be unchanged, and may reach the statements that these callers disable.
         let is_tested = |statement: &Position| cleared.iter().any(|(_, disabled)| !disabled.contains(statement));
@@ -208,9 +230,10 @@ impl ProcedureResult {
         });
         match (&procedure.untestable_change, blaming.filter(|test| test.0.verdict == Verdict::Differs).or(clearing)) {
             (Some(obstacle), _) => ProcedureResult::untested(procedure, obstacle.clone()),
-            (None, Some((caller, _))) => {
+            (None, Some(test)) => {
+                let (caller, _) = blaming.unwrap_or(test);
                 let reason = format!("{change}, so it was run through '{}'", caller.procedure);
-                let verdict = blaming.map_or(caller.verdict, |test| test.0.verdict);
+                let verdict = caller.verdict;
                 let cause = (verdict == Verdict::NotCompared).then_some(Cause::ChangedArguments);
                 ProcedureResult { verdict, cause, reason: Some(reason), ..result }
             }
@@ -368,11 +391,24 @@ pub(crate) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
     }
 }
 
-/// A version, and the place and text of a statement in it. Configurations that expand it alike agree on this.
-type Position = (Side, PathBuf, LineColumn, Vec<u8>);
+/// A version, and the place and meaning of a statement in it. Configurations in which it means the same agree on this.
+type Position = (Side, PathBuf, LineColumn, u64);
 
 /// Returns the line that sums up the verdicts.
 pub fn closing_text(results: &[ProcedureResult]) -> String {
+    let (procedures, others): (Vec<_>, Vec<_>) = results.iter().partition(|result| result.is_procedure);
+    let mut text = match procedures.len() {
+        0 => "no procedure changed, so none was run".to_owned(),
+        count => format!("{} changed: {}", counted(count, "procedure"), tally_text(&procedures)),
+    };
+    if !others.is_empty() {
+        text += &format!("; {}: {}", counted(others.len(), "other change"), tally_text(&others));
+    }
+    text
+}
+
+/// Returns a clause for each verdict that some results have.
+fn tally_text(results: &[&ProcedureResult]) -> String {
     let phrases = [
         (Verdict::Same, ["gave the same results, bit for bit"; 2]),
         (Verdict::SameUpToRounding, ["gave the same results up to rounding"; 2]),
@@ -389,11 +425,7 @@ pub fn closing_text(results: &[ProcedureResult]) -> String {
     if shortened > 0 {
         parts.push(format!("{shortened} took a shortcut, which `--format json` describes"));
     }
-
-    match results.len() {
-        0 => "no procedure changed, so none was run".to_owned(),
-        count => format!("{} changed: {}", counted(count, "procedure"), parts.join("; ")),
-    }
+    parts.join("; ")
 }
 
 #[cfg(test)]
@@ -411,27 +443,10 @@ mod tests {
     /// Returns the result of one run of a procedure with ten lines.
     fn result(name: &str, first_line: u32, verdict: Verdict, findings: Vec<Finding>) -> ProcedureResult {
         ProcedureResult {
-            procedure: name.to_owned(),
-            location: lines(first_line, first_line + 9),
-            old_path: PathBuf::new(),
-            path: PathBuf::new(),
-            verdict,
-            cause: None,
-            reason: None,
             runs: 1,
-            differing_runs: 0,
-            has_shortcuts: false,
-            steps: 0,
-            shortage: None,
             findings,
-            quotations: Vec::new(),
-            has_changed_directives: false,
-            dummies: Vec::new(),
-            name: name.to_owned(),
             heading: lines(first_line, first_line),
-            tested_callees: Vec::new(),
-            reached: Default::default(),
-            new_names: FxHashMap::default(),
+            ..ProcedureResult::for_lines(name.to_owned(), lines(first_line, first_line + 9), verdict)
         }
     }
 

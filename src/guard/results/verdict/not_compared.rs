@@ -17,7 +17,7 @@ use crate::rules;
 use crate::side::Side::New;
 
 /// The advice if nothing that the user could supply would let the runs decide.
-const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";
+pub(crate) const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";
 /// The end of the label on an edit that the runs did not test.
 const UNTESTED: &str = "is not fully tested";
 /// The number of missing modules that a message names.

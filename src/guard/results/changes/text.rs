@@ -1,0 +1,123 @@
+//! The difference between the two versions of each text, without comments and layout.
+//!
+//! This needs no parser, so it also sees templates and the lines that no configuration compiles.
+
+use std::ops::Range;
+use std::path::PathBuf;
+
+use camfort_diagnostics::Location;
+use camfort_source::{Configuration, LineColumn, SourceText};
+use similar::{Algorithm, DiffTag, capture_diff_slices};
+
+use super::conditions::{Conditions, distinguishing_configurations};
+use crate::side::Side::{self, New, Old};
+
+/// A statement, a directive or a line for a preprocessor.
+#[derive(Clone, Debug)]
+pub(crate) struct Item {
+    pub(crate) text: String,
+    /// The numbers of its lines, of which there is at least one.
+    pub(crate) lines: Vec<u32>,
+    /// The conditions under which its lines are compiled.
+    pub(crate) conditions: Conditions,
+}
+
+impl Item {
+    /// Returns the keyword and the rest of a line for the C preprocessor.
+    pub(crate) fn directive(&self) -> Option<(&str, &str)> {
+        let text = self.text.strip_prefix('#')?;
+        let (keyword, rest) = text.split_at(text.bytes().take_while(u8::is_ascii_alphabetic).count());
+        Some((keyword, rest.trim()))
+    }
+
+    /// Returns the names and numbers in lower case.
+    pub(crate) fn words(&self) -> impl Iterator<Item = String> {
+        camfort_source::words(self.text.as_bytes()).map(|word| String::from_utf8_lossy(word).to_lowercase())
+    }
+}
+
+/// Returns the items of a text in their order.
+pub(crate) fn items(source: &SourceText) -> Vec<Item> {
+    let plain = source.plain();
+    let mut lines = vec![Vec::new(); plain.items.len()];
+    for line in 1..=source.line_count() {
+        if let Some(index) = plain.index_at(LineColumn { line, column: 1 }) {
+            lines[index].push(line);
+        }
+    }
+
+    let mut items: Vec<Item> = Vec::new();
+    for (item, mut lines) in plain.items.iter().zip(lines) {
+        let mut text = String::from_utf8_lossy(&item.text).into_owned();
+        if item.is_comment || text.is_empty() || text.starts_with("#!") {
+            continue;
+        }
+        if let Some(rest) = text.strip_prefix('#') {
+            text = format!("#{}", rest.trim());
+        }
+        if lines.is_empty() {
+            // It follows a semicolon.
+            lines.push(items.last().and_then(|previous| previous.lines.last().copied()).unwrap_or(1));
+        }
+        match items.last_mut() {
+            Some(previous) if previous.text.starts_with('#') && previous.text.ends_with(['\\', '&']) => {
+                previous.text.extend(lines.iter().map(|&line| String::from_utf8_lossy(source.line(line).trim_ascii())));
+            }
+            _ => items.push(Item { text, lines, conditions: Conditions::default() }),
+        }
+    }
+    Conditions::assign(&mut items);
+    items
+}
+
+/// Both versions of a source file, an included file or a template. A version that lacks the file has no items.
+pub(crate) struct ChangedText {
+    pub(crate) sources: [SourceText; 2],
+    pub(crate) items: [Vec<Item>; 2],
+    /// The ranges of items that replace each other.
+    pub(crate) hunks: Vec<[Range<usize>; 2]>,
+    /// The configurations in which changed conditions may select other lines, or `None` if they are too many.
+    pub(crate) configurations: Option<Vec<Configuration>>,
+}
+
+impl ChangedText {
+    pub(crate) fn new(sources: [SourceText; 2]) -> Self {
+        let items = sources.each_ref().map(items);
+        let [old, new] =
+            items.each_ref().map(|items| Vec::from_iter(items.iter().map(|item| (&item.text, &item.conditions))));
+        let operations = capture_diff_slices(Algorithm::Myers, &old, &new);
+        let changes = operations.iter().filter(|operation| operation.tag() != DiffTag::Equal);
+        let hunks = Vec::from_iter(changes.map(|change| [change.old_range(), change.new_range()]));
+        let changed = Vec::from_iter(hunks.iter().map(|hunk| [Old, New].map(|side| &items[side][hunk[side].clone()])));
+        ChangedText { configurations: distinguishing_configurations(&changed), sources, items, hunks }
+    }
+
+    pub(crate) fn path(&self, side: Side) -> &PathBuf {
+        &self.sources[side].path
+    }
+
+    pub(crate) fn changed_items(&self, side: Side) -> impl Iterator<Item = &Item> {
+        self.hunks.iter().flat_map(move |hunk| &self.items[side][hunk[side].clone()])
+    }
+
+    /// Returns the line of the new version that has the place of an old line.
+    pub(crate) fn new_place(&self, old_line: u32) -> Location {
+        let old = self.items[Old].partition_point(|item| item.lines[0] < old_line);
+        let new = match self.hunks.iter().rfind(|hunk| hunk[Old].start <= old) {
+            Some(hunk) if hunk[Old].contains(&old) => hunk[New].start,
+            Some(hunk) => hunk[New].end + old - hunk[Old].end,
+            None => old,
+        };
+        let item = self.items[New].get(new).or(self.items[New].last());
+        whole_line(&self.sources[New], item.map_or(1, |item| item.lines[0]))
+    }
+}
+
+/// Returns the location of a line without its indentation.
+pub(crate) fn whole_line(source: &SourceText, line: u32) -> Location {
+    let text = String::from_utf8_lossy(source.line(line));
+    let indentation = text.chars().take_while(|character| character.is_whitespace()).count();
+    let [start, end] =
+        [0, text.trim().chars().count()].map(|offset| LineColumn { line, column: (indentation + offset) as u32 + 1 });
+    Location { path: source.path.clone(), start, end }
+}
