@@ -548,3 +548,14 @@ fn uses_that_no_changed_file_names_are_dropped() {
     assert!(heads(unit("quiet")).is_empty());
     assert_eq!(units[unit("s")].arrays.len(), 5, "declarations stay");
 }
+
+#[test]
+fn blank_common_loses_members_like_a_named_block() {
+    for block in ["/c/", "//"] {
+        let reader = format!("subroutine get(r)\ncommon {block} x, y\nr = x\nend\n");
+        let before = format!("subroutine put(r)\ncommon {block} x, y\nx = r\ny = 0\nend\n{reader}");
+        let after = format!("module m\nreal :: x\nend\nsubroutine put(r)\nuse m\nx = r\nend\n{reader}");
+        let [lost, _] = compare_sources(&before, &after).correspondence.unshared_members;
+        assert_eq!(Vec::from_iter(lost), [format!("{block}y")]);
+    }
+}

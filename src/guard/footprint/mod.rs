@@ -174,6 +174,7 @@ impl UnitVersions<'_, '_> {
                 continue;
             }
             let mut pairs = self.pair_footprints(&mut rest);
+            let excess = rest.take_excess();
             if kind == FootprintKind::ASSIGNMENT {
                 copies::pair_copies(&mut pairs, &mut rest);
             }
@@ -186,8 +187,8 @@ impl UnitVersions<'_, '_> {
                     _ => changes.extend(difference::compare_pair(&old, &new, &rest)),
                 }
             }
-            unpaired.old.append(&mut rest.old);
-            unpaired.new.append(&mut rest.new);
+            unpaired.old.extend(rest.old.into_iter().chain(excess.old));
+            unpaired.new.extend(rest.new.into_iter().chain(excess.new));
         }
 
         // A temporary that only one version has replaces nothing.

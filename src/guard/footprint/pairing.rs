@@ -60,9 +60,19 @@ impl TargetFootprints {
         }
         self.old.extend(old.into_iter().flatten());
         self.new.extend(new.into_iter().flatten());
-        self.old.truncate(MAX_CANDIDATES);
-        self.new.truncate(MAX_CANDIDATES);
         pairs
+    }
+
+    /// Removes and returns the footprints that are too many to be tried as parts or copies of every pair.
+    pub(super) fn take_excess(&mut self) -> TargetFootprints {
+        let [old, new] = [&mut self.old, &mut self.new].map(|footprints| {
+            if limits::exceeds!(footprints.len(), MAX_CANDIDATES) {
+                footprints.split_off(MAX_CANDIDATES)
+            } else {
+                Vec::new()
+            }
+        });
+        TargetFootprints { old, new }
     }
 
     /// Removes the footprints that are equal in both versions. A condition may be rewritten, but a footprint must not

@@ -150,6 +150,15 @@ mod tests {
     }
 
     #[test]
+    fn every_block_of_a_common_statement_connects_files() {
+        for statement in ["common /a/ x /b/ y", "common /a/ x(n/2), /b/ y", "common x /b/ y", "common /a/ x // w /b/ y"]
+        {
+            let relevances = relevances(statement, &["common /c/ u /b/ v", "y = 2"]);
+            assert_eq!(relevances, [Relevance::SharesNames, Relevance::None], "{statement}");
+        }
+    }
+
+    #[test]
     fn only_files_connected_by_names_are_compared() {
         let changed_file = "MODULE Grid\n use sizes\n real :: t(nx,ny)\n call paint(t)\nend module";
         let unchanged_files = [

@@ -83,7 +83,7 @@ impl FileWords {
         words
     }
 
-    /// Adds the name that a lower-case statement defines, if any.
+    /// Adds the names that a lower-case statement defines.
     fn add_definition(&mut self, statement: &[u8]) {
         let words = Vec::from_iter(camfort_source::words(statement));
         let is_keyword = |word: &[u8]| matches!(word, b"subroutine" | b"function" | b"entry" | b"common");
@@ -94,6 +94,9 @@ impl FileWords {
             }
             [b"module", b"procedure", name] => _ = self.defined.insert(hash(name)),
             _ => self.defined.extend(words.windows(2).find(|pair| is_keyword(pair[0])).map(|pair| hash(pair[1]))),
+        }
+        if words.contains(&&b"common"[..]) {
+            self.defined.extend(common_blocks(statement).map(hash));
         }
     }
 
@@ -183,6 +186,16 @@ fn included_name(statement: &[u8]) -> Option<&[u8]> {
 
 fn include_hash(name: &[u8]) -> u64 {
     FxBuildHasher.hash_one(("include", name))
+}
+
+/// Returns the names of the blocks in a COMMON statement: `a` and `b` for `common /a/ x(n/2) /b/ y`.
+fn common_blocks(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let mut depth = 0;
+    let parts = statement.split(move |&byte| {
+        depth += i32::from(byte == b'(') - i32::from(byte == b')');
+        byte == b'/' && depth == 0
+    });
+    parts.skip(1).step_by(2).flat_map(camfort_source::words)
 }
 
 /// Returns the plain text after a keyword, for each statement of some files that has it.

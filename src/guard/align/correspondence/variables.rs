@@ -64,8 +64,7 @@ impl Correspondence {
     /// Asks for all files that may declare the COMMON blocks in some pairs, and for the main programs.
     fn want_blocks<'p>(&mut self, pairs: impl Iterator<Item = &'p [Place; 2]>) {
         for name in pairs.flatten().map(|place| &place.steps[0].name).filter(|name| name.starts_with('/')) {
-            let block = Some(block_of(name).trim_matches('/')).filter(|block| !block.is_empty());
-            self.wanted_words.extend([block.unwrap_or("common"), "program"].map(str::to_owned));
+            self.wanted_words.extend([block_word(name), "program"].map(str::to_owned));
         }
     }
 
@@ -137,9 +136,9 @@ impl Correspondence {
         let changed = BTreeSet::from_iter(names.map(|name| block_of(name).to_owned()));
         for side in [Old, New] {
             // All files that mention a wanted block are recorded, so a member without users is really unused.
-            let members = blocks.used_members(side).filter(|member| {
-                self.wanted_words.contains(block_of(member).trim_matches('/')) || changed.contains(block_of(member))
-            });
+            let members = blocks
+                .used_members(side)
+                .filter(|member| self.wanted_words.contains(block_word(member)) || changed.contains(block_of(member)));
             let unshared = members.filter(|member| blocks.users(side.other(), member).is_empty());
             self.unshared_members[side] =
                 unshared.flat_map(|member| blocks.other_names(member).chain([member])).map(str::to_owned).collect();
@@ -155,5 +154,13 @@ impl Correspondence {
             let place = Place { steps: global.steps.clone(), lifetime: Some(global.lifetime) };
             self.add_places([place.clone(), place], None, blocks);
         }
+    }
+}
+
+/// Returns a word that is in every declaration of a member's block. Blank COMMON has only its keyword: `common x, y`.
+fn block_word(member: &str) -> &str {
+    match block_of(member).trim_matches('/') {
+        "" => "common",
+        name => name,
     }
 }
