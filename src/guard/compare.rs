@@ -24,6 +24,7 @@ use crate::layout::new_dimensions::NewDimensions;
 use crate::layout::scalars::FormerScalars;
 use crate::layout::statement::ComparedStatement;
 use crate::layout::{ChangedArrays, allocations};
+use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
 use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
 
@@ -153,8 +154,13 @@ fn report_uses<'s>(
 /// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.
 fn report_stale_members(members: &[StaleMember], arrays: &mut FxHashMap<String, ArrayReport>) {
     for StaleMember { names: [old, new], unit, provenance } in members {
-        let message =
-            format!("'{unit}' still has '{}' in COMMON, but other procedures now use '{new}'", unqualified_name(old));
+        let message = message!(
+            quoted(&unit),
+            " still has ",
+            quoted(&unqualified_name(old)),
+            " in COMMON, but other procedures now use ",
+            quoted(&new)
+        );
         ArrayReport::entry(arrays, old).uses.push(ComparedUse::new(UseClass::Stale, provenance, unit, message));
     }
 }
@@ -201,10 +207,11 @@ fn report_redefined_bounds(
                 && changes.bounds(array).is_some()
             {
                 reported_names.insert(name.to_owned());
-                let message = format!(
-                    "'{name}' may have a new value, and the uses of arrays such as '{}' whose lower bounds depend on it \
-                     are not compared",
-                    unqualified_name(array)
+                let message = message!(
+                    quoted(&name),
+                    " may have a new value, and the uses of arrays such as ",
+                    quoted(&unqualified_name(array)),
+                    " whose lower bounds depend on it are not compared"
                 );
                 let report = ComparedUse::not_compared(Doubt::Layout, location, &unit.name, message);
                 ArrayReport::entry(arrays, array).uses.push(report);

@@ -14,7 +14,8 @@
 //!
 //! Each step is a module, and imports only the modules before it in this list:
 //!
-//! 1. [`rules`], [`base`] and `side`: the G rules, the source of the old version, and the enum of the two versions.
+//! 1. [`rules`], [`base`], `side` and `message`: the G rules, the source of the old version, the enum of the two
+//!    versions, and the text of a finding.
 //! 2. [`snapshot`]: the recorded data and its algebra.
 //! 3. `record`: builds the snapshots from files.
 //! 4. `align`: finds what was renamed or moved, and matches the units, statements and dimensions of the two versions.
@@ -35,6 +36,7 @@ mod findings;
 mod footprint;
 mod index_changes;
 mod layout;
+mod message;
 mod record;
 pub mod results;
 pub mod rules;
@@ -59,6 +61,7 @@ pub use footprint::{FootprintChange, FootprintComparison};
 pub use index_changes::{IndexChange, IndexChanges};
 pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 pub use layout::repair::{NewSubscript, UseRepair};
+pub use message::Message;
 pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};
 pub use record::words::WordCache;
 pub use record::{

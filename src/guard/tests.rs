@@ -31,8 +31,9 @@ fn compare_sources(before: &str, after: &str) -> ProgramComparison {
 fn reported_uses(comparison: &ProgramComparison) -> Vec<(u32, UseClass, String)> {
     let uses =
         comparison.arrays.iter().flat_map(|array| &array.uses).filter(|array_use| array_use.class < UseClass::UpToDate);
-    let mut reports: Vec<_> =
-        uses.map(|array_use| (array_use.location.start.line, array_use.class, array_use.message.clone())).collect();
+    let mut reports: Vec<_> = uses
+        .map(|array_use| (array_use.location.start.line, array_use.class, array_use.message.plain_text()))
+        .collect();
     reports.sort();
     reports
 }

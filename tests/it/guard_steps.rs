@@ -7,6 +7,7 @@ const STEPS: [&str; 14] = [
     "rules",
     "base",
     "side",
+    "message",
     "snapshot",
     "record",
     "align",

@@ -6,11 +6,12 @@ use serde::Serialize;
 
 use crate::compare::ProgramComparison;
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
 use crate::rules;
 use crate::snapshot::{ArrayDeclaration, subscripts_text};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, Mark, Note, Rule, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Location, Mark, Rule, Suppressions, sort_findings};
 
 /// The description of a compared array. It accompanies the finding that precedes the array's uses.
 #[derive(Serialize, Debug)]
@@ -64,10 +65,10 @@ pub(super) struct UseRecord<'a> {
 impl<'a> ArrayRecord<'a> {
     fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
         let declaration = |declaration: &'a ArrayDeclaration| DeclarationRecord {
-            name: speller.respell_name(&declaration.array, location),
-            bounds: speller.respell_sentence(&subscripts_text(Some(&declaration.bounds)), location),
+            name: speller.respell(&declaration.array, location),
+            bounds: speller.respell(&subscripts_text(Some(&declaration.bounds)), location),
             kind: declaration.kind.name(),
-            type_: speller.respell_sentence(&declaration.type_, location),
+            type_: speller.print(&type_phrase(declaration), location),
         };
         ArrayRecord {
             name: &report.array,
@@ -119,7 +120,7 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
         .or(declaration_location)
         .or(array.uses.first().map(|array_use| &array_use.location))?
         .location();
-    let message = speller.respell_sentence(&headline(array), &location);
+    let message = speller.print(&headline(array), &location);
     let record = ArrayRecord::new(array, speller, &location);
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.add_remark(use_counts_text(array));
@@ -129,42 +130,65 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
 }
 
 /// Describes the change of an array.
-fn headline(array: &ArrayReport) -> String {
+fn headline(array: &ArrayReport) -> Message {
     let name = &array.array;
     if let (None, Some(declaration)) = (&array.old_declaration, &array.new_declaration) {
-        return format!("'{name}' changed from a scalar to {}", subscripts_text(Some(&declaration.bounds)));
+        return message!(
+            quoted(&name),
+            " changed from a scalar to ",
+            fortran(&subscripts_text(Some(&declaration.bounds)))
+        );
     }
     let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
-        return format!("'{name}' is declared as before");
+        return message!(quoted(&name), " is declared as before");
     };
     let shape = |declaration: &ArrayDeclaration| subscripts_text(Some(&declaration.bounds));
     let mut clauses = Vec::new();
     if old_declaration.array != new_declaration.array {
-        clauses.push(format!("'{name}' replaces '{}'", old_declaration.array));
+        clauses.push(message!(quoted(&name), " replaces ", quoted(&old_declaration.array)));
     }
     if old_declaration.bounds != new_declaration.bounds {
-        clauses.push(format!("'{name}' changed from {} to {}", shape(old_declaration), shape(new_declaration)));
+        clauses.push(message!(
+            quoted(&name),
+            " changed from ",
+            fortran(&shape(old_declaration)),
+            " to ",
+            fortran(&shape(new_declaration))
+        ));
     }
     if let Some(ChangedAllocation { old_bounds, new_bounds, .. }) = &array.allocation {
-        clauses.push(format!("'{name}' changed from {old_bounds} to {new_bounds}"));
+        clauses.push(message!(quoted(&name), " changed from ", fortran(&old_bounds), " to ", fortran(&new_bounds)));
     }
     if old_declaration.kind != new_declaration.kind {
-        clauses.push(format!("'{name}' changed from {} to {}", old_declaration.kind, new_declaration.kind));
+        clauses.push(message!(quoted(&name), " changed from ", old_declaration.kind, " to ", new_declaration.kind));
     }
     if old_declaration.type_ != new_declaration.type_ {
-        clauses.push(format!("'{name}' changed from {} to {}", old_declaration.type_, new_declaration.type_));
+        clauses.push(message!(
+            quoted(&name),
+            " changed from ",
+            type_phrase(old_declaration),
+            " to ",
+            type_phrase(new_declaration)
+        ));
     }
     if array.is_changed() {
         let description = array.layout.description();
         clauses.push(if clauses.is_empty() {
-            format!("'{name}' is declared as before: {description}")
+            message!(quoted(&name), " is declared as before: ", description)
         } else {
-            description
+            message!(description)
         });
     } else if clauses.is_empty() {
-        clauses.push(format!("'{name}' is declared as before"));
+        clauses.push(message!(quoted(&name), " is declared as before"));
     }
-    clauses.join("; ")
+    Message::join(clauses, "; ")
+}
+
+/// Returns the type of an array. The keyword is prose, so that it does not take the spelling of a call `REAL(n)`.
+fn type_phrase(declaration: &ArrayDeclaration) -> Message {
+    let type_ = &declaration.type_;
+    let (keyword, parameters) = type_.split_at(type_.find('(').unwrap_or(type_.len()));
+    message!(keyword, fortran(parameters))
 }
 
 /// Formats the number of array uses with each verdict. Verdicts that do not occur are omitted.
@@ -212,17 +236,17 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     };
     let location = array_use.location.location();
     let message = match array_use.class {
-        UseClass::UpToDate => format!("This use of '{}' matches the new layout", array.array),
+        UseClass::UpToDate => message!("This use of ", quoted(&array.array), " matches the new layout"),
         _ => array_use.message.clone(),
     };
-    let respell = |sentence: &str| speller.respell_sentence(sentence, &location);
-    let mut finding = Finding::new(rule, location.clone(), respell(&message));
+    let print = |message: &Message| speller.print(message, &location);
+    let mut finding = Finding::new(rule, location.clone(), print(&message));
     let blamed_subscripts =
-        array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), respell(label)));
+        array_use.wrong_subscripts.iter().map(|(provenance, label)| (provenance.location(), print(label)));
     finding.marks = blamed_subscripts.map(|(location, label)| Mark { location, label, is_primary: true }).collect();
-    array_use.evidence.iter().for_each(|(provenance, label)| finding.cite(provenance.location(), respell(label)));
+    array_use.evidence.iter().for_each(|(provenance, label)| finding.cite(provenance.location(), print(label)));
     let class = array_use.class.name();
-    let unit = speller.respell_name(&array_use.unit, &location);
+    let unit = speller.respell(&array_use.unit, &location);
     finding.add_record("use", &UseRecord { array: &array.array, unit, class });
     finding
 }
@@ -234,31 +258,29 @@ pub(super) fn changed_footprints(
     speller: Speller<'_>,
     suppressions: &mut Suppressions,
 ) -> Vec<Finding> {
-    let mut groups: BTreeMap<_, BTreeMap<&Location, &Finding>> = BTreeMap::new();
+    let mut groups: BTreeMap<_, BTreeMap<&Location, Finding>> = BTreeMap::new();
     let changes = comparison.footprints.changes.iter().flatten();
     let mut reported = BTreeSet::new();
     for change in changes {
-        let is_suppressed = suppressions.suppress(&change.finding, None);
+        let finding = change.finding(speller);
+        let is_suppressed = suppressions.suppress(&finding, None);
         if is_suppressed {
             continue;
         }
-        let location = &change.finding.location;
+        let location = &change.location;
         // One read may flow into several statements, each of which describes it in its own terms.
-        if change.finding.rule == &rules::READS_CHANGED {
+        if change.rule == &rules::READS_CHANGED {
             let is_first = reported.insert(location);
             if !is_first {
                 continue;
             }
         }
-        groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(&change.finding);
+        groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(finding);
     }
 
     let mut findings = Vec::new();
     for mut group in groups.into_values() {
-        let Some((location, first)) = group.pop_first() else { continue };
-        let notes = first.remarks().map(|remark| Note::Remark(speller.respell_sentence(remark, location))).collect();
-        let mut finding =
-            Finding { message: speller.respell_sentence(&first.message, location), notes, ..first.clone() };
+        let Some((_, mut finding)) = group.pop_first() else { continue };
         if !group.is_empty() {
             finding.add_repeats(group.into_keys().cloned().collect());
         }

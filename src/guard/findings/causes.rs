@@ -50,7 +50,7 @@ impl Causes {
                     (Some(Cause::Bounds(array)), _) => Key::Bounds(array.clone()),
                     (Some(Cause::Header { location, message }), _) => {
                         let key = Key::Header(location.clone());
-                        let message = speller.respell_sentence(message, location);
+                        let message = speller.print(message, location);
                         causes
                             .headers
                             .insert(key.clone(), Finding::new(&rules::STALE_ARRAY_USE, location.clone(), message));

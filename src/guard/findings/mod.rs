@@ -24,6 +24,7 @@ use crate::record::{Guard, RecordedVersions};
 use crate::results::{ComparedResults, ProcedureResult, Verdict};
 use crate::rules;
 use camfort_stencil::CheckOptions;
+use camfort_stencil::slips::SlipKey;
 
 /// The result of `guard`, without the findings that comments suppress.
 pub struct GuardOutcome {
@@ -56,9 +57,6 @@ pub fn compare_versions(
     let comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
     let checker = CommentChecker { driver, program, options };
     let mut comment_findings = checker.out_of_date_findings(&recordings.project, &recordings.new.snapshot, &comparison);
-    for mark in comment_findings.iter_mut().flat_map(|finding| &mut finding.marks) {
-        mark.label = recordings.speller().respell_sentence(&mark.label, &mark.location);
-    }
 
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let mut groups = findings_by_array(&comparison, speller);
@@ -92,18 +90,15 @@ pub fn compare_versions(
 }
 
 /// Returns the suspect stencils in `new` that have no counterpart in `old` and are not suppressed, once per location.
-fn new_slips(old: &[(String, Finding)], new: &[(String, Finding)], suppressions: &mut Suppressions) -> Vec<Finding> {
-    let key = |(statement, finding): &(String, Finding)| {
-        [statement, &finding.message].map(|text| without_layout(text.as_bytes()))
-    };
-    let old_slips = FxHashSet::from_iter(old.iter().map(key));
+fn new_slips(old: &[(SlipKey, Finding)], new: &[(SlipKey, Finding)], suppressions: &mut Suppressions) -> Vec<Finding> {
+    let old_slips = FxHashSet::from_iter(old.iter().map(|(key, _)| key));
 
     let mut locations = FxHashSet::default();
     let mut findings = Vec::new();
-    for slip @ (_, finding) in new {
+    for (key, finding) in new {
         // This comes first, so that the `allow` comment of an old finding counts as used.
         let is_suppressed = suppressions.suppress(finding, None);
-        if is_suppressed || old_slips.contains(&key(slip)) {
+        if is_suppressed || old_slips.contains(key) {
             continue;
         }
         let is_first = locations.insert(finding.suspect_location());

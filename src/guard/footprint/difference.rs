@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_diagnostics::{Finding, Rule};
+use camfort_diagnostics::{Finding, Location, Rule};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::formula::{compare_formulas, first_new_term};
 use super::pairing::{TargetFootprints, adjacent_union};
+use crate::message::{Message, fortran, message, quoted};
+use crate::record::spelling::Speller;
 use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
 use crate::snapshot::footprints::{
@@ -20,8 +22,12 @@ const MAX_LISTED: usize = 4;
 /// One difference between the versions of a statement.
 #[derive(Clone, Debug)]
 pub struct FootprintChange {
-    /// The finding, with its names in lower case.
-    pub finding: Finding,
+    pub(crate) rule: &'static Rule,
+    pub(crate) location: Location,
+    message: Message,
+    pub(super) remarks: Vec<Message>,
+    /// The other places that explain the difference, each with a label.
+    citations: Vec<(Location, &'static str)>,
     /// The indices or arrays that differ. The changes in a file that agree in them are reported together.
     pub difference: Vec<String>,
 }
@@ -30,28 +36,46 @@ impl FootprintChange {
     pub(super) fn new(
         rule: &'static Rule,
         provenance: &Provenance,
-        message: String,
-        remark: String,
+        message: Message,
+        remark: Message,
         difference: Vec<String>,
     ) -> Self {
-        let mut finding = Finding::new(rule, provenance.location(), message);
-        finding.add_remark(remark);
-        FootprintChange { finding, difference }
+        FootprintChange {
+            rule,
+            location: provenance.location(),
+            message,
+            remarks: vec![remark],
+            citations: Vec::new(),
+            difference,
+        }
     }
 
-    pub(super) fn with_citations<'p>(mut self, provenances: impl Iterator<Item = &'p Provenance>, label: &str) -> Self {
+    /// Returns the finding that reports the difference.
+    pub(crate) fn finding(&self, speller: Speller<'_>) -> Finding {
+        let print = |message| speller.print(message, &self.location);
+        let mut finding = Finding::new(self.rule, self.location.clone(), print(&self.message));
+        self.remarks.iter().for_each(|remark| finding.add_remark(print(remark)));
+        self.citations.iter().for_each(|(location, label)| finding.cite(location.clone(), *label));
+        finding
+    }
+
+    pub(super) fn with_citations<'p>(
+        mut self,
+        provenances: impl Iterator<Item = &'p Provenance>,
+        label: &'static str,
+    ) -> Self {
         let mut locations: BTreeSet<_> = provenances.map(Provenance::location).collect();
-        locations.remove(&self.finding.location);
-        locations.into_iter().for_each(|location| self.finding.cite(location, label));
+        locations.remove(&self.location);
+        self.citations.extend(locations.into_iter().map(|location| (location, label)));
         self
     }
 }
 
 /// Returns the distinct items in quotes.
-pub(super) fn quoted_list(items: impl Iterator<Item = String>) -> String {
+pub(super) fn quoted_list(items: impl Iterator<Item = String>) -> Message {
     let items: BTreeSet<String> = items.collect();
-    let text = items.iter().take(MAX_LISTED).map(|item| format!("'{item}'")).collect::<Vec<_>>().join(", ");
-    if items.len() > MAX_LISTED { format!("{text} and {} more", items.len() - MAX_LISTED) } else { text }
+    let text = Message::join(items.iter().take(MAX_LISTED).map(quoted), ", ");
+    if items.len() > MAX_LISTED { message!(text, " and ", items.len() - MAX_LISTED, " more") } else { text }
 }
 
 /// Returns indices of an array in the terms of a statement, without the bounds that are the array's own.
@@ -170,10 +194,15 @@ fn lost_specification(old: &Footprint, new: &Footprint) -> Option<FootprintChang
     }
 
     let names = quoted_list(arrays.iter().cloned());
-    let message =
-        format!("The assignment to '{}' was changed, and its specification of {names} was removed", new.target);
-    let remark = "restore the specification, or let `infer --update` rewrite it".to_owned();
-    Some(FootprintChange::new(&SPECIFICATION_REMOVED, &new.location, message, remark, vec![names]))
+    let message = message!(
+        "The assignment to ",
+        quoted(&new.target),
+        " was changed, and its specification of ",
+        names,
+        " was removed"
+    );
+    let remark = message!("restore the specification, or let `infer --update` rewrite it");
+    Some(FootprintChange::new(&SPECIFICATION_REMOVED, &new.location, message, remark, vec![names.plain_text()]))
 }
 
 /// Extends the range of `main_footprint` towards that of `counterpart` by the iterations that were peeled off, and also
@@ -218,13 +247,23 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
         [old, new].map(|footprint| displayed_indices(footprint, &footprint.target, &footprint.range));
     let verb = if new.kind == FootprintKind::Bounds { "has other bounds" } else { "is written for another range" };
     let conditions = if old.region_hash == new.region_hash { "" } else { ", under other conditions" };
-    let remark =
-        format!("was {}, now {}{conditions}", subscripts_text(Some(&old_range)), subscripts_text(Some(&new_range)));
+    let remark = message!(
+        "was ",
+        fortran(&subscripts_text(Some(&old_range))),
+        ", now ",
+        fortran(&subscripts_text(Some(&new_range))),
+        conditions
+    );
     let [old_texts, new_texts] = [old_range, new_range]
         .map(|range| changed_dimensions.iter().map(|&dimension| range[dimension].to_string()).collect::<Vec<_>>());
     let difference = [merging_key(old_texts, new_texts), vec![verb.to_owned()]].concat();
-    let change =
-        FootprintChange::new(&RANGE_CHANGED, &new.location, format!("'{}' {verb}", new.target), remark, difference);
+    let change = FootprintChange::new(
+        &RANGE_CHANGED,
+        &new.location,
+        message!(quoted(&new.target), " ", verb),
+        remark,
+        difference,
+    );
     let loops = changed_dimensions.iter().filter_map(|&dimension| new.loops[dimension].as_ref());
     Some(change.with_citations(loops, "the range comes from this loop"))
 }
@@ -287,13 +326,13 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
         has_same_indices || !dropped_arrays.is_subset(&shared_arrays) || !added_arrays.is_subset(&shared_arrays);
     let subject = new.subject("The");
     let message = if is_replaced && !dropped_arrays.is_empty() && !added_arrays.is_empty() {
-        format!("{subject} reads {} in place of {}", names(&added_arrays), names(&dropped_arrays))
+        message!(subject, " reads ", names(&added_arrays), " in place of ", names(&dropped_arrays))
     } else if gained.is_empty() && dropped_arrays.is_disjoint(&shared_arrays) {
-        format!("{subject} no longer reads {}", names(&dropped_arrays))
+        message!(subject, " no longer reads ", names(&dropped_arrays))
     } else {
         let manner =
             if has_same_indices && old_arrays == new_arrays { "in other branches" } else { "at other offsets" };
-        format!("{subject} reads {} {manner}", names(&(&(&old_arrays | &new_arrays) & &shared_arrays)))
+        message!(subject, " reads ", names(&(&(&old_arrays | &new_arrays) & &shared_arrays)), " ", manner)
     };
 
     let text = |read: &ElementRead| {
@@ -302,7 +341,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     let sides = [("no longer", &lost_reads), (if lost_reads.is_empty() { "now also" } else { "now" }, &gained)];
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
     let clauses: Vec<_> =
-        sides.map(|(prefix, reads)| format!("{prefix} {}", quoted_list(reads.keys().map(text)))).collect();
+        sides.map(|(prefix, reads)| message!(prefix, " ", quoted_list(reads.keys().map(text)))).collect();
     let difference = merging_key(lost_reads.keys().map(text).collect(), gained.keys().map(text).collect());
 
     // An array that only lost offsets has no new read to point at.
@@ -313,7 +352,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
         .map(|(_, provenance)| provenance);
     let first_gained = gained.values().min_by_key(|provenance| provenance.location());
     let provenance = first_gained.or_else(|| first_new_term(old, new)).or(remaining_read).unwrap_or(&new.location);
-    let change = FootprintChange::new(&READS_CHANGED, provenance, message, clauses.join("; "), difference);
+    let change = FootprintChange::new(&READS_CHANGED, provenance, message, Message::join(clauses, "; "), difference);
     Some(change.with_citations(remaining_read.into_iter(), "this array is read at fewer offsets"))
 }
 
@@ -331,9 +370,9 @@ pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChang
         if let Some(old_target) = old_target
             && *old_target != new.target
         {
-            let message = format!("'{}' is written in place of '{old_target}'", new.target);
+            let message = message!(quoted(&new.target), " is written in place of ", quoted(&old_target));
             let difference = vec![old_target.clone(), new.target.clone()];
-            let remark = "the reads are the same".to_owned();
+            let remark = message!("the reads are the same");
             changes.push(FootprintChange::new(&RANGE_CHANGED, &new.location, message, remark, difference));
         }
     }
@@ -355,16 +394,23 @@ fn read_keys(footprint: &Footprint) -> Vec<(u64, BTreeSet<ElementRead>)> {
 /// Compares the arguments of two calls for the dummy arguments that are `bounds` in the callee.
 pub(super) fn compare_calls(old: &Footprint, new: &Footprint, bounds: &[String]) -> Option<FootprintChange> {
     let mut provenances = Vec::new();
-    let mut difference = Vec::new();
+    let mut clauses = Vec::new();
     for (new_argument, provenance) in new.reads.iter().filter(|(argument, _)| bounds.contains(&argument.name)) {
         let ElementRead { name, indices, .. } = new_argument;
         if let Some(old_argument) = old.reads.keys().find(|old| old.name == *name && old.indices != *indices) {
-            difference.push(format!("'{name}' was '{}', now '{}'", old_argument.indices.first()?, indices.first()?));
+            clauses.push(message!(
+                quoted(&name),
+                " was ",
+                quoted(&old_argument.indices.first()?),
+                ", now ",
+                quoted(&indices.first()?)
+            ));
             provenances.push(provenance);
         }
     }
-    let message = format!("'{}' is called with other bounds", new.target);
-    Some(FootprintChange::new(&RANGE_CHANGED, provenances.first()?, message, difference.join("; "), difference))
+    let message = message!(quoted(&new.target), " is called with other bounds");
+    let difference = clauses.iter().map(Message::plain_text).collect();
+    Some(FootprintChange::new(&RANGE_CHANGED, provenances.first()?, message, Message::join(clauses, "; "), difference))
 }
 
 /// Reports a new temporary array that is read beyond every range for which it is written. It has no earlier range, but
@@ -379,11 +425,16 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
             let is_exceeded = |&dimension: &usize| exceeds_all(&read_range[dimension], dimension, &writers);
             let Some(dimension) = (0..read_range.len()).find(is_exceeded) else { continue };
 
-            let message =
-                format!("The new array '{array}' is written for a smaller range than '{}' reads", reader.target);
+            let message = message!(
+                "The new array ",
+                quoted(&array),
+                " is written for a smaller range than ",
+                quoted(&reader.target),
+                " reads"
+            );
             let written_range = subscripts_text(Some(&displayed_indices(first, array, &first.range)));
             let read = subscripts_text(Some(&displayed_indices(reader, array, &read_range)));
-            let remark = format!("written for {written_range}, read for {read}");
+            let remark = message!("written for ", fortran(&written_range), ", read for ", fortran(&read));
             let change = FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
             let change = change.with_citations(first.loops[dimension].iter(), "the range comes from this loop");
             return Some(change.with_citations([provenance].into_iter(), "read here"));

@@ -10,6 +10,7 @@ use oxc_index::IndexVec;
 use rustc_hash::FxHashSet;
 
 use super::difference::{FootprintChange, quoted_list};
+use crate::message::{Message, message, quoted};
 use crate::rules::FORMULA_CHANGED;
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::SymbolicSubscript;
@@ -111,16 +112,15 @@ pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<Footp
         return None;
     }
 
-    let (node, difference) = smallest_difference(&old_formula, &new_formula);
+    let (node, remark) = smallest_difference(&old_formula, &new_formula);
     let provenance =
         node.map(|node| &new_formula.locations[node]).or_else(|| first_new_term(old, new)).unwrap_or(&new.location);
-    let message = format!("The formula of {} changed", new.subject("the"));
-    let mut change = FootprintChange::new(&FORMULA_CHANGED, provenance, message, difference.clone(), vec![difference]);
+    let message = message!("The formula of ", new.subject("the"), " changed");
+    let difference = vec![remark.plain_text()];
+    let mut change = FootprintChange::new(&FORMULA_CHANGED, provenance, message, remark, difference);
 
     let arrays: BTreeSet<&str> = old_elements.iter().map(|element| element.name.as_str()).collect();
-    for remark in arrays.into_iter().filter_map(|array| operator_change(old, new, array)).take(MAX_OPERATORS) {
-        change.finding.add_remark(remark);
-    }
+    change.remarks.extend(arrays.into_iter().filter_map(|array| operator_change(old, new, array)).take(MAX_OPERATORS));
 
     let is_elsewhere = provenance.location().start.line < new.location.location().start.line;
     if is_elsewhere {
@@ -130,12 +130,12 @@ pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<Footp
 }
 
 /// Describes the change of the operator that an assignment applies to an array, if the old version has one.
-fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<String> {
+fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<Message> {
     let old_operator = old.formula.as_ref()?.operator(array)?;
     match new.formula.as_ref()?.operator(array) {
         Some(new_operator) if new_operator == old_operator => None,
-        Some(new_operator) => Some(format!("'{array}' was {old_operator}, now {new_operator}")),
-        None => Some(format!("'{array}' was {old_operator}, now no operator")),
+        Some(new_operator) => Some(message!(quoted(&array), " was ", old_operator, ", now ", new_operator)),
+        None => Some(message!(quoted(&array), " was ", old_operator, ", now no operator")),
     }
 }
 
@@ -158,7 +158,7 @@ fn surplus_labels(nodes: &BTreeMap<String, Vec<NodeId>>, other: &BTreeMap<String
 
 /// Describes the difference between two formulas, by one sign or one replacement if that explains all of it. Also
 /// returns the node of the new formula that differs, if there is one.
-fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Option<NodeId>, String) {
+fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Option<NodeId>, Message) {
     let old_fingerprint = old.fingerprint();
     let restores = |formula: &Formula| new.fingerprints_of(formula).last() == Some(&old_fingerprint);
 
@@ -169,13 +169,13 @@ fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Optio
         .find(|change| restores(&new.formula.with_coefficient(change.node, change.coefficient)))
     {
         let term = if change.node == new.formula.nodes.last_idx() {
-            "the right side".to_owned()
+            message!("the right side")
         } else if let Some(array) = new.first_array(change.node) {
-            format!("the term in '{array}'")
+            message!("the term in ", quoted(&array))
         } else {
-            "a term".to_owned()
+            message!("a term")
         };
-        return (Some(change.node), format!("the sign of {term} changed"));
+        return (Some(change.node), message!("the sign of ", term, " changed"));
     }
 
     // Try to undo the replacement of one scalar or number, as when `/ dx` became `/ dy`.
@@ -193,19 +193,19 @@ fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Optio
         new_node.coefficient = old_node.coefficient * sign(old_node) * sign(new_node);
         new_node.operation = old_node.operation.clone();
         if matches!(old_node.operation, Operation::Number | Operation::Symbol(_)) && restores(&formula) {
-            return (Some(node), format!("'{gained}' in place of '{lost}'"));
+            return (Some(node), message!(quoted(&gained), " in place of ", quoted(&lost)));
         }
     }
 
     // No single edit explains the difference, so list the operands that were added and removed.
     let clauses =
         [("now with", &gained), ("no longer with", &lost)].into_iter().filter(|(_, labels)| !labels.is_empty());
-    let clauses: Vec<String> =
-        clauses.map(|(prefix, labels)| format!("{prefix} {}", quoted_list(labels.iter().cloned()))).collect();
+    let clauses: Vec<Message> =
+        clauses.map(|(prefix, labels)| message!(prefix, " ", quoted_list(labels.iter().cloned()))).collect();
     let text = if clauses.is_empty() {
-        "the same operands are combined in another way".to_owned()
+        message!("the same operands are combined in another way")
     } else {
-        clauses.join("; ")
+        Message::join(clauses, "; ")
     };
     let new_labels = gained.iter().filter(|label| !old_nodes.contains_key(*label));
     let node = new_labels.map(|label| new_nodes[label][0]).max();

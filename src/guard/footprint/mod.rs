@@ -39,7 +39,7 @@ use crate::snapshot::affine::{
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
 };
-use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
+use crate::snapshot::{UnitSnapshot, unqualified_name};
 
 /// The differences between the footprints of two programs.
 #[derive(Clone, Debug, Default)]
@@ -76,7 +76,7 @@ pub(crate) fn compare(
         let mut changes =
             UnitVersions { units, old: &old, new, reshaped_arrays, calls, correspondence: versions.correspondence }
                 .changes();
-        changes.retain(|change| !has_same_text || change.finding.rule == &FORMULA_CHANGED);
+        changes.retain(|change| !has_same_text || change.rule == &FORMULA_CHANGED);
         if !has_same_text || !changes.is_empty() {
             result.changes.push(changes);
         }
@@ -110,7 +110,7 @@ fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) 
         footprint.substitute(&value);
         footprint.target = renamed_text(&footprint.target, names);
         if matches!(footprint.kind, FootprintKind::Root(_)) {
-            rename_reads(footprint, |name| Some(renamed_text(name, names)));
+            rename_reads(footprint, names);
             if !names.is_empty()
                 && let Some(formula) = &mut footprint.formula
             {
@@ -121,21 +121,10 @@ fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) 
     unit
 }
 
-/// Renames the reads of a footprint, and removes the reads that get no name.
-fn rename_reads(footprint: &mut Footprint, name: impl Fn(&str) -> Option<String>) {
-    let rename = |(read, provenance): (ElementRead, Provenance)| {
-        Some((ElementRead { name: name(&read.name)?, ..read }, provenance))
-    };
+fn rename_reads(footprint: &mut Footprint, names: &FxHashMap<String, String>) {
+    let rename = |read: ElementRead| ElementRead { name: renamed_text(&read.name, names), ..read };
     for reads in [&mut footprint.reads, &mut footprint.sections] {
-        *reads = std::mem::take(reads).into_iter().filter_map(rename).collect();
-    }
-}
-
-/// Returns the dummy argument for a read of a call. The read is named by a keyword, or by a position counted from 1.
-fn dummy_name<'s>(unit: &'s UnitSnapshot, read_name: &str) -> Option<&'s String> {
-    match read_name.parse::<usize>() {
-        Ok(position) => unit.dummies.get(position.checked_sub(1)?),
-        Err(_) => unit.dummies.iter().find(|dummy| *dummy == read_name),
+        *reads = std::mem::take(reads).into_iter().map(|(read, provenance)| (rename(read), provenance)).collect();
     }
 }
 
@@ -205,10 +194,12 @@ impl UnitVersions<'_, '_> {
     fn changed_arguments(&self, procedure: &str, mut calls: TargetFootprints) -> Vec<FootprintChange> {
         let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
         let names = new_names(self.correspondence, old_callee);
-        calls.old.iter_mut().for_each(|call| {
-            rename_reads(call, |position| Some(renamed_text(dummy_name(old_callee, position)?, &names)))
-        });
-        calls.new.iter_mut().for_each(|call| rename_reads(call, |position| dummy_name(new_callee, position).cloned()));
+        for call in &mut calls.old {
+            call.bind_arguments(|position| Some(renamed_text(old_callee.dummy_at(position)?, &names)));
+        }
+        for call in &mut calls.new {
+            call.bind_arguments(|position| new_callee.dummy_at(position).cloned());
+        }
         let pairs = self.pair_footprints(&mut calls);
         pairs.iter().filter_map(|(old, new)| difference::compare_calls(old, new, &new_callee.bound_dummies)).collect()
     }
@@ -257,6 +248,7 @@ impl UnitVersions<'_, '_> {
         for footprint in &mut footprints {
             footprint.reads.retain(|read, _| !read.names().any(is_reshaped));
             footprint.sections.retain(|read, _| !read.names().any(is_reshaped));
+            footprint.arguments.retain(|argument| !argument.value.names().any(is_reshaped));
             // The elements of a reshaped array have other subscripts now, and are identified by their order.
             let elements = footprint.formula.iter_mut().flat_map(|formula| &mut formula.elements);
             for (element, number) in elements.filter(|element| element.names().any(is_reshaped)).zip(0..) {

@@ -5,6 +5,7 @@ use rustc_hash::FxHashMap;
 
 use super::repair::UseRepair;
 use crate::align::dimensions::LayoutChange;
+use crate::message::Message;
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{ArrayDeclaration, Provenance, subscripts_text};
 
@@ -69,7 +70,7 @@ pub(crate) enum Cause {
     /// A loop has a wrong range.
     Header {
         location: Location,
-        message: String,
+        message: Message,
     },
 }
 
@@ -80,12 +81,12 @@ pub struct ComparedUse {
     /// The unit that contains the use.
     pub unit: String,
     /// The message that explains the verdict. It is empty if the use was updated correctly.
-    pub message: String,
+    pub message: Message,
     pub location: Provenance,
     /// The wrong subscripts, each with a label that gives the expected subscript.
-    pub wrong_subscripts: Vec<(Provenance, String)>,
+    pub wrong_subscripts: Vec<(Provenance, Message)>,
     /// The declarations that explain the verdict, each with a label.
-    pub evidence: Vec<(Provenance, String)>,
+    pub evidence: Vec<(Provenance, Message)>,
     pub(crate) cause: Option<Cause>,
     pub statement_location: Provenance,
     /// The repair of a stale use, if all its new subscripts are known.
@@ -96,7 +97,7 @@ pub struct ComparedUse {
 
 impl ComparedUse {
     /// Creates a report that blames no subscript.
-    pub(crate) fn new(class: UseClass, location: &Provenance, unit: &str, message: String) -> Self {
+    pub(crate) fn new(class: UseClass, location: &Provenance, unit: &str, message: Message) -> Self {
         ComparedUse {
             class,
             unit: unit.to_owned(),
@@ -111,7 +112,7 @@ impl ComparedUse {
         }
     }
 
-    pub(crate) fn not_compared(doubt: Doubt, location: &Provenance, unit: &str, message: String) -> Self {
+    pub(crate) fn not_compared(doubt: Doubt, location: &Provenance, unit: &str, message: Message) -> Self {
         ComparedUse {
             cause: Some(Cause::Doubt(doubt)),
             ..ComparedUse::new(UseClass::NotCompared, location, unit, message)

@@ -14,6 +14,7 @@ use super::array_report::{ArrayReport, ComparedUse, Doubt};
 use super::calls::{Procedures, find_callee, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
+use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in_list, variable_of};
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, unqualified_name};
@@ -181,8 +182,12 @@ pub(crate) fn report_indirect_allocations(
         if old_calls.iter().all(may_move) {
             let name = unqualified_name(array);
             let procedure = &call.procedure;
-            let message =
-                format!("'{procedure}' may now allocate '{name}' with another layout; its uses are not compared");
+            let message = message!(
+                quoted(&procedure),
+                " may now allocate ",
+                quoted(&name),
+                " with another layout; its uses are not compared"
+            );
             let report = ComparedUse::not_compared(Doubt::Layout, &call.location, unit, message);
             ArrayReport::entry(arrays, array).uses.push(report);
         }

@@ -7,6 +7,7 @@ use super::ChangedArrays;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::nearest_file;
+use crate::message::{Message, message, quoted};
 use crate::side::Side;
 use crate::snapshot::{
     ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, plain_name, subscripts_text,
@@ -66,7 +67,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     }
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
-    pub(crate) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, String)> {
+    pub(crate) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, Message)> {
         if unit.kind != UnitKind::InterfaceBody {
             return Vec::new();
         }
@@ -91,9 +92,12 @@ impl<'a, 's> ProceduresByName<'a, 's> {
                 || layout.shifts_indices() && !body_layout.shifts_indices()
                 || layout.moves_storage() && !body_layout.moves_storage()
             {
-                let reason = format!(
-                    "'{body_dummy}{}' in this interface body does not match the new layout of '{dummy}' in '{name}'",
-                    subscripts_text(Some(&declaration.bounds))
+                let reason = message!(
+                    quoted(&format!("{body_dummy}{}", subscripts_text(Some(&declaration.bounds)))),
+                    " in this interface body does not match the new layout of ",
+                    quoted(&dummy),
+                    " in ",
+                    quoted(&name)
                 );
                 stale_declarations.push((declaration, reason));
             }

@@ -18,6 +18,7 @@ use super::ChangedArrays;
 use super::calls::ProceduresByName;
 use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
+use crate::message::{Message, message, quoted};
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{names_in, names_in_list};
 use crate::snapshot::{
@@ -53,8 +54,8 @@ impl<'s> Variable<'s> {
         counters.iter().any(|counter| *counter.variable == *self.name)
     }
 
-    fn quoted_name(self) -> String {
-        format!("'{}'", self.name.trim_start_matches('%'))
+    fn quoted_name(self) -> Message {
+        quoted(&self.name.trim_start_matches('%'))
     }
 
     /// Returns the variables that some names may denote in a unit: its own, those of its host, and global ones.
@@ -318,14 +319,19 @@ impl<'s> EditedValues<'s> {
     }
 
     /// Describes an opaque value among the names in an index. The variables in `counters` do not count.
-    pub(super) fn opaque_value(&self, unit: &UnitSnapshot, names: &[&str], counters: &[&LoopBounds]) -> Option<String> {
+    pub(super) fn opaque_value(
+        &self,
+        unit: &UnitSnapshot,
+        names: &[&str],
+        counters: &[&LoopBounds],
+    ) -> Option<Message> {
         let is_opaque =
             |variable: &Variable<'_>| self.opaque_variables.contains(variable) && !variable.is_among(counters);
         if let Some(variable) = Variable::read_in(unit, names).find(is_opaque) {
             return Some(variable.quoted_name());
         }
         let is_converted = names.iter().copied().any(converts_to_integer);
-        is_converted.then(|| "a converted value".to_owned())
+        is_converted.then(|| message!("a converted value"))
     }
 
     /// Returns the name of an array whose changed bounds or size an expression with these names may query.
@@ -366,13 +372,13 @@ impl<'s> EditedValues<'s> {
         names: &[&str],
         counters: &[&LoopBounds],
         change: &LoopChange,
-    ) -> Option<String> {
+    ) -> Option<Message> {
         let is_edited = |variable: &Variable<'_>| {
             self.variables.contains(variable) && !variable.is_among(counters)
                 || self.tested_variables.contains(&(variable.unit, variable.name))
                     && !change.shift.contains_key(variable.name)
         };
         let variable = Variable::read_in(unit, names).find(is_edited).map(Variable::quoted_name);
-        self.inquired_array(names).map(|array| format!("a bound of '{array}'")).or(variable)
+        self.inquired_array(names).map(|array| message!("a bound of ", quoted(&array))).or(variable)
     }
 }

@@ -8,6 +8,7 @@ use super::ChangedArrays;
 use super::array_report::{ArrayReport, Cause, UseClass};
 use super::loops::UnitLoops;
 use super::subscripts::LoopChange;
+use crate::message::{message, quoted};
 use crate::snapshot::affine::{SumText, SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
 use crate::snapshot::{ArrayUse, LoopBounds};
 
@@ -40,10 +41,14 @@ pub(crate) fn blame_headers(
         else {
             continue;
         };
-        let message = format!(
-            "The new layout requires '{variable}' to run from '{}' to '{}', unless all its subscripts change",
-            SumText(&first),
-            SumText(&last)
+        let message = message!(
+            "The new layout requires ",
+            quoted(&variable),
+            " to run from ",
+            quoted(&SumText(&first)),
+            " to ",
+            quoted(&SumText(&last)),
+            ", unless all its subscripts change"
         );
         let cause = Cause::Header { location: unit.statements[header].provenance.location(), message };
         causes.extend(errors.iter().map(|(array_use, _)| (array_use.provenance.location(), cause.clone())));

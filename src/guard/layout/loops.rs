@@ -9,6 +9,7 @@ use super::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use super::edited_values::EditedValues;
 use super::subscripts::LoopChange;
 use crate::align::{Renamings, StatementPairs};
+use crate::message::{message, quoted};
 use crate::snapshot::affine::{TextualSum, names_in_sum};
 use crate::snapshot::footprints::CounterTerm;
 use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot, unqualified_name};
@@ -189,12 +190,17 @@ impl<'a, 's> UnitLoops<'a, 's> {
                     && edits.opaque_value(unit, &names, &self.around(header)).is_none();
 
                 let variable = first_change.shift.keys().next().map_or("", String::as_str);
-                let cause = format!("the loop over '{variable}' was shifted with '{}'", unqualified_name(array));
+                let cause = message!(
+                    "the loop over ",
+                    quoted(&variable),
+                    " was shifted with ",
+                    quoted(&unqualified_name(array))
+                );
                 let report = if is_stale {
-                    let message = format!("This comparison was not updated, although {cause}");
+                    let message = message!("This comparison was not updated, although ", cause);
                     ComparedUse::new(UseClass::Stale, &term.location, &unit.name, message)
                 } else {
-                    let message = format!("This may have another value now, because {cause}");
+                    let message = message!("This may have another value now, because ", cause);
                     ComparedUse::not_compared(Doubt::Subscripts, &term.location, &unit.name, message)
                 };
                 ArrayReport::entry(arrays, array).uses.push(report);

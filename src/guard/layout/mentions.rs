@@ -9,6 +9,7 @@ use rustc_hash::FxHashMap;
 use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
 use crate::align::dimensions::LayoutChange;
+use crate::message::{Message, message, quoted};
 use crate::snapshot::{Mention, MentionKind, Snapshot, UnitSnapshot, plain_name, unqualified_name};
 
 /// Reports each mention that may concern a changed array.
@@ -85,7 +86,7 @@ impl ChangedArray<'_> {
     }
 
     /// Returns the message for a mention in a unit, if the mention may depend on the old layout.
-    fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<String> {
+    fn doubt(&self, mention: &Mention, unit: &UnitSnapshot, changes: &ChangedArrays<'_>) -> Option<Message> {
         let name = unqualified_name(self.array);
         let owner = self.owner();
         let is_named = *mention.name == *self.mentioned_name() && self.may_be_visible_in(unit);
@@ -100,38 +101,52 @@ impl ChangedArray<'_> {
 
         Some(match mention.kind {
             MentionKind::Unresolved if is_named => {
-                format!("This may be a use of '{name}', but its declaration was not found")
+                message!("This may be a use of ", quoted(&name), ", but its declaration was not found")
             }
             MentionKind::Uncompiled if is_named => {
-                format!("This line mentions '{name}', but no configuration reaches it")
+                message!("This line mentions ", quoted(&name), ", but no configuration reaches it")
             }
-            MentionKind::Directive if is_named => format!("The subscripts of '{name}' in a directive are not compared"),
+            MentionKind::Directive if is_named => {
+                message!("The subscripts of ", quoted(&name), " in a directive are not compared")
+            }
             MentionKind::CommonBlock
                 if is_owner && is_reshaped && self.array.starts_with('/') && !has_changed_member() =>
             {
-                format!("This COMMON block holds the storage of '{name}' under another name or shape")
+                message!("This COMMON block holds the storage of ", quoted(&name), " under another name or shape")
             }
             MentionKind::Reallocation | MentionKind::Constructor
                 if (is_named || is_owner) && self.may_lose_shift(mention, changes) =>
             {
-                format!("This may allocate '{name}' with bounds that are not shifted")
+                message!("This may allocate ", quoted(&name), " with bounds that are not shifted")
             }
             MentionKind::Namelist if is_owner && self.layout.shifts_indices() && self.array.contains('%') => {
-                format!("The subscripts of '{name}' in namelist input now select other elements")
+                message!("The subscripts of ", quoted(&name), " in namelist input now select other elements")
             }
             MentionKind::Structure | MentionKind::Namelist | MentionKind::Constructor
                 if is_owner && is_reshaped && self.array.contains('%') =>
             {
-                format!("This structure includes '{name}', which now has a different number or order of elements")
+                message!(
+                    "This structure includes ",
+                    quoted(&name),
+                    ", which now has a different number or order of elements"
+                )
             }
             MentionKind::Procedure
                 if is_owner && is_dummy && (is_reshaped || changes.has_deferred_shape(self.array)) =>
             {
-                format!("The argument that '{owner}' gets for '{name}' in this way cannot be compared")
+                message!(
+                    "The argument that ",
+                    quoted(&owner),
+                    " gets for ",
+                    quoted(&name),
+                    " in this way cannot be compared"
+                )
             }
-            MentionKind::FunctionResult if is_reshaped => format!("The result of '{owner}' has a new shape"),
+            MentionKind::FunctionResult if is_reshaped => {
+                message!("The result of ", quoted(&owner), " has a new shape")
+            }
             MentionKind::FunctionResult if changes.has_deferred_shape(self.array) => {
-                format!("The result of '{owner}' has new bounds")
+                message!("The result of ", quoted(&owner), " has new bounds")
             }
             _ => return None,
         })

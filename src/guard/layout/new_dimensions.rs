@@ -9,6 +9,7 @@ use super::array_report::UseClass;
 use super::loops::UnitLoops;
 use super::subscripts::UseVerdict;
 use crate::align::dimensions::has_same_extent;
+use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, is_offset_from};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 
@@ -71,21 +72,26 @@ impl<'s> NewDimensions<'s> {
                 let text = array_use.text();
                 let number = dimension + 1;
                 let message = if offsets.is_neighbour(array_use, dimension) {
-                    format!("'{text}' differs from the rest of the statement in the new dimension {number}")
+                    message!(quoted(&text), " differs from the rest of the statement in the new dimension ", number)
                 } else if self.forwards.contains(&(&*array_use.array, dimension))
                     && offsets.is_reversed(uses, array_use, dimension)
                 {
-                    format!("'{text}' runs backwards in the new dimension {number}, unlike other uses")
+                    message!(quoted(&text), " runs backwards in the new dimension ", number, ", unlike other uses")
                 } else if let Some(LoopBounds { variable, .. }) =
                     self.ignored_loop(array_use, dimension, &added_dimensions, loops)
                 {
-                    format!(
-                        "'{text}' does not follow the loop over '{variable}' in the new dimension {number}, as other uses do"
+                    message!(
+                        quoted(&text),
+                        " does not follow the loop over ",
+                        quoted(&variable),
+                        " in the new dimension ",
+                        number,
+                        ", as other uses do"
                     )
                 } else {
                     continue;
                 };
-                let wrong_subscripts = vec![(dimension, String::new())];
+                let wrong_subscripts = vec![(dimension, Message::default())];
                 *verdict = UseVerdict { wrong_subscripts, ..UseVerdict::new(UseClass::UnexplainedChange, message) };
             }
         }

@@ -189,7 +189,7 @@ impl RepairWriter<'_, '_> {
                 replacement += separators.get(previous).or(separators.last()).unwrap_or(&",");
             }
             match (&subscript.text, subscript.stale_position.and_then(|stale_position| old.get(stale_position))) {
-                (Some(index), _) => replacement += &self.speller.respell_name(index, &location),
+                (Some(index), _) => replacement += &self.speller.respell(index, &location),
                 (None, stale) => replacement += text(*stale.ok_or(CONTAINS_MACRO)?)?,
             }
         }

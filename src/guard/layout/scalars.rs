@@ -15,6 +15,7 @@ use super::loops::UnitLoops;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::without_file;
+use crate::message::{message, quoted};
 use crate::snapshot::outline::{StatementOutline, UnitOutline};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, LoopBounds, UseKind};
 
@@ -85,13 +86,15 @@ impl<'s> FormerScalars<'s> {
             let name = &bare.name;
             let report = match self.followed_loop(loops, (index, bare), &indexed_uses) {
                 Some(LoopBounds { variable, .. }) if is_known_scalar => {
-                    let message = format!(
-                        "'{name}' is now an array, but has no subscript here, while other uses follow the loop over '{variable}'"
+                    let message = message!(
+                        quoted(&name),
+                        " is now an array, but has no subscript here, while other uses follow the loop over ",
+                        quoted(&variable)
                     );
                     ComparedUse::new(UseClass::Stale, &bare.provenance, &unit.name, message)
                 }
                 _ if matches!(bare.role, UseKind::InputOutput | UseKind::Argument(..)) => {
-                    let message = format!("'{name}' was a scalar, and now supplies all its elements");
+                    let message = message!(quoted(&name), " was a scalar, and now supplies all its elements");
                     ComparedUse::not_compared(Doubt::Elements, &bare.provenance, &unit.name, message)
                 }
                 _ => continue,

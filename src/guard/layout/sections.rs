@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UseMessage, UsePair, UseVerdict};
+use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
 use crate::snapshot::{ArrayUse, LoopBounds};
@@ -34,7 +35,12 @@ impl ConvertedUse {
             UseClass::NotCompared => verdict,
             _ if self.is_uncertain => UseVerdict::not_compared(
                 Doubt::Subscripts,
-                format!("'{}' may select other elements than '{}' did", original.new.text(), original.old.text()),
+                message!(
+                    quoted(&original.new.text()),
+                    " may select other elements than ",
+                    quoted(&original.old.text()),
+                    " did"
+                ),
             ),
             _ => {
                 // The message quotes the old use as it was written, and not in its converted form.
@@ -137,7 +143,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
             let verdict = || range_verdict(pair, axis, &range, lengths.collect());
             converted.range_verdict = converted.range_verdict.or_else(verdict);
         } else if axis.stride != guide_axis.stride {
-            let message = format!("'{}' replaces a section with another stride", pair.new.text());
+            let message = message!(quoted(&pair.new.text()), " replaces a section with another stride");
             converted.is_uncertain = true;
             converted.range_verdict = Some(UseVerdict::not_compared(Doubt::Subscripts, message));
         }
@@ -158,10 +164,15 @@ fn range_verdict(
     if is_same || !pair.layout.moves_indices() {
         return None;
     }
-    let message =
-        format!("The loop around '{}' may cover other elements than '{}' did", pair.new.text(), pair.old.text());
+    let message = message!(
+        "The loop around ",
+        quoted(&pair.new.text()),
+        " may cover other elements than ",
+        quoted(&pair.old.text()),
+        " did"
+    );
     Some(UseVerdict {
-        wrong_subscripts: vec![(axis.new_dimension, String::new())],
+        wrong_subscripts: vec![(axis.new_dimension, Message::default())],
         ..UseVerdict::not_compared(Doubt::Subscripts, message)
     })
 }

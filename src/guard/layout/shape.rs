@@ -8,6 +8,7 @@ use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
 use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UsePair, UseVerdict};
 use crate::align::dimensions::{BoundsChange, Growth, LayoutChange};
+use crate::message::{message, quoted};
 use crate::snapshot::affine::{TextualSum, is_zero};
 use crate::snapshot::{ArrayUse, UseKind};
 
@@ -144,12 +145,12 @@ impl ShapeChange {
         let text = new.text();
         let other_elements = "a different number or order of elements";
         let message = match &new.role {
-            UseKind::Unparsed => format!("This statement mentions '{text}' but could not be parsed"),
+            UseKind::Unparsed => message!("This statement mentions ", quoted(&text), " but could not be parsed"),
             UseKind::Sequence if new.operands.shares_bounds && self.is_shifted() => {
-                format!("'{text}' may pass its shifted bounds to a component")
+                message!(quoted(&text), " may pass its shifted bounds to a component")
             }
             UseKind::Namelist if self.is_shifted() => {
-                format!("The subscripts of '{text}' in namelist input now select other elements")
+                message!("The subscripts of ", quoted(&text), " in namelist input now select other elements")
             }
             UseKind::Argument(_, Some(_)) => return None,
             // A loop up to the size follows an array that only grows or shrinks at its upper end.
@@ -159,7 +160,7 @@ impl ShapeChange {
                 return Some(UseVerdict::up_to_date());
             }
             _ if self.is_changed() && new.operands.has_unknown_shape && new.role != UseKind::Reshape => {
-                let message = format!("'{text}' is combined with a value that may still have the old shape");
+                let message = message!(quoted(&text), " is combined with a value that may still have the old shape");
                 return Some(UseVerdict::not_compared(Doubt::Shapes, message));
             }
             UseKind::Inquiry(name, dimension) => return Some(self.dimension_verdict(old, new, name, *dimension)),
@@ -168,9 +169,11 @@ impl ShapeChange {
                 return Some(intrinsic_verdict(is_accepted, new, name));
             }
             _ if !self.is_changed() => return Some(UseVerdict::up_to_date()),
-            UseKind::InputOutput | UseKind::Namelist => format!("I/O of '{text}' now transfers {other_elements}"),
-            UseKind::Data => format!("The initialisation of '{text}' now fills {other_elements}"),
-            UseKind::Sequence | UseKind::Equivalence => format!("'{text}' now supplies {other_elements}"),
+            UseKind::InputOutput | UseKind::Namelist => {
+                message!("I/O of ", quoted(&text), " now transfers ", other_elements)
+            }
+            UseKind::Data => message!("The initialisation of ", quoted(&text), " now fills ", other_elements),
+            UseKind::Sequence | UseKind::Equivalence => message!(quoted(&text), " now supplies ", other_elements),
             UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::Reshape => {
                 return Some(UseVerdict::up_to_date());
             }
@@ -203,7 +206,10 @@ impl ShapeChange {
         let text = new.text();
         let expected = self.old_positions().position(|position| position == Some(old_position));
         let stale = |fate: String| {
-            UseVerdict::new(UseClass::Stale, format!("This refers to dimension {dimension} of '{text}', which {fate}"))
+            UseVerdict::new(
+                UseClass::Stale,
+                message!("This refers to dimension ", dimension, " of ", quoted(&text), ", which ", fate),
+            )
         };
         let axis = match expected {
             Some(position) if position + 1 == dimension as usize => &self.axes[position],
@@ -215,8 +221,14 @@ impl ShapeChange {
             }
             None if dimension == *old_dimension => return intrinsic_verdict(!self.is_changed(), new, name),
             _ => {
-                let message = format!(
-                    "This refers to dimension {dimension} of '{text}', but referred to dimension {old_dimension} before"
+                let message = message!(
+                    "This refers to dimension ",
+                    dimension,
+                    " of ",
+                    quoted(&text),
+                    ", but referred to dimension ",
+                    old_dimension,
+                    " before"
                 );
                 return UseVerdict::new(UseClass::UnexplainedChange, message);
             }
@@ -241,6 +253,6 @@ fn intrinsic_verdict(is_accepted: bool, array_use: &ArrayUse, name: &str) -> Use
     let name = name.to_uppercase();
     UseVerdict::not_compared(
         Doubt::Intrinsic,
-        format!("'{text}' is passed to {name}, which may depend on the old layout"),
+        message!(quoted(&text), " is passed to ", name, ", which may depend on the old layout"),
     )
 }

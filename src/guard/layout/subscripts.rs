@@ -9,6 +9,7 @@ use super::BoundsPair;
 use super::array_report::{Cause, Doubt, UseClass};
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
+use crate::message::{Message, message, quoted};
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum};
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
@@ -17,7 +18,7 @@ use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind};
 /// The explanation of a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum UseMessage {
-    Text(String),
+    Text(Message),
     /// The use `old` has become `new` in place of `expected`. A later step may quote another form of the old use.
     Unexplained {
         new: String,
@@ -27,11 +28,11 @@ pub(super) enum UseMessage {
 }
 
 impl UseMessage {
-    pub(super) fn into_text(self) -> String {
+    pub(super) fn into_message(self) -> Message {
         match self {
             UseMessage::Text(text) => text,
             UseMessage::Unexplained { new, old, expected } => {
-                format!("'{new}' was '{old}', so the new layout requires '{expected}'")
+                message!(quoted(&new), " was ", quoted(&old), ", so the new layout requires ", quoted(&expected))
             }
         }
     }
@@ -44,17 +45,17 @@ pub(super) struct UseVerdict {
     /// The message that explains the verdict. It is empty if the use was updated correctly.
     pub message: UseMessage,
     /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
-    pub wrong_subscripts: Vec<(usize, String)>,
+    pub wrong_subscripts: Vec<(usize, Message)>,
     /// The subscripts that a stale use needs, if all of them are known.
     pub repair: Option<Vec<NewSubscript>>,
     pub cause: Option<Cause>,
     /// If the use no longer has the extents of an array that it meets, the bounds of both with their labels.
-    pub disagreement: Option<Vec<(Provenance, String)>>,
+    pub disagreement: Option<Vec<(Provenance, Message)>>,
 }
 
 impl UseVerdict {
     /// Creates a verdict that blames no subscript.
-    pub(super) fn new(class: UseClass, message: String) -> Self {
+    pub(super) fn new(class: UseClass, message: Message) -> Self {
         UseVerdict {
             class,
             message: UseMessage::Text(message),
@@ -65,12 +66,12 @@ impl UseVerdict {
         }
     }
 
-    pub(super) fn not_compared(doubt: Doubt, message: String) -> Self {
+    pub(super) fn not_compared(doubt: Doubt, message: Message) -> Self {
         UseVerdict { cause: Some(Cause::Doubt(doubt)), ..UseVerdict::new(UseClass::NotCompared, message) }
     }
 
     pub(super) fn up_to_date() -> Self {
-        UseVerdict::new(UseClass::UpToDate, String::new())
+        UseVerdict::new(UseClass::UpToDate, Message::default())
     }
 }
 
@@ -213,13 +214,13 @@ impl<'s> UsePair<'s> {
         if !layout.is_known {
             return UseVerdict::not_compared(
                 Doubt::Layout,
-                format!("The old dimensions of '{}' cannot be matched to the new ones", new.name),
+                message!("The old dimensions of ", quoted(&new.name), " cannot be matched to the new ones"),
             );
         }
         if old_subscripts.len() != layout.old_rank {
             return UseVerdict::not_compared(
                 Doubt::Subscripts,
-                format!("'{}' had {} before", new.name, counted(old_subscripts.len(), "subscript")),
+                message!(quoted(&new.name), " had ", counted(old_subscripts.len(), "subscript"), " before"),
             );
         }
 
@@ -230,7 +231,7 @@ impl<'s> UsePair<'s> {
         if verdict.class != UseClass::UpToDate && new.subscripts.is_none() {
             return UseVerdict::not_compared(
                 Doubt::Subscripts,
-                format!("'{}' is now used as a whole array, but had subscripts before", new.name),
+                message!(quoted(&new.name), " is now used as a whole array, but had subscripts before"),
             );
         }
         verdict
@@ -357,20 +358,26 @@ impl<'s> UsePair<'s> {
             _ => false,
         };
         let (class, message) = if differing_dimensions.iter().all(may_be_equal) {
-            let message = format!("'{text}' may differ from '{expected_text}', which the new layout requires");
+            let message =
+                message!(quoted(&text), " may differ from ", quoted(&expected_text), ", which the new layout requires");
             (UseClass::NotCompared, UseMessage::Text(message))
         } else if !is_old && differing_dimensions.iter().any(has_unknown_shift) {
-            let message = format!("The indices of '{text}' shift by a variable, which may require '{expected_text}'");
+            let message = message!(
+                "The indices of ",
+                quoted(&text),
+                " shift by a variable, which may require ",
+                quoted(&expected_text)
+            );
             (UseClass::NotCompared, UseMessage::Text(message))
         } else if is_old {
-            let message = format!("'{text}' was not updated: the new layout requires '{expected_text}'");
+            let message = message!(quoted(&text), " was not updated: the new layout requires ", quoted(&expected_text));
             (UseClass::Stale, UseMessage::Text(message))
         } else {
             let message = UseMessage::Unexplained { new: text, old: self.old.text(), expected: expected_text };
             (UseClass::UnexplainedChange, message)
         };
 
-        let label = |dimension: usize| (dimension, format!("expected '{}'", subscript_texts[dimension]));
+        let label = |dimension: usize| (dimension, message!("expected ", quoted(&subscript_texts[dimension])));
         let wrong_subscripts = differing_dimensions.into_iter().map(label).collect();
         let repair =
             if class == UseClass::Stale { self.repair(new_subscripts, &expected, is_in_old_order) } else { None };
@@ -407,7 +414,7 @@ fn subscripts_of(array_use: &ArrayUse, rank: usize) -> Cow<'_, [SymbolicSubscrip
 }
 
 /// Returns the message for a use whose number of subscripts differs from the array's rank.
-pub(super) fn rank_mismatch_message(array_use: &ArrayUse, subscripts: usize, layout: &LayoutChange) -> String {
+pub(super) fn rank_mismatch_message(array_use: &ArrayUse, subscripts: usize, layout: &LayoutChange) -> Message {
     let number = counted(subscripts, "subscript");
-    format!("'{}' has {number}, but the array now has rank {}", array_use.text(), layout.rank())
+    message!(quoted(&array_use.text()), " has ", number, ", but the array now has rank ", layout.rank())
 }

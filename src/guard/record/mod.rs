@@ -45,7 +45,7 @@ use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::written::UnexpandedSource;
 use crate::snapshot::{Snapshot, UnitSnapshot};
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
-use camfort_stencil::slips;
+use camfort_stencil::slips::{self, SlipKey};
 
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]
@@ -120,8 +120,8 @@ pub struct RecordedProgram {
     pub spellings: ProgramSpellings,
     /// The `allow` comments in the program's files.
     pub suppressions: Suppressions,
-    /// The suspect stencils in the changed files, each with the text of its statement.
-    pub slips: Vec<(String, Finding)>,
+    /// The suspect stencils in the changed files.
+    pub slips: Vec<(SlipKey, Finding)>,
     /// The syntax errors in the changed files, each with the text of its line.
     pub syntax_errors: Vec<(String, Finding)>,
     /// An error message for each file that is missing from the snapshot.
@@ -139,7 +139,7 @@ struct FileContribution {
     recorded_file: RecordedFile,
     outlines: Vec<UnitOutline>,
     coverage: Coverage,
-    slips: Vec<(String, Finding)>,
+    slips: Vec<(SlipKey, Finding)>,
     syntax_errors: Vec<(String, Finding)>,
     configurations: Vec<Configuration>,
 }

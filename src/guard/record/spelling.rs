@@ -14,6 +14,8 @@ use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, 
 use camfort_syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
 use rustc_hash::FxHashMap;
 
+use crate::message::Message;
+
 /// The letter case with which a file spells a name, from one position up to the next different spelling.
 #[derive(PartialEq, Eq, Debug)]
 pub struct NameSpelling {
@@ -132,24 +134,21 @@ pub struct Speller<'s> {
 }
 
 impl Speller<'_> {
-    /// Restores the letter case of the names inside the quotes and parentheses of a sentence, using the spellings
-    /// nearest to a location.
-    pub fn respell_sentence(self, sentence: &str, location: &Location) -> String {
-        respelt(sentence, |name| self.new.nearest(name, location).or_else(|| self.old.nearest(name, location)))
+    /// Returns the text of a message, with the spellings nearest to a location.
+    pub fn print(self, message: &Message, location: &Location) -> String {
+        message.text_with(|code| self.respell(code, location))
     }
 
-    /// Restores the letter case of a qualified name such as `module::name`.
-    pub fn respell_name(self, name: &str, location: &Location) -> String {
-        self.respell_sentence(&format!("'{name}'"), location).trim_matches('\'').to_owned()
+    /// Restores the letter case of an expression, or of a qualified name such as `module::name`.
+    pub fn respell(self, code: &str, location: &Location) -> String {
+        respelt(code, |name| self.new.nearest(name, location).or_else(|| self.old.nearest(name, location)))
     }
 }
 
-/// Restores the letter case of the names inside the quotes and parentheses of a sentence.
-fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> String {
-    let mut result = String::with_capacity(sentence.len());
-    let mut is_quoted = false;
-    let mut depth = 0;
-    let mut rest = sentence;
+/// Replaces each name in an expression or a qualified name by its spelling.
+fn respelt<'s>(code: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> String {
+    let mut result = String::with_capacity(code.len());
+    let mut rest = code;
     while let Some(next) = rest.chars().next() {
         let word_length = rest.bytes().take_while(|&byte| is_name_byte(byte)).count();
         // The file that disambiguates a unit is not a name: `step (old/step.f90)::u`.
@@ -159,15 +158,8 @@ fn respelt<'s>(sentence: &str, spelling: impl Fn(&str) -> Option<&'s str>) -> St
         let is_phrase = result.ends_with(' ') || tail.starts_with(' ') && !tail.starts_with(" (");
         // Nor is the `d0` of `1.d0`.
         let is_exponent = matches!(result.as_bytes(), [.., b'0'..=b'9', b'.']);
-        let is_name = word_length > 0 && (is_quoted || depth > 0) && !is_phrase && !is_exponent;
+        let is_name = word_length > 0 && !is_phrase && !is_exponent;
 
-        match next {
-            // An apostrophe inside a word is not a quotation mark.
-            '\'' => is_quoted = !is_quoted && !result.bytes().last().is_some_and(is_name_byte),
-            '(' => depth += 1,
-            ')' => depth -= 1,
-            _ => {}
-        }
         result.push_str(if is_name { spelling(token).unwrap_or(token) } else { token });
         rest = tail;
     }
@@ -191,12 +183,11 @@ mod tests {
     #[test]
     fn only_names_are_spelt_as_in_the_source() {
         let spelling = |name: &str| {
-            ["U", "Nx", "USE", "Step", "MAIN", "D0"].into_iter().find(|candidate| candidate.eq_ignore_ascii_case(name))
+            ["U", "Nx", "Step", "MAIN", "D0"].into_iter().find(|candidate| candidate.eq_ignore_ascii_case(name))
         };
-        assert_eq!(
-            respelt("'u(nx,i)' can't be of use: 'step (step.f)::u' was (nx), as 'main program::u'", spelling),
-            "'U(Nx,i)' can't be of use: 'Step (step.f)::U' was (Nx), as 'main program::U'"
-        );
-        assert_eq!(respelt("'u(int(1.d0),d0)'", spelling), "'U(int(1.d0),D0)'");
+        assert_eq!(respelt("u(nx,i)", spelling), "U(Nx,i)");
+        assert_eq!(respelt("step (step.f)::u", spelling), "Step (step.f)::U");
+        assert_eq!(respelt("main program::u", spelling), "main program::U");
+        assert_eq!(respelt("u(int(1.d0),d0)", spelling), "U(int(1.d0),D0)");
     }
 }

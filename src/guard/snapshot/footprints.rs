@@ -12,7 +12,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::affine::{
     SymbolicSubscript, TextualSum, names_in, names_in_list, operand_text, plus_scaled, renamed_text, replace_names,
 };
-use super::{Provenance, subscripts_text};
+use super::{ArgumentPosition, Provenance, subscripts_text};
+use crate::message::{Message, message, quoted};
 
 /// The footprints of a program unit, with the facts that are needed to compare them.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -72,7 +73,7 @@ pub(crate) enum FootprintKind {
     Root(RootKind),
     /// A declaration or an allocation. The range holds the bounds, and there are no reads.
     Bounds,
-    /// A procedure reference. Each argument is a read, with the dummy argument as its name and the value as its index.
+    /// A procedure reference. It has no reads until [`Footprint::bind_arguments`] is called.
     Call,
 }
 
@@ -87,6 +88,10 @@ pub(crate) struct Footprint {
     pub kind: FootprintKind,
     /// The variable or procedure, without subscripts: `grid%t`. For operands, it is a phrase such as `condition`.
     pub target: String,
+    /// The procedure, if the operands are those of a CALL.
+    pub callee: Option<String>,
+    /// The arguments of a [`FootprintKind::Call`].
+    pub arguments: Vec<ActualArgument>,
     /// The values of each origin over all iterations.
     pub range: Vec<SymbolicSubscript>,
     /// The subscripts of the target in terms of the loop variables. Messages show them in place of the origins.
@@ -104,6 +109,14 @@ pub(crate) struct Footprint {
     pub specified_arrays: Vec<String>,
     /// A hash of the conditions that the range does not express, or 0 if there are none.
     pub region_hash: u64,
+    pub location: Provenance,
+}
+
+/// An argument of a procedure reference.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ActualArgument {
+    pub position: ArgumentPosition,
+    pub value: SymbolicSubscript,
     pub location: Provenance,
 }
 
@@ -198,6 +211,7 @@ impl Footprint {
     pub(crate) fn substitute(&mut self, value: &dyn Fn(&str) -> Option<TextualSum>) {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
         self.range.iter_mut().chain(&mut self.target_subscripts).for_each(|index| *index = change(index));
+        self.arguments.iter_mut().for_each(|argument| argument.value = change(&argument.value));
         for reads in [&mut self.reads, &mut self.sections] {
             *reads = reads.iter().map(|(read, provenance)| (read.map(change), provenance.clone())).collect();
         }
@@ -206,12 +220,23 @@ impl Footprint {
         }
     }
 
+    /// Turns each argument into a read, with its dummy argument as the name and its value as the index.
+    pub(crate) fn bind_arguments(&mut self, dummy_at: impl Fn(&ArgumentPosition) -> Option<String>) {
+        for ActualArgument { position, value, location } in self.arguments.drain(..) {
+            if let Some(name) = dummy_at(&position) {
+                self.reads.insert(ElementRead { name, indices: vec![value], region_hash: 0 }, location);
+            }
+        }
+    }
+
     /// Returns the words for the statement in a sentence: `'v'` or `the condition`. `article` starts a phrase.
-    pub(crate) fn subject(&self, article: &str) -> String {
-        if self.kind == FootprintKind::OPERANDS {
-            format!("{article} {}", self.target)
+    pub(crate) fn subject(&self, article: &str) -> Message {
+        if let Some(callee) = &self.callee {
+            message!(article, " call of ", quoted(callee))
+        } else if self.kind == FootprintKind::OPERANDS {
+            message!(article, " ", self.target)
         } else {
-            format!("'{}'", self.target)
+            quoted(&self.target)
         }
     }
 

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_math::Budget;
+use camfort_math::operator::Weights;
 use camfort_math::region::{DecodedIndex, Direction};
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::ExpressionContext;
@@ -79,10 +80,21 @@ impl PlainNames {
     }
 }
 
-/// Returns the findings for one configuration of a file, each with the text of its statement.
+/// Identifies a suspect stencil in two versions of a file, wherever its statement stands.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct SlipKey {
+    /// The text of the statement, in lower case and without blanks.
+    statement: String,
+    /// The name of the array, in lower case.
+    array: String,
+    /// The suspect weights. The text of `b(i) = left + right` does not show them.
+    weights: Weights,
+}
+
+/// Returns the findings for one configuration of a file.
 ///
 /// Parts are examined too: a stencil that is assigned to `t` has no weights in the root `b(i) = max(t, 0.0)`.
-pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
+pub fn file_slips(view: &FileView<'_>) -> Vec<(SlipKey, Finding)> {
     let tree = view.tree();
     let resolved = view.names();
     let mut slips = Vec::new();
@@ -91,14 +103,27 @@ pub fn file_slips(view: &FileView<'_>) -> Vec<(String, Finding)> {
     {
         let statement = computation.statement;
         let text = || ExpressionContext { tree, resolved, statement }.text(tree.statements[statement].span);
-        let findings = (0..computation.arrays.len()).filter_map(|index| slip_finding(tree, &computation, index));
-        slips.extend(findings.map(|finding| (text(), finding)));
+        for (index, access) in computation.arrays.iter().enumerate() {
+            if let Ok(access) = access
+                && let Some((weights, finding)) = suspect_weights(tree, &computation, index)
+            {
+                slips.push((
+                    SlipKey { statement: text(), array: access.spelling.to_ascii_lowercase(), weights },
+                    finding,
+                ));
+            }
+        }
     }
     slips
 }
 
 /// Returns the finding for the array at a position in a computation, if its stencil is suspect.
 pub fn slip_finding(tree: &Tree, computation: &Computation, index: usize) -> Option<Finding> {
+    suspect_weights(tree, computation, index).map(|(_, finding)| finding)
+}
+
+/// Returns the first suspect weights of the array at a position in a computation, with their finding.
+fn suspect_weights(tree: &Tree, computation: &Computation, index: usize) -> Option<(Weights, Finding)> {
     let access = computation.arrays[index].as_ref().ok().filter(|access| access.reads.len() >= MIN_READS)?;
     let stencil = Stencil { tree, computation, formula: computation.formula_for(index).ok()?, access };
     let budget = &mut Budget::new(MAX_SEARCH_STEPS);
@@ -115,10 +140,11 @@ pub fn slip_finding(tree: &Tree, computation: &Computation, index: usize) -> Opt
     let is_linear =
         |group: &WrittenGroup| !group.fields.contains(&stencil.formula.samples[group.occurrences[0].element].field);
     let mut groups = readings.iter().flatten().filter(|group| is_linear(group) && !near_operator::is_operator(group));
-    groups
+    let (group, finding) = groups
         .clone()
-        .find_map(|group| stencil.near_operator(group))
-        .or_else(|| groups.find_map(|group| stencil.broken_symmetry(group)))
+        .find_map(|group| Some((group, stencil.near_operator(group)?)))
+        .or_else(|| groups.find_map(|group| Some((group, stencil.broken_symmetry(group)?))))?;
+    Some((group.merged.weights.clone(), finding))
 }
 
 impl Stencil<'_> {

@@ -5,6 +5,7 @@ use super::sizes::{Relation, SizeContext};
 use super::{Meeting, ShapeComparer};
 use crate::layout::allocations;
 use crate::layout::shape::AxisChange;
+use crate::message::{Message, fortran, message, quoted};
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{
     SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, names_in, names_in_list, names_in_sum, plus_scaled,
@@ -210,12 +211,13 @@ impl<'s> Case<'_, 's> {
             .count()
     }
 
-    pub(super) fn evidence(&self) -> Vec<(Provenance, String)> {
+    pub(super) fn evidence(&self) -> Vec<(Provenance, Message)> {
         let mut evidence = Vec::new();
         for (party, shape) in self.meeting.parties.iter().zip(self.shapes(New)) {
             let Some(Origin { location, bounds, .. }) = &shape.origin else { continue };
             let context = if party.dummy.is_some() { " in this call" } else { "" };
-            let label = format!("'{}' has the bounds {}{context}", party.name, subscripts_text(Some(bounds)));
+            let label =
+                message!(quoted(&party.name), " has the bounds ", fortran(&subscripts_text(Some(bounds))), context);
             evidence.push((Provenance::clone(location), label));
         }
         evidence

@@ -23,6 +23,7 @@ use super::calls::Dummy;
 use super::edited_values::EditedValues;
 use super::shape::{AxisChange, ShapeChange};
 use super::subscripts::LoopChange;
+use crate::message::Message;
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, unqualified_name};
@@ -36,7 +37,7 @@ pub(super) enum Agreement {
         /// The dimension of the values, from 0.
         dimension: usize,
         /// The declarations or allocations of the two arrays, each with a label that gives its bounds.
-        evidence: Vec<(Provenance, String)>,
+        evidence: Vec<(Provenance, Message)>,
     },
 }
 

@@ -9,6 +9,7 @@ use super::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
 use crate::layout::{BoundsPair, allocations};
+use crate::message::{message, quoted};
 use crate::side::Side;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_list, names_in_sum};
 use crate::snapshot::footprints::substituted_subscript;
@@ -180,7 +181,14 @@ impl<'s> DeclarationPair<'s> {
         let report = |declaration: &ArrayDeclaration| {
             let [here, elsewhere] =
                 [declaration, changed].map(|declaration| subscripts_text(Some(&declaration.bounds)));
-            let message = format!("'{name}' is declared as '{here}' here, and as '{elsewhere}' elsewhere");
+            let message = message!(
+                quoted(&name),
+                " is declared as ",
+                quoted(&here),
+                " here, and as ",
+                quoted(&elsewhere),
+                " elsewhere"
+            );
             ComparedUse {
                 branch: Some(declaration.written_bounds.branch),
                 ..ComparedUse::new(class, &declaration.provenance, "", message)
@@ -190,8 +198,11 @@ impl<'s> DeclarationPair<'s> {
 
         if array.layout.bounds.iter().any(|change| change.is_ambiguous) {
             let location = array.allocation.as_ref().map_or(&changed.provenance, |allocation| &allocation.location);
-            let message =
-                format!("The new bounds of '{name}' do not show whether its indices shift; none is assumed to");
+            let message = message!(
+                "The new bounds of ",
+                quoted(&name),
+                " do not show whether its indices shift; none is assumed to"
+            );
             reports.push(ComparedUse::not_compared(Doubt::Layout, location, "", message));
         }
         reports

@@ -14,6 +14,7 @@ use crate::align::dimensions::{Growth, LayoutChange};
 use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
 use crate::layout::calls::{dummy_declaration, procedures_by_name};
 use crate::layout::repair::NewSubscript;
+use crate::message::{message, quoted};
 use crate::snapshot::affine::{
     SumText, SymbolicSubscript, TextualSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of,
 };
@@ -201,9 +202,12 @@ impl<'s> ChangedArrays<'s> {
             let dimensions = Vec::from_iter(required.iter().zip(layout.old_dimensions.iter().flatten()));
             let texts = Vec::from_iter(dimensions.iter().map(|&(new, &old)| bounds_text([&dummy.bounds[old], new])));
             let new = format!("({})", texts.join(","));
-            let message = format!(
-                "'{name}{old}' was not updated: its actual arguments, such as '{}', now require '{name}{new}'",
-                example.text()
+            let message = message!(
+                quoted(&format!("{name}{old}")),
+                " was not updated: its actual arguments, such as ",
+                quoted(&example.text()),
+                ", now require ",
+                quoted(&format!("{name}{new}"))
             );
             let subscripts = dimensions.into_iter().zip(texts).map(|((bounds, &old), text)| NewSubscript {
                 stale_position: Some(old),

@@ -13,6 +13,7 @@ use crate::layout::array_report::{Cause, ComparedUse, UseClass};
 use crate::layout::loops::UnitLoops;
 use crate::layout::ranges::{clearances, range_in_loops};
 use crate::layout::repair::NewSubscript;
+use crate::message::{message, quoted};
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
 use crate::snapshot::footprints::range_ends;
@@ -208,7 +209,12 @@ pub(super) fn report(changes: &ChangedArrays<'_>, array: &str) -> Option<Compare
     let [_, bounds] = changes.bounds(array)?;
     let name = unqualified_name(array);
     let [old, new] = [bounds, &required_bounds(bounds, layout)].map(|bounds| subscripts_text(Some(bounds)));
-    let message = format!("The bounds '{name}{old}' were not updated: the uses of the array now require '{name}{new}'");
+    let message = message!(
+        "The bounds ",
+        quoted(&format!("{name}{old}")),
+        " were not updated: the uses of the array now require ",
+        quoted(&format!("{name}{new}"))
+    );
 
     let is_required = layout.is_permuted()
         && changes.follows_arguments(array)

@@ -10,6 +10,7 @@ use crate::layout::array_report::{Cause, Doubt, UseClass};
 use crate::layout::calls::Dummy;
 use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::UseVerdict;
+use crate::message::{message, quoted};
 use crate::side::Side::New;
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{
@@ -59,8 +60,8 @@ impl<'s> ComparedStatement<'_, 's> {
         let parties = [self.shapes.party(sites[0], &first.shape), self.shapes.party(sites[1], &second.shape)];
         let meeting = &self.meeting(sites[0], parties, arrays, context);
 
-        let pair = format!("'{}' and '{}'", uses[0].text(), uses[1].text());
-        let message = |fault: &str| format!("{pair} are combined element by element, but {fault}");
+        let pair = message!(quoted(&uses[0].text()), " and ", quoted(&uses[1].text()));
+        let message = |fault: &str| message!(pair, " are combined element by element, but ", fault);
         let stale = |fault: &str| UseVerdict {
             cause: self.odd_one_out(arrays),
             ..UseVerdict::new(UseClass::Stale, message(fault))
@@ -89,7 +90,7 @@ impl<'s> ComparedStatement<'_, 's> {
             Agreement::Kept if shares_bounds && !have_same_shifts(&first.shape, &second.shape) => {
                 UseVerdict::not_compared(
                     Doubt::SharedBounds,
-                    format!("{pair} may share their bounds, but only one of them is shifted"),
+                    message!(pair, " may share their bounds, but only one of them is shifted"),
                 )
             }
             Agreement::Kept => return None,
@@ -119,7 +120,8 @@ impl<'s> ComparedStatement<'_, 's> {
             return UseVerdict::up_to_date();
         }
         let procedure = procedure.trim_start_matches('%');
-        let message = format!("'{}' is passed to '{procedure}', which may depend on the old layout", new.text());
+        let message =
+            message!(quoted(&new.text()), " is passed to ", quoted(&procedure), ", which may depend on the old layout");
         UseVerdict::not_compared(Doubt::Callee, message)
     }
 
@@ -141,7 +143,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let text = uses[New].text();
         let procedure = plain_name(&callee.name);
         let dummy_text = format!("{}{}", unqualified_name(&dummy.array), subscripts_text(Some(&dummy.bounds)));
-        let dummy_text = format!("the dummy argument '{dummy_text}' of '{procedure}'");
+        let dummy_text = message!("the dummy argument ", quoted(&dummy_text), " of ", quoted(&procedure));
         // If some caller passes other bounds now, the fault is in this call and not in the declaration.
         let gets_other_bounds = !self.changes.is_changed(&dummy.array) && self.edits.may_change_bounds(callee, dummy);
         let cause = if gets_other_bounds { None } else { self.odd_one_out(arrays) };
@@ -151,35 +153,55 @@ impl<'s> ComparedStatement<'_, 's> {
         // `call f(a(1), n)` passes the elements after a new halo.
         let starts_sequence = rank == 0 && dummy.kind == DeclarationKind::ExplicitShape;
         if starts_sequence || rank != dummy.bounds.len() && dummy.kind == DeclarationKind::AssumedSize {
-            let message = format!("'{text}' is now passed to '{procedure}' by sequence association");
+            let message = message!(quoted(&text), " is now passed to ", quoted(&procedure), " by sequence association");
             return UseVerdict::not_compared(Doubt::Callee, message);
         } else if rank != dummy.bounds.len() {
-            return mismatch(format!("'{text}' has rank {rank}, but {dummy_text} has rank {}", dummy.bounds.len()));
+            return mismatch(message!(
+                quoted(&text),
+                " has rank ",
+                rank,
+                ", but ",
+                dummy_text,
+                " has rank ",
+                dummy.bounds.len()
+            ));
         } else if !shape.old_positions().eq(dummy_shape.old_positions()) {
             // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
             let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
             return if self.has_caught_up(meeting) {
                 UseVerdict::up_to_date()
             } else if gets_other_bounds && !has_other_extents || self.is_general_helper(dummies[New]) {
-                let message = format!("The dimensions of '{text}' have moved, and {dummy_text} may get other bounds");
+                let message = message!(
+                    "The dimensions of ",
+                    quoted(&text),
+                    " have moved, and ",
+                    dummy_text,
+                    " may get other bounds"
+                );
                 UseVerdict::not_compared(Doubt::Shapes, message)
             } else {
-                mismatch(format!("The dimensions of '{text}' no longer match {dummy_text}"))
+                mismatch(message!("The dimensions of ", quoted(&text), " no longer match ", dummy_text))
             };
         }
 
         let shares_bounds = dummy.has_deferred_shape();
         match if shares_bounds { agreement_by_growth(shape, dummy_shape) } else { self.agreement(meeting, arrays) } {
             Agreement::Broken { dimension, evidence } => {
-                let message = format!("Dimension {} of '{text}' no longer matches {dummy_text}", dimension + 1);
+                let message =
+                    message!("Dimension ", dimension + 1, " of ", quoted(&text), " no longer matches ", dummy_text);
                 UseVerdict { disagreement: Some(evidence), ..mismatch(message) }
             }
             Agreement::Unknown => UseVerdict::not_compared(
                 Doubt::Shapes,
-                format!("'{text}' and {dummy_text} were not resized in the same way"),
+                message!(quoted(&text), " and ", dummy_text, " were not resized in the same way"),
             ),
             Agreement::Kept if shares_bounds && !have_same_shifts(shape, dummy_shape) => {
-                let message = format!("'{text}' shares its bounds with {dummy_text}, but only one of them is shifted");
+                let message = message!(
+                    quoted(&text),
+                    " shares its bounds with ",
+                    dummy_text,
+                    ", but only one of them is shifted"
+                );
                 UseVerdict::not_compared(Doubt::SharedBounds, message)
             }
             Agreement::Kept => UseVerdict::up_to_date(),

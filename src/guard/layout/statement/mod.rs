@@ -24,6 +24,7 @@ use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
+use crate::message::{Message, fortran, message, quoted};
 use crate::side::Side::New;
 use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, renamed_sum, replace_references};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
@@ -127,7 +128,7 @@ impl<'s> ComparedStatement<'_, 's> {
     ) {
         let repair = context.and_then(|context| self.repair(array_use, &verdict, context));
         let UseVerdict { class, message, wrong_subscripts, cause, disagreement, repair: _ } = verdict;
-        let locate = |(dimension, label): (usize, String)| Some((array_use.places.get(dimension)?.clone(), label));
+        let locate = |(dimension, label): (usize, Message)| Some((array_use.places.get(dimension)?.clone(), label));
         let report = ArrayReport::entry(arrays, &array_use.array);
         report.has_table |= array_use.role == UseKind::Data;
         report.uses.push(ComparedUse {
@@ -137,7 +138,7 @@ impl<'s> ComparedStatement<'_, 's> {
             repair,
             statement_location: self.statement().provenance.clone(),
             branch: array_use.subscripts.is_some().then_some(self.statement().branch),
-            ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message.into_text())
+            ..ComparedUse::new(class, &array_use.provenance, &self.unit.name, message.into_message())
         });
     }
 
@@ -294,7 +295,7 @@ impl<'s> ComparedStatement<'_, 's> {
             }
         }
         if new.role == UseKind::Equivalence && layout.moves_storage() {
-            let message = format!("'{}' shares its storage, whose order has changed", new.name);
+            let message = message!(quoted(&new.name), " shares its storage, whose order has changed");
             return (UseVerdict::not_compared(Doubt::Elements, message), shape);
         }
 
@@ -323,10 +324,11 @@ impl<'s> ComparedStatement<'_, 's> {
         if let Some(value) = self.doubtful_value(pair, &by_value, context) {
             UseVerdict::not_compared(
                 Doubt::Subscripts,
-                format!("'{text}' depends on {value}, which may have changed with the layout"),
+                message!(quoted(&text), " depends on ", value, ", which may have changed with the layout"),
             )
         } else if by_value.class == UseClass::Stale && self.may_need_no_shift(pair, &by_value, context) {
-            let message = format!("The indices of '{text}' shift by a variable, which may require other subscripts");
+            let message =
+                message!("The indices of ", quoted(&text), " shift by a variable, which may require other subscripts");
             UseVerdict {
                 wrong_subscripts: by_text.wrong_subscripts,
                 ..UseVerdict::not_compared(Doubt::Subscripts, message)
@@ -339,7 +341,7 @@ impl<'s> ComparedStatement<'_, 's> {
             // The old statement may be a sibling of the one that was rewritten.
             UseVerdict::not_compared(
                 Doubt::Subscripts,
-                format!("'{text}' may replace '{}' in a rewritten statement", pair.old.text()),
+                message!(quoted(&text), " may replace ", quoted(&pair.old.text()), " in a rewritten statement"),
             )
         } else if by_value.class == by_text.class {
             by_text
@@ -349,7 +351,7 @@ impl<'s> ComparedStatement<'_, 's> {
         } else if self.changes.is_changed(&new.array) {
             UseVerdict::not_compared(
                 Doubt::Subscripts,
-                format!("The subscripts of '{text}' are now computed in another way"),
+                message!("The subscripts of ", quoted(&text), " are now computed in another way"),
             )
         } else {
             by_text
@@ -369,7 +371,7 @@ impl<'s> ComparedStatement<'_, 's> {
 
     /// Describes a value in the subscripts that may have been adapted elsewhere, so that the verdict `by_value` is not
     /// certain. For example, `a(k)` may follow a shift of `a` because the caller now passes another `k`.
-    fn doubtful_value(&self, pair: UsePair<'_>, by_value: &UseVerdict, context: &UseContext<'_>) -> Option<String> {
+    fn doubtful_value(&self, pair: UsePair<'_>, by_value: &UseVerdict, context: &UseContext<'_>) -> Option<Message> {
         if pair.is_bounds() {
             return None;
         }
@@ -440,13 +442,17 @@ impl<'s> ComparedStatement<'_, 's> {
                     None if is_negative(growth) => "may reach",
                     _ => continue,
                 };
-                let message = format!(
-                    "'{}' {verb} beyond the new bounds ({bounds}) of dimension {}",
-                    array_use.text(),
+                let message = message!(
+                    quoted(&array_use.text()),
+                    " ",
+                    verb,
+                    " beyond the new bounds (",
+                    fortran(&bounds),
+                    ") of dimension ",
                     dimension + 1
                 );
                 return Some(UseVerdict {
-                    wrong_subscripts: vec![(dimension, String::new())],
+                    wrong_subscripts: vec![(dimension, Message::default())],
                     ..UseVerdict::not_compared(Doubt::Reach, message)
                 });
             }
@@ -464,7 +470,7 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             _ if layout.moves_indices() || is_whole && layout.moves_storage() => UseVerdict::not_compared(
                 Doubt::NewUse,
-                format!("'{}' is a new use, so it cannot be compared", array_use.text()),
+                message!(quoted(&array_use.text()), " is a new use, so it cannot be compared"),
             ),
             _ => self.range_verdict(array_use, &layout).unwrap_or_else(UseVerdict::up_to_date),
         }
@@ -491,6 +497,6 @@ fn resized_loop_verdict(UsePair { new, layout, loop_change, .. }: UsePair<'_>) -
     let variable = loop_change.resized_loops.iter().find(|variable| new.is_indexed_by(variable))?;
     Some(UseVerdict::not_compared(
         Doubt::Subscripts,
-        format!("'{}' is written for another range of '{variable}' now", new.text()),
+        message!(quoted(&new.text()), " is written for another range of ", quoted(&variable), " now"),
     ))
 }

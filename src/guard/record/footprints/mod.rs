@@ -29,9 +29,10 @@ use self::counter_terms::counter_terms;
 use self::target::{Target, root_footprint};
 pub(super) use self::values::{UnitValues, comparison_context, comparison_flow};
 use super::branches::{configuration_views, extend_with_new};
+use super::collect::argument_position;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum};
-use crate::snapshot::footprints::{ElementRead, FootprintKind, UnitFootprints};
+use crate::snapshot::footprints::{ActualArgument, FootprintKind, UnitFootprints};
 use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
 
 /// An array of a file: the symbol of its first name, and all its names.
@@ -214,11 +215,12 @@ impl UnitRecorder<'_, '_> {
         let [part] = reference.parts.as_slice() else { return };
         let target = Target::new(values, position, file.text(part.name.name).to_owned(), Vec::new());
         let mut footprint = target.footprint(FootprintKind::Call, file.provenance(part.name.span));
-        for (number, argument) in (1..).zip(reference.arguments()) {
-            let name =
-                argument.keyword.map_or_else(|| format!("{number}"), |keyword| file.text(keyword.name).to_owned());
-            let indices = vec![target.without_counters(&values.evaluate_subscript(position, argument), None)];
-            footprint.reads.insert(ElementRead { name, indices, region_hash: 0 }, file.provenance(argument.span));
+        for (index, argument) in reference.arguments().enumerate() {
+            footprint.arguments.push(ActualArgument {
+                position: argument_position(file, index, argument),
+                value: target.without_counters(&values.evaluate_subscript(position, argument), None),
+                location: file.provenance(argument.span),
+            });
         }
         self.footprints.footprints.push(footprint);
     }

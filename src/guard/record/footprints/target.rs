@@ -49,17 +49,22 @@ pub(super) fn root_footprint(
     let written = root.statement.written.first().map(|left| &**left);
     let left_side =
         if kind == RootKind::Operands { None } else { values.scalars.assignment(position).map(|sides| sides.0) };
+    let mut callee = None;
     let (name, indices) = match (written, left_side) {
         (Some(array), _) => (values.array_name(&array.array), written_indices(values, position, array)),
         (None, Some(scalar)) => {
             (scalar.parts.iter().map(|part| file.text(part.name.name)).collect::<Vec<_>>().join("%"), Vec::new())
         }
-        (None, None) => operands_target(values, position),
+        (None, None) => {
+            callee = called_procedure(values, position);
+            operands_target(values, position, callee)
+        }
     };
     let target = Target::new(values, position, name, indices);
     regions.insert(position, target.region.conditions_hash);
     let span = left_side.map_or(values.statement(position).span, Reference::span);
     let mut footprint = target.footprint(FootprintKind::Root(kind), file.provenance(span));
+    footprint.callee = callee.map(str::to_owned);
 
     // If several statements read an element, the location nearest to the root is retained.
     let mut contributions: Vec<&Contribution> = root.contributions.iter().filter(|site| has_elements(site)).collect();
@@ -103,16 +108,26 @@ fn has_elements(site: &Contribution) -> bool {
     !site.read.is_alias && !site.read.subscripts.iter().any(is_guess)
 }
 
+/// Returns the name of the procedure, if a statement is a CALL.
+fn called_procedure<'t>(values: &UnitValues<'t>, position: FlowPosition) -> Option<&'t str> {
+    let StatementKind::Call { procedure, .. } = values.statement(position).kind.executed_statement() else {
+        return None;
+    };
+    Some(values.file.text(procedure.parts.last()?.name.name))
+}
+
 /// Returns a phrase for the operands of a statement, and the counters that take the place of a left side. They are
 /// sorted by name, so that an interchange of the loops changes nothing.
-#[expect(clippy::wildcard_enum_match_arm, reason = "any other statement with operands selects by them")]
-fn operands_target(values: &UnitValues<'_>, position: FlowPosition) -> (String, Vec<SymbolicSubscript>) {
-    let name = match values.statement(position).kind.executed_statement() {
-        StatementKind::Call { procedure, .. } => {
-            format!("call of '{}'", procedure.parts.last().map_or("", |part| values.file.text(part.name.name)))
-        }
-        StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "loop header".to_owned(),
-        _ => "condition".to_owned(),
+fn operands_target(
+    values: &UnitValues<'_>,
+    position: FlowPosition,
+    callee: Option<&str>,
+) -> (String, Vec<SymbolicSubscript>) {
+    let name = match (callee, values.statement(position).kind.executed_statement()) {
+        (Some(callee), _) => format!("call of '{callee}'"),
+        (None, StatementKind::Do { .. } | StatementKind::ForallConstruct(_)) => "loop header".to_owned(),
+        // Any other statement with operands selects by them.
+        (None, _) => "condition".to_owned(),
     };
     let mut counters: Vec<usize> = values.active_counters(position).collect();
     counters.sort_by_key(|&counter| values.file.text(values.counters[counter].name));
@@ -191,6 +206,8 @@ impl<'v, 't> Target<'v, 't> {
         Footprint {
             kind,
             target: self.name.clone(),
+            callee: None,
+            arguments: Vec::new(),
             range: range.collect(),
             target_subscripts: self.indices.iter().map(with_names).collect(),
             loops: self.indices.iter().map(|index| self.loop_header(index)).collect(),
