@@ -262,11 +262,11 @@ fn allocation_counts<'s>(units: &[&'s UnitSnapshot]) -> BTreeMap<&'s str, usize>
 
 /// Returns whether G008 or G009 reports a statement of a unit. These rules also follow renamed units and arrays.
 fn has_other_reads(unit: &UnitSnapshot, comparison: &ProgramComparison) -> bool {
-    let findings = comparison.footprints.changes.iter().flatten().map(|change| &change.finding);
-    findings.filter(|finding| [&READS_CHANGED, &RANGE_CHANGED].contains(&finding.rule)).any(|finding| {
+    let changes = comparison.footprints.changes.iter().flatten();
+    changes.filter(|change| [&READS_CHANGED, &RANGE_CHANGED].contains(&change.rule)).any(|change| {
         unit.statements.iter().map(|statement| &statement.provenance).any(|statement| {
-            (statement.start..=statement.end).contains(&finding.location.start)
-                && *statement.path == finding.location.path
+            (statement.start..=statement.end).contains(&change.location.start)
+                && *statement.path == change.location.path
         })
     })
 }

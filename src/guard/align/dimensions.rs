@@ -6,7 +6,7 @@
 
 use camfort_source::limits;
 
-use crate::snapshot::affine::{SumText, SymbolicSubscript, TextualSum, is_negative, is_zero, minus};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_negative, is_zero, minus, written};
 
 /// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
 /// order-preserving mappings and single swaps are tried.
@@ -64,8 +64,8 @@ impl BoundsChange {
     /// Describes the change of a dimension, counted from 1.
     pub(crate) fn description(&self, dimension: usize) -> Option<String> {
         let amount = |sum: &TextualSum, [more, less]: [&'static str; 2]| match is_negative(sum) {
-            true => (SumText(&minus(&TextualSum::default(), sum)).to_string(), less),
-            false => (SumText(sum).to_string(), more),
+            true => (written(&minus(&TextualSum::default(), sum)).to_string(), less),
+            false => (written(sum).to_string(), more),
         };
         if !is_zero(&self.shift) {
             let (number, direction) = amount(&self.shift, ["higher", "lower"]);

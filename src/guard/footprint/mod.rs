@@ -9,7 +9,7 @@
 //! Entry point: [`compare`], which brings both versions of a unit into the same terms and compares each target.
 //!
 //! Reads are followed through scalars but not through temporary arrays, because the union of several stencils hides a
-//! slip in one of them. Indices are sums over text, since two versions share no symbols and a module may be missing.
+//! slip in one of them. Indices are sums over names, since two versions share no symbols and a module may be missing.
 //! Pointwise formulas and conditions, and the order of statements, are ignored. So equal footprints do not imply equal
 //! results.
 
@@ -36,6 +36,7 @@ use crate::side::Side::Old;
 use crate::snapshot::affine::{
     SymbolicSubscript, TextualSum, names_in, names_in_list, plus_scaled, renamed_text, shifted,
 };
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
 };
@@ -101,7 +102,7 @@ fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> FxHashMap<
 }
 
 fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
-    let value = |name: &str| names.get(name).cloned().map(TextualSum::atom);
+    let value = |name: &Atom| Some(TextualSum::atom(Atom::from_text(names.get(name.text())?)));
     let rename = |(array, bounds): (&String, &Vec<SymbolicSubscript>)| {
         (renamed_text(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
     };
@@ -206,7 +207,7 @@ impl UnitVersions<'_, '_> {
 
     /// Returns the values of LBOUND, UBOUND and SIZE. Both versions use the same values, so that new bounds are
     /// reported at the declaration and not at every `a(:)`.
-    fn inquiry_values(&self) -> FxHashMap<String, TextualSum> {
+    fn inquiry_values(&self) -> FxHashMap<Atom, TextualSum> {
         let mut values = FxHashMap::default();
         let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
         // Later entries replace earlier ones, so `a(n)` prevails over `a(:)`, and otherwise the new bounds prevail.
@@ -221,7 +222,7 @@ impl UnitVersions<'_, '_> {
                     .unwrap_or_else(|| plus_scaled(&shifted(lower, -1), 1, &TextualSum::atom(size.clone())));
                 let extent = plus_scaled(&shifted(&upper, 1), -1, lower);
                 if bounds.len() == 1 {
-                    values.insert(format!("size({array})"), extent.clone());
+                    values.insert(Atom::call("size", [Atom::from_text(array)]), extent.clone());
                 }
                 values.extend([(lbound, lower.clone()), (ubound, upper), (size, extent)]);
             }
@@ -234,9 +235,10 @@ impl UnitVersions<'_, '_> {
         &self,
         version: &UnitFootprints,
         other_version: &UnitFootprints,
-        inquiries: &FxHashMap<String, TextualSum>,
+        inquiries: &FxHashMap<Atom, TextualSum>,
     ) -> Vec<Footprint> {
-        let changed_value = |name: &str| {
+        let changed_value = |atom: &Atom| {
+            let name = atom.text();
             let value = version.constants.get(name)?;
             (value != other_version.constants.get(name)?).then(|| TextualSum::constant(*value))
         };
@@ -281,7 +283,8 @@ impl UnitVersions<'_, '_> {
             if old_counts.keys().all(|name| old_counts.get(name) <= new_counts.get(name))
                 || new_counts.keys().all(|name| new_counts.get(name) <= old_counts.get(name))
             {
-                let number = |name: &str| {
+                let number = |atom: &Atom| {
+                    let name = atom.text();
                     if old_counts.get(name) == new_counts.get(name) {
                         return None;
                     }

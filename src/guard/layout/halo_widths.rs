@@ -7,6 +7,7 @@ use std::sync::Arc;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, subscripts_text};
@@ -20,8 +21,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
 
     let has_width = |written: &WrittenBounds| written.constants.iter().any(|(name, _)| widths.contains(name));
     let substitute = |bounds: &Arc<[SymbolicSubscript]>, written: &WrittenBounds| {
-        let value =
-            |name: &str| if widths.contains(name) { written.value(name).map(TextualSum::constant) } else { None };
+        let value = |name: &Atom| written.value(widths.get(name.text())?).map(TextualSum::constant);
         Arc::<[_]>::from_iter(bounds.iter().map(|dimension| substituted_subscript(dimension, &value)))
     };
     for unit in old.units.iter_mut().chain(&mut new.units) {
@@ -82,11 +82,11 @@ fn widths(unit: &UnitSnapshot) -> impl Iterator<Item = ((&str, &str), i64)> {
         Some((&*array_use.array, array_use.subscripts.as_deref()?, array_use.written_bounds.as_deref()?))
     });
     declarations.chain(allocations).flat_map(|(array, bounds, written)| {
-        let is_width = move |name: &String| bounds.iter().any(|dimension| dimension.lower().coefficient(name) != 0);
+        let is_width = move |name: &Atom| bounds.iter().any(|dimension| dimension.lower().coefficient(name) != 0);
         written
             .constants
             .iter()
-            .filter(move |(name, _)| is_width(name))
+            .filter(move |(name, _)| is_width(&Atom::name(name)))
             .map(move |(name, value)| ((array, name.as_str()), *value))
     })
 }

@@ -9,7 +9,8 @@ use super::array_report::{ArrayReport, Cause, UseClass};
 use super::loops::UnitLoops;
 use super::subscripts::LoopChange;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SumText, SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled, written};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::{ArrayUse, LoopBounds};
 
 /// The subscripts that have the variable of one loop.
@@ -45,9 +46,9 @@ pub(crate) fn blame_headers(
             "The new layout requires ",
             quoted(&variable),
             " to run from ",
-            quoted(&SumText(&first)),
+            quoted(&written(&first)),
             " to ",
-            quoted(&SumText(&last)),
+            quoted(&written(&last)),
             ", unless all its subscripts change"
         );
         let cause = Cause::Header { location: unit.statements[header].provenance.location(), message };
@@ -99,7 +100,7 @@ fn index_errors(
         let Some((old_index, index)) = first_index(old, old_dimension).zip(first_index(new, dimension)) else {
             continue;
         };
-        let direction = index.coefficient(&variable.to_owned());
+        let direction = index.coefficient(&Atom::name(variable));
         if direction.unsigned_abs() == 1 {
             let expected = change.expected_index(old_index, &layout.bounds[dimension].shift);
             errors.push(plus_scaled(&TextualSum::default(), direction, &minus(&expected, index)));

@@ -167,7 +167,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
         for term in unit.counter_terms() {
             let Some(&header) = headers.get(&term.header.location()) else { continue };
             let has_variable = |shifted_loop: &&ShiftedLoop<'_>| {
-                term.sum.atoms().any(|atom| shifted_loop.change.shift.contains_key(atom))
+                term.sum.atoms().any(|atom| shifted_loop.change.shift.contains_key(atom.text()))
             };
             new_terms.push((term, header, Vec::from_iter(self.shifted_around(header).filter(has_variable))));
         }

@@ -2,11 +2,15 @@
 
 use crate::snapshot::LoopBounds;
 use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{range_ends, swept_range};
 
 /// Returns the indices that a subscript takes in some loops, which are listed outermost first.
 pub(super) fn range_in_loops(index: &SymbolicSubscript, loops: &[&LoopBounds]) -> SymbolicSubscript {
-    loops.iter().rev().fold(index.clone(), |index, around| swept_range(&index, &around.variable, &around.bounds))
+    loops
+        .iter()
+        .rev()
+        .fold(index.clone(), |index, around| swept_range(&index, &Atom::name(&around.variable), &around.bounds))
 }
 
 /// Returns the distance from each end of a dimension to the indices that a subscript takes in some loops. A distance is

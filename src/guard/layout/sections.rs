@@ -9,6 +9,7 @@ use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UseMessage, UsePair, UseVerdict};
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
 use crate::snapshot::{ArrayUse, LoopBounds};
 
@@ -99,7 +100,7 @@ fn loop_index<'u>(
     loops: &'u [LoopBounds],
 ) -> Option<(&'u TextualSum, &'u LoopBounds)> {
     let SymbolicSubscript::Index(index) = array_use.values.as_deref()?.get(dimension)? else { return None };
-    Some((index, loops.iter().find(|around| index.atoms().any(|atom| **atom == *around.variable))?))
+    Some((index, loops.iter().find(|around| index.atoms().any(|atom| *atom.text() == *around.variable))?))
 }
 
 /// Rewrites the sections of an old use as the indices that the guide's new loops give them.
@@ -138,8 +139,11 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
 
         if std::ptr::eq(guide.new, pair.new) {
             let lengths = operands.iter().map(|(_, operand_axes)| &operand_axes[position].length);
-            let range =
-                swept_range(&SymbolicSubscript::Index(old_index), &indexing_loop.variable, &indexing_loop.bounds);
+            let range = swept_range(
+                &SymbolicSubscript::Index(old_index),
+                &Atom::name(&indexing_loop.variable),
+                &indexing_loop.bounds,
+            );
             let verdict = || range_verdict(pair, axis, &range, lengths.collect());
             converted.range_verdict = converted.range_verdict.or_else(verdict);
         } else if axis.stride != guide_axis.stride {
@@ -192,7 +196,7 @@ fn swept_dimensions<'u>(pair: UsePair<'u>, removed_loops: &'u [LoopBounds]) -> V
         if pair.new.spans(new_dimension)
             && let Some((index, LoopBounds { variable, bounds })) = loop_index(pair.old, old_dimension, removed_loops)
         {
-            let range = swept_range(&SymbolicSubscript::Index(index.clone()), variable, bounds);
+            let range = swept_range(&SymbolicSubscript::Index(index.clone()), &Atom::name(variable), bounds);
             dimensions.push(SweptDimension { old_dimension, new_dimension, loop_variable: variable, range });
         }
     }

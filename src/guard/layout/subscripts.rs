@@ -12,6 +12,7 @@ use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind};
 
@@ -169,7 +170,8 @@ impl LoopChange {
     /// Returns the index that should replace `old`, in an array whose indices increased by `shift`.
     pub(super) fn expected_index(&self, old: &TextualSum, shift: &TextualSum) -> TextualSum {
         let index = renamed_sum(old, &self.renamings);
-        let old_value = |variable: &str| Some(minus(&TextualSum::atom(variable.to_owned()), self.shift.get(variable)?));
+        let old_value =
+            |variable: &Atom| Some(minus(&TextualSum::atom(variable.clone()), self.shift.get(variable.text())?));
         let index = if self.shift.is_empty() { index } else { with_values(&index, &old_value) };
         plus_scaled(&index, 1, shift)
     }

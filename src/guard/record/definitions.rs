@@ -11,7 +11,8 @@ use camfort_syntax::*;
 
 use super::collect::{argument_position, callee_name};
 use super::units::FileRecorder;
-use crate::snapshot::affine::{sum_of, text_of};
+use crate::snapshot::affine::sum_of;
+use crate::snapshot::atom::text_of;
 use crate::snapshot::{IntegerDefinition, LoopBounds, Target, plain_name};
 
 /// Returns the definitions in a statement, given its loops and the spans of its subscripts.

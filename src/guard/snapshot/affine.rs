@@ -1,6 +1,6 @@
-//! Subscripts and bounds as affine sums over strings, so that `i+1` is recognised as `i` shifted by one.
+//! Subscripts and bounds as affine sums, so that `i+1` is recognised as `i` shifted by one.
 //!
-//! An atom is the text, without blanks, of any expression that is not a sum: a name, a reference or a product.
+//! Their atoms are the expressions that are not sums: names, references and products.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -9,17 +9,17 @@ use std::fmt::{Display, Formatter};
 
 use camfort_math::symbolic::Affine;
 use camfort_semantics::sums::{integer_literal, linear_sum};
-use camfort_source::is_name_byte;
-use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Expression, NameTable, Section};
 use rustc_hash::FxHashMap;
 
-/// An affine sum such as `2*i+n-1`, whose variables are represented by their source text.
-pub(crate) type TextualSum = Affine<String>;
+use super::atom::{Atom, AtomKind, Precedence};
+
+/// An affine sum such as `2*i+n-1`, whose atoms are compared by their text.
+pub(crate) type TextualSum = Affine<Atom>;
 
 /// Converts an expression to an affine sum. If the sum is too large, the whole expression becomes one atom.
 pub(crate) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
-    sum_with(expression, names, &|operand| TextualSum::atom(text_of(operand, names)))
+    sum_with(expression, names, &|operand| TextualSum::atom(Atom::from_expression(operand, names)))
 }
 
 /// A function that converts an expression to a sum.
@@ -28,12 +28,13 @@ pub(crate) type SumEvaluator<'e> = &'e dyn Fn(&Expression) -> TextualSum;
 /// Like [`sum_of`], but `value` converts the operands that are neither sums nor numbers.
 pub(crate) fn sum_with(expression: &Expression, names: &NameTable, value: SumEvaluator<'_>) -> TextualSum {
     linear_sum(expression, &integer_literal, &mut |summand| Some(value(summand)))
-        .unwrap_or_else(|| TextualSum::atom(text_of(expression, names)))
+        .unwrap_or_else(|| TextualSum::atom(Atom::from_expression(expression, names)))
 }
 
-/// Returns the text of an expression without blanks.
-pub(crate) fn text_of(expression: &Expression, names: &NameTable) -> String {
-    expression_text(expression, names, Style::Fortran).chars().filter(|character| !character.is_whitespace()).collect()
+/// Converts a part of an atom to a sum, such as the `i+1` of `min(i+1,n)`.
+pub(crate) fn expanded(part: &Atom) -> TextualSum {
+    let unexpanded = |atom: &Atom| TextualSum::atom(atom.clone());
+    linear_sum(part, &Atom::as_integer, &mut |summand| Some(unexpanded(summand))).unwrap_or_else(|| unexpanded(part))
 }
 
 /// Adds a constant to a sum, saturating on overflow.
@@ -43,8 +44,10 @@ pub(crate) fn shifted(sum: &TextualSum, offset: i64) -> TextualSum {
 
 /// Returns `sum + factor * addend`, which is one atom if a number overflows.
 pub(crate) fn plus_scaled(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
-    let opaque_sum = || TextualSum::atom(format!("({}{factor:+}*{})", SumText(sum), operand_text(addend)));
-    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(opaque_sum)
+    sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(|| {
+        let product = multiple(factor.unsigned_abs(), written_operand(addend));
+        TextualSum::atom(written(sum).followed_by(Precedence::Sum, vec![(sign(factor), product)]).in_parentheses())
+    })
 }
 
 /// Returns `left - right`.
@@ -61,20 +64,29 @@ pub(crate) fn is_negative(sum: &TextualSum) -> bool {
     !is_zero(sum) && sum.constant_term() <= 0 && sum.terms().all(|(_, coefficient)| coefficient < 0)
 }
 
-/// Returns the text of a sum, in parentheses unless it is a number or an atom.
-pub(crate) fn operand_text(sum: &TextualSum) -> String {
+/// Like [`written`], but in parentheses unless the sum is a number or an atom.
+pub(crate) fn written_operand(sum: &TextualSum) -> Atom {
     let is_atom = sum.constant_term() == 0 && matches!(sum.single_term(), Some((_, 1)));
-    if is_atom || sum.as_constant().is_some() { SumText(sum).to_string() } else { format!("({})", SumText(sum)) }
+    if is_atom || sum.as_constant().is_some() { written(sum) } else { written(sum).in_parentheses() }
 }
 
 /// Returns whether a sum is the given variable plus an optional constant.
 pub(crate) fn is_offset_from(sum: &TextualSum, variable: &str) -> bool {
-    sum.single_term().is_some_and(|(atom, coefficient)| atom == variable && coefficient == 1)
+    sum.single_term().is_some_and(|(atom, coefficient)| atom.text() == variable && coefficient == 1)
 }
 
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
 pub(crate) fn renamed_sum(sum: &TextualSum, names: &FxHashMap<String, String>) -> TextualSum {
-    let result = sum.map_atoms(|atom| Ok::<_, Infallible>(renamed_text(atom, names)));
+    replace_atoms(sum, &|atom| names.get(atom.text()).map(|name| Atom::name(name)))
+}
+
+/// Replaces whole references in a sum simultaneously. Each replacement is an old and a new reference.
+pub(crate) fn replace_references(sum: &TextualSum, replacements: &[[Atom; 2]]) -> TextualSum {
+    replace_atoms(sum, &|atom| replacements.iter().rfind(|[old, _]| old == atom).map(|[_, new]| new.clone()))
+}
+
+fn replace_atoms(sum: &TextualSum, replacement: &dyn Fn(&Atom) -> Option<Atom>) -> TextualSum {
+    let result = sum.map_atoms(|atom| Ok::<_, Infallible>(atom.replaced(replacement)));
     result.ok().flatten().unwrap_or_else(|| sum.clone())
 }
 
@@ -88,9 +100,11 @@ pub(crate) fn names_in(text: &str) -> impl Iterator<Item = &str> {
     text.split(|character: char| !(character.is_ascii_alphanumeric() || matches!(character, '_' | '$' | '%')))
 }
 
-/// Returns the names in the atoms of a sum, from left to right. As for [`names_in`], numbers may be among them.
+/// Returns the names in the atoms of a sum, from left to right. A name includes its components: `grid%nx`.
 pub(crate) fn names_in_sum(sum: &TextualSum) -> impl Iterator<Item = &str> {
-    sum.atoms().flat_map(|atom| names_in(atom))
+    let mut names = Vec::new();
+    sum.atoms().for_each(|atom| atom.add_names(&mut names));
+    names.into_iter()
 }
 
 /// Returns the names in a list of subscripts or bounds, from left to right.
@@ -126,80 +140,44 @@ pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<Str
     result
 }
 
-/// Replaces whole references in the atoms of a sum simultaneously. Each replacement is an old and a new text.
-pub(crate) fn replace_references(sum: &TextualSum, replacements: &[(&str, &str)]) -> TextualSum {
-    let result = sum.map_atoms(|atom| Ok::<_, Infallible>(replace_references_in_atom(atom, replacements)));
-    result.ok().flatten().unwrap_or_else(|| sum.clone())
+/// Writes a sum as one expression, with the constant last unless only that avoids a leading minus: `2*i+n-1`, but
+/// `1-h`.
+pub(crate) fn written(sum: &TextualSum) -> Atom {
+    let mut terms = Vec::new();
+    for (atom, coefficient) in sum.terms() {
+        let term = match coefficient.unsigned_abs() {
+            1 => atom.clone(),
+            magnitude if is_factor(atom) => multiple(magnitude, atom.clone()),
+            magnitude => multiple(magnitude, atom.clone().in_parentheses()),
+        };
+        terms.push((coefficient, term));
+    }
+    terms.sort_by_key(|&(coefficient, _)| coefficient < 0);
+
+    let constant = sum.constant_term();
+    if constant != 0 || terms.is_empty() {
+        let comes_first = constant > 0 && terms.iter().all(|&(coefficient, _)| coefficient < 0);
+        terms.insert(if comes_first { 0 } else { terms.len() }, (constant, Atom::number(constant.unsigned_abs())));
+    }
+
+    let first = if terms[0].0 < 0 { Atom::omitted() } else { terms.remove(0).1 };
+    first.followed_by(Precedence::Sum, terms.into_iter().map(|(coefficient, term)| (sign(coefficient), term)).collect())
 }
 
-fn replace_references_in_atom(atom: &str, replacements: &[(&str, &str)]) -> String {
-    let mut result = String::new();
-    let mut rest = atom;
-    while let Some(next) = rest.chars().next() {
-        // `map` must match neither the end of `remap` nor the start of `maps`.
-        let starts_name = !result.bytes().next_back().is_some_and(is_name_byte);
-        let ends_name = |tail: &str| !tail.bytes().next().is_some_and(is_name_byte);
-        let matches =
-            replacements.iter().filter(|(old, _)| starts_name && rest.strip_prefix(old).is_some_and(ends_name));
-        if let Some((old, new)) = matches.max_by_key(|(old, _)| old.len()) {
-            result += new;
-            rest = &rest[old.len()..];
-        } else {
-            result.push(next);
-            rest = &rest[next.len_utf8()..];
-        }
-    }
-    result
+fn sign(number: i64) -> &'static str {
+    if number < 0 { "-" } else { "+" }
 }
 
-/// The text of a sum, with the constant last unless only that avoids a leading minus: `2*i+n-1`, but `1-h`.
-pub(crate) struct SumText<'a>(pub &'a TextualSum);
-
-impl Display for SumText<'_> {
-    fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
-        let SumText(sum) = self;
-        if let Some(constant) = sum.as_constant() {
-            return write!(f, "{constant}");
-        }
-        let mut constant = sum.constant_term();
-        let mut terms = Vec::from_iter(sum.terms());
-        terms.sort_by_key(|&(_, coefficient)| coefficient < 0);
-        if constant > 0 && terms[0].1 < 0 {
-            write!(f, "{}", std::mem::take(&mut constant))?;
-        }
-
-        for (position, (atom, coefficient)) in terms.into_iter().enumerate() {
-            if coefficient < 0 {
-                f.write_str("-")?;
-            } else if position > 0 {
-                f.write_str("+")?;
-            }
-            match coefficient.unsigned_abs() {
-                1 => f.write_str(atom)?,
-                magnitude if is_factor(atom) => write!(f, "{magnitude}*{atom}")?,
-                magnitude => write!(f, "{magnitude}*({atom})")?,
-            }
-        }
-        match constant {
-            0 => Ok(()),
-            constant => write!(f, "{constant:+}"),
-        }
-    }
+fn multiple(magnitude: u64, factor: Atom) -> Atom {
+    Atom::number(magnitude).followed_by(Precedence::Product, vec![("*", factor)])
 }
 
 /// Returns whether an atom can be written after `2*` without parentheses.
-fn is_factor(atom: &str) -> bool {
-    let mut depth = 0;
-    // A power binds more tightly than the factor, so its stars do not count.
-    for character in atom.replace("**", "^").chars() {
-        match character {
-            '(' | '[' => depth += 1,
-            ')' | ']' => depth -= 1,
-            '*' | '/' | '<' | '>' | '=' if depth <= 0 => return false,
-            _ => {}
-        }
+fn is_factor(atom: &Atom) -> bool {
+    if matches!(atom.kind(), AtomKind::Choice | AtomKind::Operation(Precedence::Power, _)) {
+        return atom.parts().iter().all(is_factor);
     }
-    true
+    !matches!(atom.kind(), AtomKind::Operation(..))
 }
 
 /// One subscript, one dimension of an allocation, or one dimension of a declaration.
@@ -263,12 +241,35 @@ impl SymbolicSubscript {
 
     /// Returns the names in the index, or in the bounds and the stride, from left to right.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+        self.sums().flat_map(names_in_sum)
+    }
+
+    /// Returns the counters anywhere in the subscript.
+    pub(crate) fn counters(&self) -> impl Iterator<Item = usize> {
+        self.sums().flat_map(TextualSum::atoms).flat_map(Atom::counters)
+    }
+
+    /// Writes the subscript as one expression.
+    pub(crate) fn written(&self) -> Atom {
+        match self {
+            SymbolicSubscript::Index(index) => written(index),
+            SymbolicSubscript::Section(lower, upper, stride) => {
+                Atom::section([lower, upper, stride].map(|sum| sum.as_ref().map(written)))
+            }
+            SymbolicSubscript::Star(None) => Atom::opaque("*"),
+            SymbolicSubscript::Star(Some(lower)) => {
+                Atom::section([Some(written(lower)), Some(Atom::opaque("*")), None])
+            }
+        }
+    }
+
+    fn sums(&self) -> impl Iterator<Item = &TextualSum> {
         let sums = match self {
             SymbolicSubscript::Index(index) => [Some(index), None, None],
             SymbolicSubscript::Section(lower, upper, stride) => [lower.as_ref(), upper.as_ref(), stride.as_ref()],
             SymbolicSubscript::Star(lower) => [lower.as_ref(), None, None],
         };
-        sums.into_iter().flatten().flat_map(names_in_sum)
+        sums.into_iter().flatten()
     }
 
     /// Applies a function to the index or the bounds of the subscript. The stride stays as it is.
@@ -286,17 +287,7 @@ impl SymbolicSubscript {
 
 impl Display for SymbolicSubscript {
     fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
-        let bound =
-            |bound: &Option<TextualSum>| bound.as_ref().map(|bound| SumText(bound).to_string()).unwrap_or_default();
-        match self {
-            SymbolicSubscript::Index(index) => SumText(index).fmt(f),
-            SymbolicSubscript::Section(lower, upper, None) => write!(f, "{}:{}", bound(lower), bound(upper)),
-            SymbolicSubscript::Section(lower, upper, stride) => {
-                write!(f, "{}:{}:{}", bound(lower), bound(upper), bound(stride))
-            }
-            SymbolicSubscript::Star(None) => f.write_str("*"),
-            SymbolicSubscript::Star(lower) => write!(f, "{}:*", bound(lower)),
-        }
+        self.written().fmt(f)
     }
 }
 
@@ -314,7 +305,7 @@ mod tests {
         let mut kinds = tree.statements.iter().map(|statement| &statement.kind);
         let Some(StatementKind::Assignment { value, .. }) = kinds.next() else { panic!("{text}") };
         let sum = sum_of(value, &tree.names);
-        let text = SumText(&sum).to_string();
+        let text = written(&sum).to_string();
         (sum, text)
     }
 
@@ -340,7 +331,10 @@ mod tests {
             ("9223372036854775807 + 1 + i", "9223372036854775807+1+i"),
         ];
         for (source, expected) in cases {
-            assert_eq!(sum(source).1, expected, "{source}");
+            let (sum, text) = sum(source);
+            assert_eq!(text, expected, "{source}");
+            assert_eq!(expanded(&written(&sum)), sum, "{source}");
+            assert_eq!(expanded(&Atom::from_text(&text)), sum, "{source}");
         }
     }
 

@@ -10,8 +10,9 @@ use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affine::{
-    SymbolicSubscript, TextualSum, names_in, names_in_list, operand_text, plus_scaled, renamed_text, replace_names,
+    SymbolicSubscript, TextualSum, names_in, names_in_list, plus_scaled, renamed_text, written_operand,
 };
+use super::atom::{Atom, AtomKind};
 use super::{ArgumentPosition, Provenance, subscripts_text};
 use crate::message::{Message, message, quoted};
 
@@ -208,7 +209,7 @@ pub(crate) fn choices(operation: &Operation) -> &[NodeId] {
 
 impl Footprint {
     /// Replaces atoms in all indices.
-    pub(crate) fn substitute(&mut self, value: &dyn Fn(&str) -> Option<TextualSum>) {
+    pub(crate) fn substitute(&mut self, value: &dyn Fn(&Atom) -> Option<TextualSum>) {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
         self.range.iter_mut().chain(&mut self.target_subscripts).for_each(|index| *index = change(index));
         self.arguments.iter_mut().for_each(|argument| argument.value = change(&argument.value));
@@ -270,7 +271,7 @@ impl Footprint {
         for (dimension, (range, other_range)) in self.range.iter().zip(&other.range).enumerate() {
             values.push(match [range, other_range].into_iter().find(|range| is_single_index(range)) {
                 Some(index) => index.clone(),
-                None => SymbolicSubscript::Index(TextualSum::atom(origin_atom(dimension))),
+                None => SymbolicSubscript::Index(TextualSum::atom(Atom::origin(dimension))),
             });
         }
         values
@@ -287,13 +288,16 @@ impl Footprint {
     }
 }
 
-/// Returns the atom for the origin of a dimension, counted from 0.
-pub(crate) fn origin_atom(dimension: usize) -> String {
-    format!("$o{dimension}")
+pub(crate) fn has_origin(sum: &TextualSum) -> bool {
+    sum.atoms().any(starts_with_origin)
 }
 
-pub(crate) fn has_origin(sum: &TextualSum) -> bool {
-    sum.atoms().any(|atom| atom.starts_with("$o"))
+/// Returns whether an atom is an origin, or an operation on one such as the `i/2` of a coarser grid.
+fn starts_with_origin(atom: &Atom) -> bool {
+    match atom.kind() {
+        AtomKind::Operation(..) => starts_with_origin(&atom.parts()[0]),
+        kind => *kind == AtomKind::Origin,
+    }
 }
 
 /// Returns whether an index is an origin with an offset, or a section around one.
@@ -302,8 +306,8 @@ pub(crate) fn is_shifted_origin(index: &SymbolicSubscript) -> bool {
 }
 
 /// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.
-pub(crate) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> String {
-    format!("{function}({array},{})", dimension + 1)
+pub(crate) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> Atom {
+    Atom::call(function, [Atom::from_text(array), Atom::number(dimension as u64 + 1)])
 }
 
 /// Returns the indices `first:last:step`. A step of 1 or -1 is omitted, and the lower end then comes first.
@@ -326,7 +330,8 @@ pub(crate) fn range_ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &Tex
 
 /// Returns whether a range has one index. An element of an index list, `cells([1:n])`, stands for many.
 fn is_single_index(range: &SymbolicSubscript) -> bool {
-    matches!(range, SymbolicSubscript::Index(index) if !index.atoms().any(|atom| atom.contains('[')))
+    let SymbolicSubscript::Index(index) = range else { return false };
+    !index.atoms().any(|atom| atom.contains(|kind| *kind == AtomKind::List))
 }
 
 /// Returns the union of two ranges, if one continues the other.
@@ -343,43 +348,32 @@ pub(crate) fn contiguous_union(left: &SymbolicSubscript, right: &SymbolicSubscri
 }
 
 /// Replaces atoms, and names inside the other atoms.
-pub(crate) fn substituted(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
+pub(crate) fn substituted(sum: &TextualSum, value: &dyn Fn(&Atom) -> Option<TextualSum>) -> TextualSum {
     let mut result = TextualSum::constant(sum.constant_term());
     for (atom, coefficient) in sum.terms() {
-        let replacement = value(atom).unwrap_or_else(|| {
-            let text = replace_names(atom, &|name| value(name).as_ref().map(operand_text));
-            TextualSum::atom(without_redundant_parentheses(text))
-        });
+        let replacement = value(atom).unwrap_or_else(|| TextualSum::atom(substituted_parts(atom, value)));
         result = plus_scaled(&result, coefficient, &replacement);
     }
     result
 }
 
-/// Removes the parentheses around a whole subscript, so that `next((i+1))` equals `next(i+1)`.
-fn without_redundant_parentheses(text: String) -> String {
-    let mut openings = Vec::new();
-    let mut redundant = Vec::new();
-    for (index, parenthesis) in text.match_indices(['(', ')']) {
-        if parenthesis == "(" {
-            openings.push(index);
-            continue;
+/// Replaces the names, origins and counters inside an atom.
+fn substituted_parts(atom: &Atom, value: &dyn Fn(&Atom) -> Option<TextualSum>) -> Atom {
+    atom.map_parts(|part| {
+        let replacement = if part.parts().is_empty() { value(part) } else { None };
+        let part = replacement.map_or_else(|| substituted_parts(part, value), |sum| written_operand(&sum));
+        match (part.kind(), part.parts()) {
+            // `next((i+1))` must equal `next(i+1)`.
+            (AtomKind::Parentheses, [content]) if atom.kind().has_parentheses() => content.clone(),
+            _ => part,
         }
-        let Some(start) = openings.pop() else { continue };
-        if text[..start].ends_with(['(', ',']) && text[index + 1..].starts_with([')', ',']) {
-            redundant.extend([start, index]);
-        }
-    }
-
-    if redundant.is_empty() {
-        return text;
-    }
-    text.char_indices().filter(|(index, _)| !redundant.contains(index)).map(|(_, character)| character).collect()
+    })
 }
 
 /// Replaces atoms in an index, or in the bounds and the stride of a section.
 pub(crate) fn substituted_subscript(
     subscript: &SymbolicSubscript,
-    value: &dyn Fn(&str) -> Option<TextualSum>,
+    value: &dyn Fn(&Atom) -> Option<TextualSum>,
 ) -> SymbolicSubscript {
     let mut result = subscript.map(&|sum| substituted(sum, value));
     if let SymbolicSubscript::Section(.., Some(stride)) = &mut result {
@@ -389,14 +383,14 @@ pub(crate) fn substituted_subscript(
 }
 
 /// Returns the indices that a subscript takes while an atom runs through `values`: `2:n+1` for `i+1` and `1:n`.
-pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &SymbolicSubscript) -> SymbolicSubscript {
+pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &Atom, values: &SymbolicSubscript) -> SymbolicSubscript {
     let SymbolicSubscript::Section(Some(first), Some(last), step) = values else {
         return substituted_subscript(subscript, &|name| if name == atom { values.upper().cloned() } else { None });
     };
 
-    let factor = |sum: &TextualSum| sum.terms().find(|(name, _)| *name == atom).map_or(0, |(_, factor)| factor);
+    let factor = |sum: &TextualSum| sum.coefficient(atom);
     let evaluate_at = |sum: &TextualSum, value| {
-        plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &TextualSum::atom(atom.to_owned())))
+        plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &TextualSum::atom(atom.clone())))
     };
     let result = match subscript {
         SymbolicSubscript::Index(index) if factor(index) != 0 => {
@@ -413,12 +407,13 @@ pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &str, values: &Sy
     };
 
     // The atom may also occur inside another, as in `cells(i)`. That becomes `cells([1:n])`.
-    substituted_subscript(&result, &|name| (name == atom).then(|| TextualSum::atom(format!("[{values}]"))))
+    let list = || TextualSum::atom(Atom::compound(AtomKind::List, vec![values.written()]));
+    substituted_subscript(&result, &|name| (name == atom).then(list))
 }
 
 /// Returns the indices that a subscript takes while each origin runs through its values.
 pub(crate) fn swept_over_origins(subscript: &SymbolicSubscript, values: &[SymbolicSubscript]) -> SymbolicSubscript {
     let dimensions = values.iter().enumerate();
     dimensions
-        .fold(subscript.clone(), |result, (dimension, values)| swept_range(&result, &origin_atom(dimension), values))
+        .fold(subscript.clone(), |result, (dimension, values)| swept_range(&result, &Atom::origin(dimension), values))
 }

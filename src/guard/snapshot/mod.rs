@@ -4,6 +4,7 @@
 //! text (`affine`), and the reads and ranges of assignments are `footprints`.
 
 pub(crate) mod affine;
+pub(crate) mod atom;
 pub(crate) mod footprints;
 pub(crate) mod nonlinear;
 pub(crate) mod outline;
@@ -24,6 +25,7 @@ use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
 use self::affine::{SymbolicSubscript, TextualSum, names_in_list};
+use self::atom::Atom;
 use self::footprints::{CounterTerm, UnitFootprints};
 use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
@@ -272,8 +274,8 @@ pub struct ArrayUse {
     pub written_bounds: Option<Box<WrittenBounds>>,
     /// The dimensions that a section or a vector subscript spans, with bit 0 for the first. A whole array spans all.
     pub spanned_dimensions: u16,
-    /// The text of the use, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
-    pub nested_text: Option<Arc<str>>,
+    /// The use as it is written, if it is inside a subscript: `map(i)`, or the whole call in `size(a,1)`.
+    pub nested_reference: Option<Atom>,
     pub operands: OperandSet,
     /// If the use is passed to a procedure, the arguments of that call which the bounds of a dummy array can name.
     pub call_arguments: Option<Arc<[(ArgumentPosition, TextualSum)]>>,

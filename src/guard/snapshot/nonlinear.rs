@@ -1,11 +1,9 @@
 //! Indices that are not sums, such as `min(i+1,n)`. A shift of the array or of a loop may be written inside them.
 
-use camfort_source::prescan::prescan;
-use camfort_source::{PrescanOptions, is_name_byte, limits};
-use camfort_syntax::forms::as_reference;
-use camfort_syntax::{StatementKind, nesting};
+use camfort_source::limits;
 
-use super::affine::{SumText, TextualSum, minus, names_in, plus_scaled, sum_of};
+use super::affine::{TextualSum, expanded, minus, plus_scaled, written};
+use super::atom::{Atom, AtomKind};
 use super::footprints::substituted;
 
 /// The intrinsic functions whose arguments are treated as indices.
@@ -16,18 +14,18 @@ const MAX_PARENTHESES: usize = 8;
 
 /// Replaces variables in a sum, also inside products, quotients and the intrinsic functions of indices. The subscripts
 /// of an index array stay as they are, because they have their own verdict.
-pub(crate) fn with_values(sum: &TextualSum, value: &dyn Fn(&str) -> Option<TextualSum>) -> TextualSum {
+pub(crate) fn with_values(sum: &TextualSum, value: &dyn Fn(&Atom) -> Option<TextualSum>) -> TextualSum {
     map_atoms(sum, &|atom| match intrinsic_call(atom) {
         Some((function, arguments)) => call(function, arguments.iter().map(|argument| with_values(argument, value))),
-        None if has_reference(atom) => TextualSum::atom(atom.to_owned()),
-        None => substituted(&TextualSum::atom(atom.to_owned()), value),
+        None if atom.contains(|kind| *kind == AtomKind::Reference) => TextualSum::atom(atom.clone()),
+        None => substituted(&TextualSum::atom(atom.clone()), value),
     })
 }
 
 /// Returns a form in which `min(i+1,n)-1` equals `min(n-1,i)`, and `modulo(i+n,n)` equals `modulo(i,n)`.
 pub(crate) fn normal_form(sum: &TextualSum) -> TextualSum {
     map_atoms(sum, &|atom| {
-        let Some((function, arguments)) = intrinsic_call(atom) else { return TextualSum::atom(atom.to_owned()) };
+        let Some((function, arguments)) = intrinsic_call(atom) else { return TextualSum::atom(atom.clone()) };
         let arguments = Vec::from_iter(arguments.iter().map(normal_form));
         match (function.trim_end_matches('0'), &arguments[..]) {
             // The argument that is moved out is chosen by the differences, which no shift changes.
@@ -52,43 +50,39 @@ pub(crate) fn normal_form(sum: &TextualSum) -> TextualSum {
 
 /// Returns whether a difference of normal forms may be 0 although it has terms, as `mod(i+n,n)-mod(i,n)` may.
 pub(crate) fn may_vanish(difference: &TextualSum) -> bool {
-    let is_periodic = |name: &str| FUNCTIONS.contains(&name) && !name.starts_with("min") && !name.starts_with("max");
-    let is_nested = |atom: &str| names_in(atom).filter(|name| FUNCTIONS.contains(name)).count() > 1;
-    difference.atoms().any(|atom| atom.contains(['/', '*']) || names_in(atom).any(is_periodic) || is_nested(atom))
+    let is_periodic = |function: &&str| !function.starts_with("min") && !function.starts_with("max");
+    difference.atoms().any(|atom| {
+        let functions = Vec::from_iter(atom.descendants().filter_map(intrinsic_name));
+        atom.contains(AtomKind::is_multiplicative) || functions.iter().any(is_periodic) || functions.len() > 1
+    })
 }
 
-fn map_atoms(sum: &TextualSum, value: &dyn Fn(&str) -> TextualSum) -> TextualSum {
+fn map_atoms(sum: &TextualSum, value: &dyn Fn(&Atom) -> TextualSum) -> TextualSum {
     let constant = TextualSum::constant(sum.constant_term());
     sum.terms().fold(constant, |result, (atom, coefficient)| plus_scaled(&result, coefficient, &value(atom)))
 }
 
-/// Returns whether a text refers to an array or a function.
-fn has_reference(text: &str) -> bool {
-    text.as_bytes().windows(2).any(|pair| is_name_byte(pair[0]) && pair[1] == b'(')
+fn call(function: &str, arguments: impl IntoIterator<Item = TextualSum>) -> TextualSum {
+    TextualSum::atom(Atom::call(function, arguments.into_iter().map(|argument| written(&argument))))
 }
 
-fn call(function: &str, arguments: impl IntoIterator<Item = TextualSum>) -> TextualSum {
-    let texts = Vec::from_iter(arguments.into_iter().map(|argument| SumText(&argument).to_string()));
-    TextualSum::atom(format!("{function}({})", texts.join(",")))
+/// Returns the name of the function, if an atom is a reference to one of [`FUNCTIONS`].
+fn intrinsic_name(atom: &Atom) -> Option<&str> {
+    let name = atom.parts().first()?.text();
+    (*atom.kind() == AtomKind::Reference && FUNCTIONS.contains(&name)).then_some(name)
 }
 
 /// Splits an atom that is a reference to one of [`FUNCTIONS`] into the name and the arguments.
-fn intrinsic_call(atom: &str) -> Option<(&str, Vec<TextualSum>)> {
-    let (function, _) = atom.split_once('(').filter(|(name, _)| FUNCTIONS.contains(name))?;
-    if limits::exceeds!(atom.matches('(').count(), MAX_PARENTHESES) {
+fn intrinsic_call(atom: &Atom) -> Option<(&str, Vec<TextualSum>)> {
+    let function = intrinsic_name(atom)?;
+    if limits::exceeds!(atom.descendants().filter(|part| part.kind().has_parentheses()).count(), MAX_PARENTHESES) {
         return None;
     }
 
-    let source = prescan("index.f90", format!("x = {atom}\nend\n").into_bytes(), &PrescanOptions::default());
-    let tree = nesting::parse(source);
-    let StatementKind::Assignment { value, .. } = &tree.statements.first()?.kind else { return None };
-
-    let mut arguments = Vec::new();
-    for argument in as_reference(value)?.arguments() {
-        if argument.keyword.is_some() {
-            return None;
-        }
-        arguments.push(sum_of(argument.expression()?, &tree.names));
+    // Keywords may reorder the arguments, as in `modulo(p=n,a=i)`, and `max(1:n)` is a section of an array.
+    let arguments = &atom.parts()[1..];
+    if arguments.iter().map(Atom::kind).any(|kind| kind.has_operator("=") || kind.has_operator(":")) {
+        return None;
     }
-    Some((function, arguments))
+    Some((function, arguments.iter().map(expanded).collect()))
 }

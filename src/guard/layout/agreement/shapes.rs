@@ -5,8 +5,9 @@ use rustc_hash::FxHashMap;
 
 use crate::layout::calls::{Procedures, dummy_declaration, procedures_by_name};
 use crate::snapshot::affine::{
-    SumText, SymbolicSubscript, TextualSum, minus, plus_scaled, replace_references, shifted,
+    SymbolicSubscript, TextualSum, minus, plus_scaled, replace_references, shifted, written,
 };
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
@@ -56,7 +57,7 @@ pub(super) struct Shape<'s> {
     /// The origin of the array's bounds, if it is known.
     pub origin: Option<Origin<'s>>,
     /// The values of `size(a,1)`, `lbound(a,1)` and their like for the array.
-    pub inquiries: FxHashMap<String, TextualSum>,
+    pub inquiries: FxHashMap<Atom, TextualSum>,
 }
 
 impl<'s> Shape<'s> {
@@ -82,7 +83,7 @@ impl<'s> Shape<'s> {
                 dimensions.push(selected_elements(subscript, &lower, &upper));
             }
             if rank == 1 {
-                inquiries.insert(format!("size({name})"), count(&lower, &upper));
+                inquiries.insert(Atom::call("size", [Atom::from_text(name)]), count(&lower, &upper));
             }
             inquiries.insert(inquiry("size"), count(&lower, &upper));
             inquiries.insert(inquiry("lbound"), lower);
@@ -93,7 +94,7 @@ impl<'s> Shape<'s> {
 
     /// Returns the shape that a dummy array gets in a call, in terms of the actual arguments.
     pub(super) fn of_dummy(callee: &'s UnitSnapshot, dummy: &'s ArrayDeclaration, call: Site<'_, '_>) -> Self {
-        let value = |name: &str| in_terms_of_caller(name, callee, call);
+        let value = |name: &Atom| in_terms_of_caller(name, callee, call);
         let bounds = Vec::from_iter(dummy.bounds.iter().map(|bounds| substituted_subscript(bounds, &value)));
         let dimensions = bounds.iter().map(|bounds| Dimension {
             first: bounds.lower(),
@@ -108,9 +109,10 @@ impl<'s> Shape<'s> {
 }
 
 /// Returns the value that a name in a callee has in a call, unless the name means the same to the caller.
-pub(super) fn in_terms_of_caller(name: &str, callee: &UnitSnapshot, call: Site<'_, '_>) -> Option<TextualSum> {
+pub(super) fn in_terms_of_caller(atom: &Atom, callee: &UnitSnapshot, call: Site<'_, '_>) -> Option<TextualSum> {
+    let name = atom.text();
     if callee.has_dummy(name) {
-        let unknown_value = || TextualSum::atom(format!("${name}"));
+        let unknown_value = || TextualSum::atom(Atom::opaque(&format!("${name}")));
         return Some(call.array_use.actual_argument(callee, name).cloned().unwrap_or_else(unknown_value));
     }
     hidden_constant(name, callee, call.unit)
@@ -131,13 +133,17 @@ fn count(first: &TextualSum, last: &TextualSum) -> TextualSum {
 /// Returns the elements that a section or a vector subscript selects between some bounds.
 fn selected_elements(subscript: &SymbolicSubscript, lower: &TextualSum, upper: &TextualSum) -> Dimension {
     let SymbolicSubscript::Section(first, last, stride) = subscript else {
-        let first = TextualSum::atom(format!("lbound({subscript})"));
-        return Dimension { first, extent: Some(TextualSum::atom(format!("size({subscript})"))) };
+        let [first, extent] =
+            ["lbound", "size"].map(|function| TextualSum::atom(Atom::call(function, [subscript.written()])));
+        return Dimension { first, extent: Some(extent) };
     };
     let first = first.as_ref().unwrap_or(lower);
     let span = count(first, last.as_ref().unwrap_or(upper));
     let extent = match stride {
-        Some(stride) => TextualSum::atom(format!("size(1:{}:{})", SumText(&span), SumText(stride))),
+        Some(stride) => {
+            let section = Atom::section([Atom::number(1), written(&span), written(stride)].map(Some));
+            TextualSum::atom(Atom::call("size", [section]))
+        }
         None => span,
     };
     Dimension { first: first.clone(), extent: Some(extent) }
@@ -203,7 +209,7 @@ impl<'s> Shapes<'s> {
         }
 
         for Origin { unit, bounds, .. } in &mut origins {
-            let value = |name: &str| hidden_constant(name, unit, site.unit);
+            let value = |name: &Atom| hidden_constant(name.text(), unit, site.unit);
             bounds.iter_mut().for_each(|bounds| *bounds = substituted_subscript(bounds, &value));
         }
         origins
@@ -269,7 +275,7 @@ impl<'s> Shapes<'s> {
         if let Some(bounds) = &target.subscripts {
             // After `allocate(g%t(g%n))`, the bound of `grid%t` is `grid%n`.
             let parents = target.name.rsplit_once('%').zip(site.array_use.name.rsplit_once('%'));
-            let renaming = parents.map(|((there, _), (here, _))| (there, here));
+            let renaming = parents.map(|((there, _), (here, _))| [there, here].map(Atom::from_text));
             let rename = |bound: &TextualSum| replace_references(bound, renaming.as_slice());
             return vec![origin(bounds.iter().map(|bounds| bounds.map(&rename)).collect())];
         }

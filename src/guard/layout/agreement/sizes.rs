@@ -11,7 +11,8 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::layout::calls::{find_callee, procedures_by_name};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, names_in, variable_of};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero};
+use crate::snapshot::atom::{Atom, AtomKind};
 use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot, host_name};
 
 /// The maximum number of definitions and calls through which a value is followed.
@@ -56,7 +57,7 @@ pub(crate) struct SizeContext<'s> {
 
 impl SizeContext<'_> {
     /// Returns whether an atom is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
-    fn is_width(&self, atom: &String) -> bool {
+    fn is_width(&self, atom: &Atom) -> bool {
         let pads = |upper: &TextualSum| upper.coefficient(atom) == 2 && upper.terms().any(|(_, factor)| factor == 1);
         self.bounds
             .iter()
@@ -190,10 +191,10 @@ impl<'s> Sizes<'s> {
 
         // Two widths in one scope are different things. But `nh` in one procedure may be `ng` in another.
         let unit = context.units[0];
-        let is_in_scope = |name: &String| {
+        let is_in_scope = |name: &str| {
             unit.has_dummy(name) || self.find(name, &context.units).is_some_and(|found| found.owner.is_empty())
         };
-        let has_two_widths = has_only_widths && difference.atoms().all(is_in_scope);
+        let has_two_widths = has_only_widths && difference.atoms().map(Atom::text).all(is_in_scope);
         let has_only_inputs = !is_default && sum.atoms().all(|(source, _)| *source == Source::Input);
         if has_only_inputs || has_two_widths || context.mixes_dimensions(difference) {
             Relation::Unrelated
@@ -225,7 +226,7 @@ impl<'s> Sizes<'s> {
                 .map(|assignment| assignment.value.as_deref()),
         );
         let is_counter =
-            values.iter().flatten().any(|value| value.atoms().any(|atom| last_part(atom) == variable.name));
+            values.iter().flatten().any(|value| value.atoms().any(|atom| last_part(atom.text()) == variable.name));
         // Several numbers are usually the choices of a set-up, such as the width of the halo for each scheme.
         let is_computed = values.iter().any(|value| value.and_then(TextualSum::as_constant).is_none());
         let count = values.len() + usize::from(self.dummies.contains(&variable));
@@ -279,27 +280,27 @@ impl<'s> Sizes<'s> {
         Some(total)
     }
 
-    fn evaluate_atom(&self, atom: &str, units: &[&'s UnitSnapshot], depth: usize) -> Value<'s> {
-        if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(atom)) {
+    fn evaluate_atom(&self, atom: &Atom, units: &[&'s UnitSnapshot], depth: usize) -> Value<'s> {
+        let text = atom.text();
+        if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(text)) {
             return Value::constant(number);
         }
-        let name = last_part(atom);
-        let first_name = names_in(atom).next().unwrap_or(atom);
-        if first_name == atom
+        let name = if let AtomKind::Component(name) = atom.kind() { name } else { text };
+        if atom.is_variable()
             && let Some(variable) = self.find(name, units)
         {
             let value = self.value_of(variable, depth);
             // `coarse%n` and `fine%n` have the same definitions, but are different variables.
-            if name == atom || value.sum.as_constant().is_some() {
+            if name == text || value.sum.as_constant().is_some() {
                 return value;
             }
-            return Value::variable(Source::Computed, self.variable("", atom));
+            return Value::variable(Source::Computed, self.variable("", text));
         }
 
         // `halo(1)` and `grid%halo` may vary although no definition of them was recorded.
-        let variable = variable_of(first_name);
+        let variable = atom.leading_name().unwrap_or_default();
         let is_variable = units.iter().any(|unit| unit.has_dummy(variable) || unit.variables.contains(variable));
-        Value::variable(if is_variable { Source::Computed } else { Source::Unknown }, self.variable("", atom))
+        Value::variable(if is_variable { Source::Computed } else { Source::Unknown }, self.variable("", text))
     }
 
     fn value_of(&self, variable: Variable<'s>, depth: usize) -> Value<'s> {

@@ -12,6 +12,7 @@ use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
 use crate::side::Side;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_list, names_in_sum};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{
@@ -113,7 +114,8 @@ impl<'s> DeclarationPair<'s> {
         let version = [&self.old, &self.new][side];
         let declared = version.declarations.iter().map(|declaration| &declaration.written_bounds);
         let written = declared.chain(version.written_allocations.iter().flatten().copied());
-        let value = |name: &str| written.clone().find_map(|written| written.value(name)).map(TextualSum::constant);
+        let value =
+            |name: &Atom| written.clone().find_map(|written| written.value(name.text())).map(TextualSum::constant);
         let bounds = substituted_subscript(self.bounds()?[side].get(dimension)?, &value);
         // The extent is the upper bound minus the lower bound.
         if !is_zero(&dimensions::extent(&bounds)?) {

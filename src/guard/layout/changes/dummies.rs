@@ -16,8 +16,9 @@ use crate::layout::calls::{dummy_declaration, procedures_by_name};
 use crate::layout::repair::NewSubscript;
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{
-    SumText, SymbolicSubscript, TextualSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of,
+    SymbolicSubscript, TextualSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of, written,
 };
+use crate::snapshot::atom::Atom;
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, MentionKind, StatementSnapshot, UnitSnapshot, UseKind, host_name, plain_name,
     subscripts_text, unqualified_name,
@@ -303,7 +304,7 @@ fn in_terms_of_callee(
     for gain in layout.bounds.iter_mut().flat_map(|change| &mut change.growth) {
         let mut names = FxHashMap::default();
         for name in names_in_sum(gain).map(variable_of).filter(|name| name.starts_with(char::is_alphabetic)) {
-            let value = TextualSum::atom(name.to_owned());
+            let value = TextualSum::atom(Atom::name(name));
             let dummy = callee.dummies.iter().find(|dummy| argument.actual_argument(callee, dummy) == Some(&value));
             let is_local = |unit: &UnitSnapshot| unit.has_dummy(name) || unit.defines(name);
             // An internal procedure sees the variables of its host.
@@ -329,6 +330,6 @@ fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> String {
         return new.to_string();
     }
     let lower =
-        if let SymbolicSubscript::Index(_) = new { String::new() } else { format!("{}:", SumText(&new.lower())) };
-    format!("{lower}{}+{}", SumText(&size), SumText(&margin))
+        if let SymbolicSubscript::Index(_) = new { String::new() } else { format!("{}:", written(&new.lower())) };
+    format!("{lower}{}+{}", written(&size), written(&margin))
 }

@@ -8,6 +8,7 @@ use crate::align::dimensions::{LayoutChange, deduce_layout};
 use crate::align::{AlignedVersions, StatementPairs};
 use crate::layout::allocations;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, names_in_list, replace_references};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
 
@@ -26,7 +27,7 @@ impl<'s> ChangedArrays<'s> {
         let uses = versions.matched_uses(&|array| sized_arrays.contains_key(array));
         for (array, inquiries) in sized_arrays {
             let Some(bounds) = self.bounds(array) else { continue };
-            let value = |name: &str| inquiries.stored.get(name).cloned();
+            let value = |name: &Atom| inquiries.stored.get(name.text()).cloned();
             let [old, new] =
                 bounds.map(|bounds| Vec::from_iter(bounds.iter().map(|bounds| substituted_subscript(bounds, &value))));
             let mut uses = uses.get(array).cloned().unwrap_or_default();
@@ -128,16 +129,18 @@ impl<'s> ChangedArrays<'s> {
         bounds: &[SymbolicSubscript],
         inquiries: &[&ArrayUse],
     ) -> Vec<SymbolicSubscript> {
-        let mut texts = Vec::new();
+        let mut replacements = Vec::new();
         for ArrayUse { array, name, .. } in inquiries {
             for (old, new) in self.layout(array, 0).common_dimensions() {
                 for function in ["size", "lbound", "ubound"] {
-                    texts.push([old, new].map(|dimension| inquiry_atom(function, name, dimension)));
-                    texts.push([old, new].map(|dimension| format!("{function}({name},dim={})", dimension + 1)));
+                    replacements.push([old, new].map(|dimension| inquiry_atom(function, name, dimension)));
+                    replacements.push([old, new].map(|dimension| {
+                        let dim = Atom::number(dimension as u64 + 1).with_keyword("dim");
+                        Atom::call(function, [Atom::from_text(name), dim])
+                    }));
                 }
             }
         }
-        let replacements = Vec::from_iter(texts.iter().map(|[old, new]| (old.as_str(), new.as_str())));
         bounds.iter().map(|bounds| bounds.map(&|bound| replace_references(bound, &replacements))).collect()
     }
 }

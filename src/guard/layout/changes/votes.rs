@@ -16,7 +16,7 @@ pub(super) fn count_votes(layout: &LayoutChange, uses: &[MatchedUse<'_>]) -> usi
 
 fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
     // A use inside subscripts moves with them, so its counterpart is uncertain.
-    if new.subscripts.is_none() || new.nested_text.is_some() {
+    if new.subscripts.is_none() || new.nested_reference.is_some() {
         return false;
     }
 

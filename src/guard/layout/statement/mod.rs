@@ -178,7 +178,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let in_order = self.verdicts_for(&pairs, context);
 
         let nested_uses = |statement: &StatementSnapshot| {
-            Vec::from_iter((0..statement.uses.len()).filter(|&index| statement.uses[index].nested_text.is_some()))
+            Vec::from_iter((0..statement.uses.len()).filter(|&index| statement.uses[index].nested_reference.is_some()))
         };
         let mut old_nested = nested_uses(old);
         let new_nested = nested_uses(new);
@@ -224,10 +224,10 @@ impl<'s> ComparedStatement<'_, 's> {
         let old = context.old;
         let uses = &self.statement().uses;
         // A use inside subscripts has its own verdict, so its new text counts as the old.
-        let nested_texts = uses.iter().enumerate().filter_map(|(index, new)| {
-            Some((old.uses[*pairs.get(&index)?].nested_text.as_deref()?, new.nested_text.as_deref()?))
+        let nested_references = uses.iter().enumerate().filter_map(|(index, new)| {
+            Some([old.uses[*pairs.get(&index)?].nested_reference.clone()?, new.nested_reference.clone()?])
         });
-        let replacements = Vec::from_iter(nested_texts.filter(|(old, new)| old != new).take(MAX_NESTED_USES));
+        let replacements = Vec::from_iter(nested_references.filter(|[old, new]| old != new).take(MAX_NESTED_USES));
         let update = |subscripts: &Arc<[SymbolicSubscript]>| {
             subscripts.iter().map(|subscript| subscript.map(&|sum| replace_references(sum, &replacements))).collect()
         };

@@ -11,6 +11,7 @@ use super::{UseCollector, last_list};
 use crate::record::specifics::{SpecificCall, specific_calls};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{TextualSum, sum_of};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::{ArgumentPosition, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
@@ -81,7 +82,10 @@ impl<'t> UseCollector<'_, 't> {
             arguments.iter_mut().for_each(|(position, _)| use_keyword(file, specific, position));
             if let Some(dummy) = specific.object {
                 let object = Vec::from_iter(parents.iter().map(|part| file.text(part.name.name))).join("%");
-                arguments.push((ArgumentPosition::Keyword(file.texts.intern(&*dummy.name)), TextualSum::atom(object)));
+                arguments.push((
+                    ArgumentPosition::Keyword(file.texts.intern(&*dummy.name)),
+                    TextualSum::atom(Atom::from_text(&object)),
+                ));
             }
         }
 
@@ -179,7 +183,7 @@ impl<'t> UseCollector<'_, 't> {
         });
 
         if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
-            self.uses[first_use].nested_text = Some(self.text(call.span()));
+            self.uses[first_use].nested_reference = Some(self.atom(call.span()));
         }
     }
 }

@@ -8,8 +8,6 @@ mod statements;
 
 pub(super) use arguments::{argument_position, callee_name};
 
-use std::sync::Arc;
-
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
 use camfort_semantics::names::{PartClass, SymbolId, SymbolType};
 use camfort_source::Span;
@@ -20,6 +18,7 @@ use camfort_syntax::*;
 use super::outline::is_procedure;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::{
     ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact, unqualified_name,
 };
@@ -358,7 +357,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         };
         let subscripts = convert(&|index| sum_of(index, &recorder.tree.names));
         let arguments = list.map(|list| list.items.as_slice()).unwrap_or_default();
-        let nested_text = self.consumer.is_in_subscript.then(|| self.text(span));
+        let nested_reference = self.consumer.is_in_subscript.then(|| self.atom(span));
         self.masked_spans.extend(list.map(|list| list.span));
         let written_bounds = match (&role, list, &subscripts) {
             (UseKind::Allocate, Some(list), Some(bounds)) => {
@@ -375,7 +374,7 @@ impl<'r, 't> UseCollector<'r, 't> {
             values: if self.consumer.is_in_implied_do { subscripts.clone() } else { convert(self.evaluate) },
             subscripts,
             spanned_dimensions,
-            nested_text,
+            nested_reference,
             call_arguments: None,
             operands: OperandSet { number: self.consumer.operands, ..OperandSet::default() },
             provenance: recorder.provenance(span),
@@ -383,8 +382,8 @@ impl<'r, 't> UseCollector<'r, 't> {
         });
     }
 
-    fn text(&self, span: Span) -> Arc<str> {
-        self.recorder.texts.intern(self.recorder.context(self.id).text(span))
+    fn atom(&self, span: Span) -> Atom {
+        Atom::from_text(&self.recorder.context(self.id).text(span))
     }
 }
 

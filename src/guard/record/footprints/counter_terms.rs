@@ -13,7 +13,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::values::UnitValues;
 use crate::record::collect::callee_name;
 use crate::record::units::statement_head;
-use crate::snapshot::affine::{TextualSum, minus, plus_scaled, sum_with, text_of};
+use crate::snapshot::affine::{TextualSum, minus, plus_scaled, sum_with};
+use crate::snapshot::atom::{Atom, AtomKind};
 use crate::snapshot::footprints::CounterTerm;
 
 /// Returns the terms of a unit. A scalar such as `kp = k + 1` is replaced by its value where it is used.
@@ -45,7 +46,8 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
 
         // The right side of `kp = k + 1` is not a term, because it is compared where `kp` is used.
         let assignment = assignment_of(&values.statement(position).kind);
-        let is_linear = |value| !finder.sum(value).atoms().any(|atom| atom.contains(['(', '*', '/']));
+        let is_nonlinear = |kind: &AtomKind| kind.has_parentheses() || kind.is_multiplicative();
+        let is_linear = |value| !finder.sum(value).atoms().any(|atom| atom.contains(is_nonlinear));
         let abbreviation = assignment.map(|(_, value, _)| value).filter(|value| {
             assigned_name(position).is_some_and(|name| is_abbreviation(position, name)) && is_linear(value)
         });
@@ -118,7 +120,7 @@ impl TermFinder<'_, '_> {
             let is_contained =
                 callee.scope == variable.scope && callee.kind.interface().is_some() && !callee.use_associated;
             if is_call && (is_global || is_contained) {
-                let term = self.term(reference.span(), TextualSum::atom(file.text(counter).to_owned()));
+                let term = self.term(reference.span(), TextualSum::atom(Atom::name(file.text(counter))));
                 self.terms.push(CounterTerm { is_in_callee: true, ..term });
             }
         });
@@ -136,9 +138,9 @@ impl TermFinder<'_, '_> {
         let mut sum = TextualSum::default();
         let mut offset = value.constant_term() as f64;
         for (atom, coefficient) in value.terms() {
-            match real_literal(atom) {
-                Some(number) => offset += coefficient as f64 * number,
-                None => sum = plus_scaled(&sum, coefficient, &TextualSum::atom(atom.clone())),
+            match atom.kind() {
+                AtomKind::Real(number) => offset += coefficient as f64 * number,
+                _ => sum = plus_scaled(&sum, coefficient, &TextualSum::atom(atom.clone())),
             }
         }
         self.terms.push(CounterTerm { comparison, offset, ..self.term(span, sum) });
@@ -168,23 +170,13 @@ impl TermFinder<'_, '_> {
             let symbol = as_name(operand).and_then(|name| self.values.symbol(self.position, name));
             let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
             if !variable.is_some_and(|variable| variable.type_.is_some_and(|type_| type_.is_integer())) {
-                return TextualSum::atom(text_of(operand, &file.tree.names));
+                return TextualSum::atom(Atom::from_expression(operand, &file.tree.names));
             }
             let value = self.values.evaluate_in_names(self.position, operand);
-            if value.atoms().any(|atom| self.counters.contains(&atom.as_str())) {
+            if value.atoms().any(|atom| self.counters.contains(&atom.text())) {
                 self.seen_names.borrow_mut().insert(operand.span.start);
             }
             value
         })
     }
-}
-
-/// Returns the value of an atom that is a real literal, such as `0.5d0` or `.5_wp`.
-fn real_literal(atom: &str) -> Option<f64> {
-    let (number, kind) = atom.split_once('_').unwrap_or((atom, ""));
-    let is_literal = atom.starts_with(|first: char| first.is_ascii_digit() || first == '.');
-    if !is_literal || !kind.bytes().all(camfort_source::is_name_byte) {
-        return None;
-    }
-    number.replace('d', "e").parse().ok()
 }

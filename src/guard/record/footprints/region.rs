@@ -6,8 +6,9 @@ use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
 use rustc_hash::FxHashMap;
 
-use super::values::{UnitValues, as_counter};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, plus_scaled, shifted, text_of};
+use super::values::UnitValues;
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, plus_scaled, shifted};
+use crate::snapshot::atom::text_of;
 use crate::snapshot::footprints::{contiguous_union, range_ends, triplet};
 
 /// The number of enclosing constructs, and of branches in each, that identify a region.
@@ -110,8 +111,8 @@ impl GuardedRegion {
         let [(operator, right)] = operations.rest.as_slice() else { return None };
         let difference =
             plus_scaled(&values.evaluate(position, &operations.first), -1, &values.evaluate(position, right));
-        let (atom, sign) = difference.terms().max_by_key(|(atom, _)| as_counter(atom))?;
-        let counter = as_counter(atom)?;
+        let (atom, sign) = difference.terms().max_by_key(|(atom, _)| atom.as_counter())?;
+        let counter = atom.as_counter()?;
         if !operator.is_relational() || !matches!(sign, 1 | -1) {
             return None;
         }

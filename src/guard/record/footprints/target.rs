@@ -14,12 +14,13 @@ use camfort_syntax::{Reference, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::region::GuardedRegion;
-use super::values::{UnitValues, as_counter, counter_atom, counters_in};
+use super::values::UnitValues;
 use crate::snapshot::Provenance;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{
-    ElementRead, Footprint, FootprintFormula, FootprintKind, choices, inquiry_atom, origin_atom, substituted_subscript,
-    swept_range, triplet,
+    ElementRead, Footprint, FootprintFormula, FootprintKind, choices, inquiry_atom, substituted_subscript, swept_range,
+    triplet,
 };
 
 /// The length of text beyond which the counters in an index are not replaced. Each replacement may multiply it.
@@ -33,7 +34,7 @@ pub(super) struct Target<'v, 't> {
     indices: Vec<SymbolicSubscript>,
     region: GuardedRegion,
     /// For each atom that a subscript determines, the dimension of that subscript and the atom's value.
-    origins: FxHashMap<String, (usize, TextualSum)>,
+    origins: FxHashMap<Atom, (usize, TextualSum)>,
 }
 
 /// Returns the footprint of a root. `regions` caches the hash of the conditions around each statement.
@@ -131,7 +132,8 @@ fn operands_target(
     };
     let mut counters: Vec<usize> = values.active_counters(position).collect();
     counters.sort_by_key(|&counter| values.file.text(values.counters[counter].name));
-    let indices = counters.into_iter().map(|counter| SymbolicSubscript::Index(TextualSum::atom(counter_atom(counter))));
+    let indices =
+        counters.into_iter().map(|counter| SymbolicSubscript::Index(TextualSum::atom(Atom::counter(counter))));
     (name, indices.collect())
 }
 
@@ -151,7 +153,7 @@ fn written_indices(values: &UnitValues<'_>, position: FlowPosition, array: &Arra
         }
         (None, _) => {
             let text = values.scalars.expression_context(position).text(subscript.span);
-            SymbolicSubscript::Index(values.expression(position, &text, &[]))
+            SymbolicSubscript::Index(values.expression(position, Atom::from_text(&text), &[]))
         }
     };
     array.subscripts.iter().enumerate().map(index).collect()
@@ -187,10 +189,9 @@ impl<'v, 't> Target<'v, 't> {
         let mut origins = FxHashMap::default();
         for (dimension, index) in indices.iter().enumerate() {
             let SymbolicSubscript::Index(index) = index else { continue };
-            let varying_terms =
-                index.terms().filter_map(|(atom, sign)| Some((counters_in(atom).pop_last()?, atom, sign)));
+            let varying_terms = index.terms().filter_map(|(atom, sign)| Some((atom.counters().max()?, atom, sign)));
             if let Some((_, atom, sign @ (1 | -1))) = varying_terms.max() {
-                let excess = plus_scaled(&TextualSum::atom(origin_atom(dimension)), -1, index);
+                let excess = plus_scaled(&TextualSum::atom(Atom::origin(dimension)), -1, index);
                 let solution = plus_scaled(&TextualSum::atom(atom.clone()), sign, &excess);
                 origins.entry(atom.clone()).or_insert((dimension, solution));
             }
@@ -224,7 +225,7 @@ impl<'v, 't> Target<'v, 't> {
     /// Returns the location of the innermost loop whose counter is in an index.
     fn loop_header(&self, index: &SymbolicSubscript) -> Option<Provenance> {
         let values = self.values;
-        let counter = values.counters.get(index.names().filter_map(as_counter).max()?)?;
+        let counter = values.counters.get(index.counters().max()?)?;
         Some(values.file.provenance(values.statement(counter.header).span))
     }
 
@@ -233,11 +234,11 @@ impl<'v, 't> Target<'v, 't> {
     fn read(&self, site: &Contribution, written: Option<&ArrayReference>) -> ElementRead {
         let values = self.values;
         // A scalar may carry the read from an earlier iteration.
-        let earlier_value = |atom: &str| {
-            let header = values.counters.get(as_counter(atom)?)?.header;
+        let earlier_value = |atom: &Atom| {
+            let header = values.counters.get(atom.as_counter()?)?.header;
             let mut loops = site.distance.iter().map(|&(id, iterations)| (&values.flow.loops.loops[id], iterations));
             let (carrier, iterations) = loops.find(|(carrier, _)| carrier.first_position == header)?;
-            Some(shifted(&TextualSum::atom(atom.to_owned()), carrier.variables.first()?.change_over(-iterations?)?))
+            Some(shifted(&TextualSum::atom(atom.clone()), carrier.variables.first()?.change_over(-iterations?)?))
         };
 
         let mut indices = written_indices(values, site.position, &site.read);
@@ -257,7 +258,7 @@ impl<'v, 't> Target<'v, 't> {
         let is_on_axis =
             |left: &Subscript| matches!(left.kind, SubscriptKind::Aligned { axis: left_axis, .. } if left_axis == axis);
         let left_dimension = left.subscripts.iter().position(is_on_axis)?;
-        let origin = TextualSum::atom(origin_atom(left_dimension));
+        let origin = TextualSum::atom(Atom::origin(left_dimension));
 
         let is_whole = |subscript: &Subscript| {
             subscript.section.as_ref().is_some_and(|range| range.is_lower_omitted && range.stride.is_none())
@@ -287,7 +288,7 @@ impl<'v, 't> Target<'v, 't> {
         index: &SymbolicSubscript,
         swept_dimension: Option<usize>,
     ) -> SymbolicSubscript {
-        let solution = |atom: &str| {
+        let solution = |atom: &Atom| {
             self.origins
                 .get(atom)
                 .filter(|(dimension, _)| Some(*dimension) != swept_dimension)
@@ -300,7 +301,7 @@ impl<'v, 't> Target<'v, 't> {
             && let Some(last) = last_counter_before(&index, counter_limit)
             && let Some(range) = self.region.range(self.values, last)
         {
-            let atom = counter_atom(last);
+            let atom = Atom::counter(last);
             index = swept_range(&index, &atom, solution(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
             counter_limit = last;
         }
@@ -310,5 +311,5 @@ impl<'v, 't> Target<'v, 't> {
 
 /// Returns the last of the counters in an index that come before `limit`.
 fn last_counter_before(index: &SymbolicSubscript, limit: usize) -> Option<usize> {
-    index.names().filter_map(as_counter).filter(|&counter| counter < limit).max()
+    index.counters().filter(|&counter| counter < limit).max()
 }

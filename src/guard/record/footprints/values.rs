@@ -1,4 +1,4 @@
-//! Writes the indices of a unit as sums over text, since two versions share no symbols.
+//! Writes the indices of a unit as sums over names, since two versions share no symbols.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -20,9 +20,8 @@ use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{
-    SumText, SymbolicSubscript, TextualSum, names_in, names_in_sum, plus_scaled, sum_with, text_of,
-};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, plus_scaled, sum_with, written};
+use crate::snapshot::atom::{Atom, AtomKind};
 use crate::snapshot::footprints::{inquiry_atom, substituted, triplet};
 
 /// The variable of one counted loop.
@@ -30,21 +29,6 @@ pub(super) struct Counter {
     pub name: Name,
     pub header: FlowPosition,
     pub range: SymbolicSubscript,
-}
-
-/// Returns the atom for the counter with this index in [`UnitValues::counters`].
-pub(super) fn counter_atom(counter: usize) -> String {
-    format!("$c{counter}")
-}
-
-/// Returns the counter that an atom stands for.
-pub(super) fn as_counter(atom: &str) -> Option<usize> {
-    atom.strip_prefix("$c")?.parse().ok()
-}
-
-/// Returns the counters that occur anywhere in a text.
-pub(super) fn counters_in(text: &str) -> BTreeSet<usize> {
-    names_in(text).filter_map(as_counter).collect()
 }
 
 /// Returns the flow of a unit. It assumes less about calls than a verifier would, because a call that is added would
@@ -141,8 +125,8 @@ impl<'t> UnitValues<'t> {
     }
 
     /// Returns the variable that an atom stands for, if it is a counter.
-    pub(super) fn counter_name(&self, atom: &str) -> Option<TextualSum> {
-        Some(TextualSum::atom(self.file.text(self.counters.get(as_counter(atom)?)?.name).to_owned()))
+    pub(super) fn counter_name(&self, atom: &Atom) -> Option<TextualSum> {
+        Some(TextualSum::atom(Atom::name(self.file.text(self.counters.get(atom.as_counter()?)?.name))))
     }
 
     /// Returns the counters of the loops around a position, innermost loop first.
@@ -186,12 +170,13 @@ impl<'t> UnitValues<'t> {
         sum_with(index, names, &|operand| {
             if as_name(operand).is_some() {
                 let value = self.evaluate(position, operand);
-                let has_reference_or_choice = value.atoms().any(|atom| atom.contains(['(', '{']));
+                let has_reference_or_choice =
+                    value.atoms().any(|atom| atom.contains(|kind| kind.has_parentheses() || *kind == AtomKind::Choice));
                 if !has_reference_or_choice {
                     return substituted(&value, &|atom| self.counter_name(atom));
                 }
             }
-            TextualSum::atom(text_of(operand, names))
+            TextualSum::atom(Atom::from_expression(operand, names))
         })
     }
 
@@ -205,14 +190,13 @@ impl<'t> UnitValues<'t> {
 
         if let Some(exact) = exact {
             let exact = self.sum(position, &exact.form);
-            let visible_counters = BTreeSet::from_iter(names_in_sum(&exact).filter_map(as_counter));
-            let mut counters = sums.iter().flat_map(names_in_sum).filter_map(as_counter);
+            let visible_counters = BTreeSet::from_iter(exact.atoms().flat_map(Atom::counters));
+            let mut counters = sums.iter().flat_map(TextualSum::atoms).flat_map(Atom::counters);
             if counters.all(|counter| visible_counters.contains(&counter)) {
                 return exact;
             }
         }
-        let list = sums.iter().map(|sum| SumText(sum).to_string()).collect::<Vec<_>>().join("|");
-        TextualSum::atom(format!("{{{list}}}"))
+        TextualSum::atom(Atom::compound(AtomKind::Choice, sums.iter().map(written).collect()))
     }
 
     pub(super) fn sum(&self, position: FlowPosition, form: &IndexSum) -> TextualSum {
@@ -223,34 +207,37 @@ impl<'t> UnitValues<'t> {
 
     fn atom(&self, position: FlowPosition, atom: &IndexAtom) -> TextualSum {
         let key = match atom {
-            IndexAtom::Variable(symbol) => return self.expression(position, self.name(*symbol), &[]),
+            IndexAtom::Variable(symbol) => return self.expression(position, Atom::name(self.name(*symbol)), &[]),
             IndexAtom::Opaque(key) => &**key,
         };
         TextualSum::atom(match key {
-            OpaqueKey::Expression(text, scalars, _) => return self.expression(position, text, scalars),
-            OpaqueKey::Scalar(symbol, _) => self.name(*symbol).to_owned(),
+            OpaqueKey::Expression(text, scalars, _) => {
+                return self.expression(position, Atom::from_text(text), scalars);
+            }
+            OpaqueKey::Scalar(symbol, _) => Atom::name(self.name(*symbol)),
             OpaqueKey::LowerBound(symbol, components, dimension) => {
                 inquiry_atom("lbound", &format!("{}{components}", self.name(*symbol)), *dimension)
             }
             // The other keys stand for many indices, such as those of an implied DO.
-            _ => "*".to_owned(),
+            _ => Atom::opaque("*"),
         })
     }
 
-    /// Returns the text of an expression, with its counters as atoms and with the given values of its scalars.
+    /// Returns an expression with counters in place of its loop variables, and with the given values of its scalars.
     pub(super) fn expression(
         &self,
         position: FlowPosition,
-        text: &str,
+        expression: Atom,
         scalars: &[(SymbolId, ReplacedValues)],
     ) -> TextualSum {
-        substituted(&TextualSum::atom(text.to_owned()), &|name| {
+        substituted(&TextualSum::atom(expression), &|atom| {
+            let name = atom.text();
             let scalar = scalars.iter().find(|(symbol, _)| self.name(*symbol) == name);
             if let Some((_, ReplacedValues::Listed(values))) = scalar {
                 return (values.len() == 1).then(|| self.sum(position, &values[0]));
             }
             let is_named = |&counter: &usize| self.file.text(self.counters[counter].name) == name;
-            self.active_counters(position).find(is_named).map(|counter| TextualSum::atom(counter_atom(counter)))
+            self.active_counters(position).find(is_named).map(|counter| TextualSum::atom(Atom::counter(counter)))
         })
     }
 }

@@ -14,6 +14,7 @@ use crate::align::correspondence::VariablePair;
 use crate::align::dimensions;
 use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, shifted, sum_of};
+use crate::snapshot::atom::Atom;
 use crate::snapshot::outline::Lifetime;
 use crate::snapshot::unqualified_name;
 
@@ -116,7 +117,7 @@ impl<'p> Signature<'p> {
         let is_size = || {
             let mut extents =
                 (0..self.dummies[side.other()].len()).flat_map(|array| self.symbolic_extents(side.other(), array));
-            extents.any(|extent| extent.is_some_and(|sum| sum.atoms().any(|name| name == dummy.name())))
+            extents.any(|extent| extent.is_some_and(|sum| sum.atoms().any(|name| name.text() == dummy.name())))
         };
         let is_new = || self.dummies[Old].iter().flatten().all(|old| old.name() != dummy.name());
 
@@ -160,12 +161,12 @@ impl<'p> Signature<'p> {
         let mut sizes = sizes
             .filter(|size| size.side == side && size.dimension == dimension && size.array == array.qualified_name());
         let (Some(size), None) = (sizes.next(), sizes.next()) else { return None };
-        Some(TextualSum::atom(unqualified_name(&size.dummy).to_owned()))
+        Some(TextualSum::atom(Atom::name(unqualified_name(&size.dummy))))
     }
 
     /// Returns whether an extent consists of integer arguments of `side`, and the other version lacks one of them.
     fn is_dropped_size(&self, side: Side, extent: &TextualSum) -> bool {
-        let positions: Option<Vec<usize>> = extent.atoms().map(|name| self.position(side, name)).collect();
+        let positions: Option<Vec<usize>> = extent.atoms().map(|name| self.position(side, name.text())).collect();
         positions.into_iter().flatten().any(|position| !matches!(self.fates[side][position], Fate::Paired(_)))
     }
 
@@ -251,8 +252,9 @@ impl<'p> Signature<'p> {
             _ => mix(hash_text(side.name()), position as u64),
         };
         let extent = |sum: TextualSum| {
-            let terms =
-                sum.terms().map(|(name, factor)| Some((key(side.other(), self.position(side.other(), name)?), factor)));
+            let terms = sum
+                .terms()
+                .map(|(name, factor)| Some((key(side.other(), self.position(side.other(), name.text())?), factor)));
             Some(Extent { terms: terms.collect::<Option<_>>()?, constant: sum.constant_term() })
         };
         let role = |(position, &fate): (usize, &Fate<'p>)| DummyRole {
