@@ -179,7 +179,7 @@ subroutine step(z)
   call unknown(t)
   call row(t(1,2))
   allocate (u, source=t)
-  x(1) = sum(t)
+  x(1) = sum(t) + u(1,3)
 contains
   subroutine row(y)
     real :: y(3)

@@ -23,7 +23,7 @@ use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{names_in, names_in_list};
 use crate::snapshot::{
     ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, host_name,
-    unqualified_name,
+    plain_name, unqualified_name,
 };
 
 /// A variable of the new program.
@@ -175,7 +175,8 @@ struct DefinitionKey<'s> {
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 enum Defined<'s> {
-    /// A dummy argument of a known procedure, which has its current name here.
+    /// A dummy argument of a known procedure, which has its current name here. The name is plain, because another file
+    /// may supply the procedure now.
     Dummy {
         procedure: &'s str,
         name: &'s str,
@@ -197,7 +198,7 @@ impl<'s> DefinitionKey<'s> {
             && let Some(name) = callee.dummy_at(position)
         {
             let procedure = if side == Old { versions.renamings.current_unit(&callee.name) } else { &callee.name };
-            defined = Defined::Dummy { procedure, name };
+            defined = Defined::Dummy { procedure: plain_name(procedure), name };
         }
         DefinitionKey { defined, text: &definition.text, is_opaque: definition.is_opaque }
     }
@@ -270,7 +271,8 @@ impl<'s> EditedValues<'s> {
             for &DefinitionKey { defined, .. } in old.symmetric_difference(&new) {
                 match defined {
                     Defined::Dummy { procedure, name } => {
-                        edited.push(Variable { unit: procedure, name, is_assigned: false })
+                        let callee = calls.callee(unit, procedure);
+                        edited.extend(callee.map(|callee| Variable { unit: &callee.name, name, is_assigned: false }));
                     }
                     Defined::Other(Target::Argument(..)) => edited.push(Variable::UNKNOWN_DUMMY),
                     Defined::Other(Target::Tested(name)) if !sizes.contains(&**name) => {
