@@ -153,3 +153,17 @@ fn a_changed_submodule_must_be_checked_out() {
     gate(&folder, &[], 0);
     assert!(gate(&folder, &["--base", "HEAD~1"], 1).output.contains("not checked out"));
 }
+
+#[test]
+fn implicit_none_changes_neither_a_dummy_procedure_nor_a_name_from_a_missing_module() {
+    let text = "subroutine start(f)\nuse grid, only: rank, step\nprocedure(step) :: f\nrank = 0\ncall f()\nend\n";
+    gate(&edited(&[("a.f90", text)], &[("procedure(", "implicit none\nprocedure(")]), &[], 0);
+}
+
+#[test]
+fn files_with_namesakes_may_be_renamed() {
+    let folder = edited(&[("mpi.f90", COOL), ("serial.f90", COOL)], &[]);
+    git(&folder, ".", &["mv", "mpi.f90", "cool_mpi.f90"], "");
+    git(&folder, ".", &["mv", "serial.f90", "cool_serial.f90"], "");
+    gate(&folder, &[], 0);
+}

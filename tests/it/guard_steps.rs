@@ -49,7 +49,8 @@ fn steps_import_only_earlier_steps() {
 }
 
 /// The folders of `src/guard/results`, in the order that its `mod.rs` documents.
-const RESULT_STEPS: [&str; 7] = ["changes", "selection", "coverage", "runs", "evidence", "search", "verdict"];
+const RESULT_STEPS: [&str; 9] =
+    ["changes", "selection", "coverage", "runs", "evidence", "search", "verdict", "acceptance", "account"];
 
 #[test]
 fn steps_of_the_results_import_no_later_step() {

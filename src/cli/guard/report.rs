@@ -47,8 +47,8 @@ pub(super) fn print_findings(
         text.push_str(&document.add_list("pair", &pairs));
     }
     if let Some(ComparedResults { results, changes, .. }) = results {
-        text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
         text.push_str(&document.add_list("change", changes));
+        text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
         document.set_closing(&results::closing_text(results));
     }
     output_settings.print(&text, terminal)?;

@@ -184,7 +184,7 @@ impl ResultComparer<'_> {
         verdict::merge_causes(&mut results);
         unpaired::require_callers(procedures, &mut results);
         verdict::inherit_from_callees(procedures, &mut results);
-        let unpaired = unpaired::unpaired_results(&pairs[0], &results);
+        let unpaired = unpaired::unpaired_results(&pairs[0], readings, &results);
         results.extend(unpaired.into_iter().filter(|result| selection.has_path(&result.path)));
 
         let auditor = Auditor {

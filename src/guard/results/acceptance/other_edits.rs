@@ -86,9 +86,9 @@ impl Retrial<'_> {
             for edit in accepted {
                 reversals.entry(edit.place.path).or_default().extend(edit.reversal);
             }
-            result
-                .findings
-                .extend(procedure.untestable_change.clone().map(|obstacle| obstacle.report(&procedure.variants[0]).1));
+            let untestable =
+                procedure.untestable_change.clone().map(|obstacle| obstacle.report(&procedure.variants[0]).1);
+            result.findings.extend(untestable.filter(|finding| !allowances.accepts_edit(&finding.location)));
             if !others.is_empty() && !is_only_edit {
                 doubtful.push((procedure, result, others));
             }
@@ -198,18 +198,21 @@ fn edits(variant: &Variant<'_>) -> Vec<Edit> {
         }
 
         let old_statements = old_unit.map(|old| variant.changed_statements(Old, old)).unwrap_or_default();
-        let is_replaced = |old: StatementId| statements.iter().any(|new| new.partner == Some(old) && !new.has_copy);
-        for removed in old_statements.iter().filter(|old| !is_replaced(old.id)) {
-            let Some(next) = removed.place else { continue };
+        // The place of a group of edits, and the statement after the latest replacement in that group.
+        let mut latest: Option<[StatementId; 2]> = None;
+        for removed in old_statements.iter() {
+            let Some(place) = removed.place else { continue };
+            if let Some(new) = statements.iter().find(|new| new.partner == Some(removed.id) && !new.has_copy) {
+                latest = Some([place, (new.id + 1).min(file.tree.units[unit.id].last)]);
+                continue;
+            }
+            let next = latest.filter(|&[group, _]| group == place).map_or(place, |[_, next]| next);
+            let marked = if removed.has_copy { removed.partner.unwrap_or(next) } else { next };
             let start = bytes(file, next).start;
             // Six blanks suit both source forms.
             let reversal = is_simple(old_file, removed.id)
                 .then(|| (start..start, [&written(old_file, removed.id)[..], b"\n      "].concat()));
-            edits.push(Edit {
-                place: location(file, removed.partner.unwrap_or(next)),
-                reversal,
-                redeclared: FxHashSet::default(),
-            });
+            edits.push(Edit { place: location(file, marked), reversal, redeclared: FxHashSet::default() });
         }
     }
     edits

@@ -42,12 +42,15 @@ impl Auditor<'_, '_> {
         (reasons, untested)
     }
 
-    /// Returns the words of the changed statements in the procedures with an error that shows other results. A second
+    /// Returns the words of the changed statements in the procedures with an error that shows other values. A second
     /// error about such a name would add nothing.
     fn refuted_words(&self, allowances: &mut Allowances) -> FxHashSet<String> {
         let mut words = FxHashSet::default();
         for (procedure, result) in self.procedures.iter().zip(self.results) {
-            let mut differences = result.findings.iter().filter(|finding| finding.rule == &rules::RESULTS_DIFFER);
+            let is_hidden = result.cause == Some(Cause::HiddenDifference);
+            let mut differences = result.findings.iter().filter(|finding| {
+                finding.rule == &rules::RESULTS_DIFFER || is_hidden && finding.rule == &rules::RESULTS_NOT_COMPARED
+            });
             if differences.any(|finding| !allowances.accepts(finding)) {
                 words.extend(procedure.variants[0].changed_words().into_iter().flatten());
             }
@@ -64,8 +67,11 @@ impl Auditor<'_, '_> {
         if !is_selected {
             return Reason::OutsidePaths;
         }
-        if fact.change == Change::OneSided || subject.aspect == Aspect::Visibility {
-            return Reason::Dependents;
+        // The line gets a graver reason if a statement has changed because of these.
+        if subject.aspect == Aspect::Visibility {
+            return Reason::SameMeaning;
+        } else if fact.change == Change::OneSided {
+            return Reason::Unused;
         }
 
         let declaration_count = usize::from(fact.locations[Side::New].is_some());

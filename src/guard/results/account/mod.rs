@@ -1,8 +1,8 @@
 //! Accounts for every difference between the texts of the two versions.
 //!
 //! Each changed line has no effect by a named rule, or is tested, or is an error. `lines` decides that, and so a
-//! construct that no other step knows fails the comparison. `declarations` judges the changed facts, with the `mentions`
-//! of their names, and knows which initial values are `overwritten`.
+//! construct that no other step knows fails the comparison. `declarations` judges the changed facts, with the
+//! `mentions` of their names, and knows which initial values are `overwritten`.
 //!
 //! Entry point: [`Auditor::audit`]; result: a [`ChangeRecord`] for each line, and further verdicts.
 

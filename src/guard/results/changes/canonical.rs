@@ -27,9 +27,6 @@ use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};
 /// The intrinsic functions whose specific names may also choose the kind of the result.
 const CONVERSIONS: [&str; 5] = ["cmplx", "dble", "int", "nint", "real"];
 
-/// The intrinsic functions that depend on all components of an object.
-const STORAGE_FUNCTIONS: [&str; 4] = ["c_sizeof", "sizeof", "storage_size", "transfer"];
-
 /// The writer of the canonical text in the scope of one statement.
 #[derive(Clone, Copy)]
 pub(crate) struct Canonical<'c, 'm> {
@@ -181,11 +178,7 @@ impl<'m> Canonical<'_, 'm> {
     fn intrinsic(&self, function: &Intrinsic, call: &Part) -> String {
         let name = if CONVERSIONS.contains(&function.name) { self.file.text(call.name.name) } else { function.name };
         let known_count = self.meanings.reordered_values.get();
-        let mut arguments = self.lists(call.all_lists());
-        if STORAGE_FUNCTIONS.contains(&function.name) {
-            let objects = call.all_lists().flat_map(|list| &list.items).filter_map(Argument::expression);
-            arguments.extend(objects.map(|object| self.contents(self.file, self.type_of(object)).to_string()));
-        }
+        let arguments = self.lists(call.all_lists());
         // A sum of the same elements in another order is rounded differently.
         let may_depend_on_order = function.shape != ResultShape::Elemental && !function.is_inquiry();
         format!(

@@ -37,10 +37,10 @@ impl<'m> Canonical<'_, 'm> {
                 FxBuildHasher.hash_one((self.entity_type(entity), self.inside(entity.file, statement).statement()))
             }
             SymbolKind::DerivedType => self.constructor(entity),
-            SymbolKind::Function { .. }
-            | SymbolKind::Subroutine { .. }
-            | SymbolKind::ExternalProcedure
-            | SymbolKind::Unknown => self.procedure(entity),
+            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure => {
+                self.procedure(entity)
+            }
+            SymbolKind::Unknown => self.variable(entity, with_shape),
             SymbolKind::Intrinsic => FxBuildHasher.hash_one("intrinsic"),
             // The arguments decide what a generic name means, and the selector what an associate name does.
             SymbolKind::Generic { .. } | SymbolKind::AssociateName { .. } => 0,
@@ -107,7 +107,7 @@ impl<'m> Canonical<'_, 'm> {
             // A COMMON block in a header changes for all its users alike.
             let offset = (!is_in_header(variable)).then(|| self.offset_in_common(variable));
             (variable.common_block(), offset).hash(&mut hasher);
-        } else if symbol.use_associated {
+        } else if symbol.use_associated && !symbol.is_doubtful {
             // A procedure that has moved to another module may see a namesake there.
             variable.qualified_name().hash(&mut hasher);
         } else {
@@ -231,7 +231,10 @@ impl<'m> Canonical<'_, 'm> {
             declaration.statement = Some(id);
             declaration.type_spec = Some(type_spec);
         }
-        self.declared_type(entity.file, entity.symbol().type_, &declaration)
+        // A name from a missing module means the same with IMPLICIT NONE, which leaves it without any type.
+        let default =
+            if entity.name().starts_with(['i', 'j', 'k', 'l', 'm', 'n']) { BaseType::Integer } else { BaseType::Real };
+        self.declared_type(entity.file, entity.symbol().type_.or(Some(SymbolType::plain(default))), &declaration)
     }
 
     /// Describes a type, with those of its parameters that name resolution could not evaluate.

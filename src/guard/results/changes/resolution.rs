@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_semantics::names::{
-    BaseType, OperatorName, PassedObject, SpecificBinding, SpecificName, SpecificProcedure, SymbolType,
+    BaseType, OperatorName, PassedObject, SpecificBinding, SpecificName, SpecificProcedure, SymbolKind, SymbolType,
 };
-use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::*;
 
 use super::canonical::Canonical;
@@ -17,6 +17,9 @@ use crate::side::Side::New;
 
 /// The names of the generic interfaces for defined input/output.
 const DEFINED_TRANSFERS: [&str; 4] = ["read(formatted)", "read(unformatted)", "write(formatted)", "write(unformatted)"];
+
+/// The intrinsic functions that depend on all components of an object.
+const STORAGE_FUNCTIONS: [&str; 4] = ["c_sizeof", "sizeof", "storage_size", "transfer"];
 
 /// The procedures that one specific binding may invoke for an object.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -144,25 +147,11 @@ impl<'m> Canonical<'_, 'm> {
 
     /// Describes all that a statement depends on without a reference to it: the interfaces for its operators, its
     /// assignment and its input/output, and the types and objects that it uses as a whole.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement has only references and operators")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement names things only in its references")]
     pub(super) fn implied(&self, kind: &StatementKind) -> Vec<String> {
-        let mut texts = Vec::new();
+        let mut texts = self.whole_objects(kind);
         walk_expressions(&self.file.tree.names, kind, &mut |expression| texts.extend(self.operators(expression)));
         match kind.executed_statement() {
-            StatementKind::Assignment { target, value } => {
-                let target_type = self.context().declared_type(target);
-                let has_intrinsic_types =
-                    target_type.and_then(SymbolType::intrinsic).and(self.context().type_of(value)).is_some();
-                if !has_intrinsic_types || self.context().is_defined_assignment(target, value) {
-                    texts.extend(self.specifics("=", &[target_type, self.type_of(value)]));
-                }
-            }
-            StatementKind::InputOutput(_) => walk_references(&self.file.tree.names, kind, &mut |item, _| {
-                if let object @ Some(_) = self.context().declared_type(item).filter(|type_| type_.derived().is_some()) {
-                    texts.push(self.contents(self.file, object).to_string());
-                    texts.extend(DEFINED_TRANSFERS.iter().flat_map(|name| self.specifics(name, &[object])));
-                }
-            }),
             StatementKind::Allocate { type_spec: Some(_), .. } | StatementKind::TypeGuard(..) => {
                 for word in BTreeSet::from_iter(statement_words(self.file, [self.id])) {
                     let type_ = self.program().derived_type(self.file, self.file.names.scope_of(self.id), &word);
@@ -176,6 +165,38 @@ impl<'m> Canonical<'_, 'm> {
                 }
             }
             _ => {}
+        }
+        texts
+    }
+
+    /// Describes the objects and namelists that a statement assigns, reads or writes as a whole, with the procedures
+    /// that do so.
+    pub(crate) fn whole_objects(&self, kind: &StatementKind) -> Vec<String> {
+        let context = self.context();
+        let mut texts = Vec::new();
+        if let StatementKind::Assignment { target, value } = kind.executed_statement() {
+            let target_type = context.declared_type(target);
+            let is_object = target_type.is_some_and(|type_| type_.derived().is_some());
+            if is_object || context.is_defined_assignment(target, value) {
+                texts.extend(self.specifics("=", &[target_type, self.type_of(value)]));
+            }
+        }
+
+        let mut objects = Vec::new();
+        walk_references(&self.file.tree.names, kind, &mut |reference, access| {
+            let Some(id) = self.file.names.symbol_at(self.id, reference.parts[0].name.name) else { return };
+            let entity = Entity { file: self.file, id };
+            if let SymbolKind::Namelist = entity.symbol().kind {
+                texts.push(self.entity(entity, true).to_string());
+            } else if STORAGE_FUNCTIONS.contains(&entity.name()) {
+                objects.extend(reference.arguments().filter_map(|argument| self.type_of(argument.expression()?)));
+            } else if matches!(access, Access::Input | Access::Output) {
+                objects.extend(context.declared_type(reference));
+            }
+        });
+        for object in objects.into_iter().filter(|object| object.derived().is_some()).map(Some) {
+            texts.push(self.contents(self.file, object).to_string());
+            texts.extend(DEFINED_TRANSFERS.iter().flat_map(|name| self.specifics(name, &[object])));
         }
         texts
     }

@@ -7,6 +7,7 @@ use camfort_interpreter::hash::{hash_text, mix};
 use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_interpreter::{DummyRole, Extent};
 
+use camfort_semantics::names::SymbolKind;
 use camfort_syntax::DimensionSpec;
 
 use super::versions::ProgramPair;
@@ -276,8 +277,12 @@ fn declared_extent(array: Entity<'_>, dimension: usize) -> Option<TextualSum> {
     Some(shifted(&dimensions::extent(&bounds)?, 1))
 }
 
-/// Returns the type without its kind.
+/// Returns the type of a variable without its kind.
 fn type_name(entity: Entity<'_>) -> Option<String> {
+    // Without IMPLICIT NONE, `procedure(f) :: g` has the type of its first letter, which says nothing about it.
+    if !matches!(entity.symbol().kind, SymbolKind::Variable) {
+        return None;
+    }
     let type_ = entity.symbol().type_?;
     match type_.intrinsic() {
         Some(intrinsic) => Some(intrinsic.category.to_string()),

@@ -97,7 +97,7 @@ fn has_other_interval(variant: &Variant<'_>) -> bool {
         let numbers = numbers_above(i64::from(MAX_ITERATIONS) - 1, variant.units[side].file, variant.changed_ids(side));
         FxHashSet::from_iter(numbers.into_iter().map(|(_, value)| value))
     });
-    old != new && (has_limit(variant) || !old.is_subset(&new) && !new.is_subset(&old))
+    !old.is_empty() && old != new && has_limit(variant) || !old.is_subset(&new) && !new.is_subset(&old)
 }
 
 /// Returns whether a changed statement calls one of the [`LIMITS`].

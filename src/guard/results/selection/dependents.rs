@@ -5,8 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use camfort_interpreter::program::{File, Program};
+use camfort_interpreter::program::{Entity, File, Program};
 use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_source::{Configuration, is_name_byte};
 use camfort_syntax::{StatementKind, UseItem};
 use rustc_hash::FxHashSet;
@@ -216,6 +217,34 @@ impl<'p> DependentSearch<'_, 'p> {
         indices
     }
 
+    /// Returns the files with a constant that depends on a macro, if only one version of the edited lines names that
+    /// constant. Writing `1000.` for `density` may be right in only one build.
+    fn varying_modules(&self, pair: &FilePair, side: Side) -> Vec<FileView<'p>> {
+        let Some(file) = versions_of(self.primary, pair)[side] else { return Vec::new() };
+        let [words, other_words] = [side, side.other()].map(|version| {
+            let items = pair.texts.iter().flat_map(|&index| self.files.texts[index].changed_items(version));
+            FxHashSet::from_iter(items.flat_map(|item| item.words()))
+        });
+
+        let mut paths = BTreeSet::new();
+        for (index, symbol) in file.names.symbols().enumerate() {
+            let name = file.text(symbol.name);
+            if !matches!(symbol.kind, SymbolKind::Parameter(_)) || !words.contains(name) || other_words.contains(name) {
+                continue;
+            }
+            let constant = self.primary[side].home(Entity { file, id: SymbolId::from_usize(index) });
+            let source = &constant.file.tree.source;
+            if constant
+                .symbol()
+                .declaration_span
+                .is_some_and(|span| source.conditionals.iter().any(|lines| lines.encloses(span)))
+            {
+                paths.insert(&source.texts.root().path);
+            }
+        }
+        paths.into_iter().filter_map(|path| self.projects[side].read(path).ok()).collect()
+    }
+
     /// Returns the further configurations of a file in either version, each as it applies to both.
     fn configurations(&self, file: &FilePair) -> Vec<[Configuration; 2]> {
         let views = [Old, New].map(|side| self.projects[side].read(file.paths[side].as_ref()?).ok());
@@ -230,8 +259,25 @@ impl<'p> DependentSearch<'_, 'p> {
             }
             wanted.extend(further.iter().map(FileView::configuration).cloned());
         }
-        if self.projects[New].options().max_configurations > 0 {
-            wanted.extend(texts().flat_map(|text| text.configurations.iter().flatten()).cloned());
+        for side in [Old, New] {
+            let modules = self.varying_modules(file, side);
+            wanted.extend(
+                modules
+                    .iter()
+                    .flat_map(|view| view.configurations().split_off(1))
+                    .map(|view| view.configuration().clone()),
+            );
+        }
+
+        let options = self.projects[New].options();
+        if options.max_configurations > 0 {
+            let chosen = Vec::from_iter(
+                options.defines.iter().chain(&options.undefines).filter_map(|text| text.split('=').next()),
+            );
+            for mut configuration in texts().flat_map(|text| text.configurations.iter().flatten()).cloned() {
+                configuration.overrides.retain(|setting| !chosen.contains(&setting.name.as_str()));
+                wanted.push(configuration);
+            }
         }
         wanted
             .iter()

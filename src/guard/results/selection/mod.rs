@@ -1,13 +1,13 @@
 //! Finds the procedures that changed.
 //!
 //! Entry point: [`changed_procedures`]; result: a [`ChangedProcedure`] for each procedure that needs a verdict. A
-//! change that no run can test, such as a lost safeguard in the `directives` or another `dispatch`, already gets its
+//! change that no run can test, such as a lost safeguard in the `directives` or other `objects`, already gets its
 //! obstacle here. `dependents` finds the files to look at, and `paths` the changes that the user has asked about.
 
 mod cuda;
 pub(super) mod dependents;
 mod directives;
-mod dispatch;
+mod objects;
 pub(super) mod paths;
 
 use std::cell::LazyCell;
@@ -20,7 +20,7 @@ use rustc_hash::FxHashMap;
 use self::cuda::changed_device_use;
 use self::dependents::versions_of;
 use self::directives::{ParallelCode, removed_safeguard};
-use self::dispatch::changed_dispatch;
+use self::objects::{changed_dispatch, changed_object};
 use super::cause::Cause;
 use super::changes::files::FilePair;
 use super::changes::liveness::Liveness;
@@ -136,8 +136,9 @@ fn find_changes<'p>(
     let mut parallel_code = |unit: ProgramUnit<'_>| {
         ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
     };
-    let device_change = variants.iter().find_map(changed_device_use);
-    let mut untestable_change = device_change.or_else(|| variants.iter().find_map(changed_dispatch));
+    let mut untestable_change = variants.iter().find_map(|variant| {
+        changed_device_use(variant).or_else(|| changed_dispatch(variant)).or_else(|| changed_object(variant))
+    });
     let mut has_changed_directives = false;
     for variant @ &Variant { pair, units } in &variants {
         untestable_change = untestable_change.or_else(|| unassigned_result(variant));

@@ -1,7 +1,7 @@
 //! Decides which changes count, if the user has named only a part of the project.
 //!
-//! A change counts if it is in the paths, or if a procedure in the paths may depend on it. All dependents of a change in
-//! the paths are compared, wherever they are.
+//! A change counts if it is in the paths, or if a procedure in the paths may depend on it. All dependents of a change
+//! in the paths are compared, wherever they are.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

@@ -7,6 +7,7 @@ use crate::results::cause::Cause;
 use crate::results::changes::versions::{ProgramPair, units};
 use crate::results::obstacle::Obstacle;
 use crate::results::selection::ChangedProcedure;
+use crate::results::selection::dependents::Reading;
 use crate::results::wording::listed;
 use crate::side::Side::{New, Old};
 
@@ -60,7 +61,11 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
 }
 
 /// Returns a result for each added procedure that no run has reached, if there is such a deleted procedure too.
-pub(crate) fn unpaired_results(pair: &ProgramPair<'_>, results: &[ProcedureResult]) -> Vec<ProcedureResult> {
+pub(crate) fn unpaired_results(
+    pair: &ProgramPair<'_>,
+    readings: &[Reading<'_>],
+    results: &[ProcedureResult],
+) -> Vec<ProcedureResult> {
     let [deleted, added] = [Old, New].map(|side| {
         let unpaired = pair.surroundings.correspondence.unpaired[side].iter();
         let untested =
@@ -82,6 +87,15 @@ pub(crate) fn unpaired_results(pair: &ProgramPair<'_>, results: &[ProcedureResul
 
     let mut unreached = Vec::new();
     for (unit, candidates) in added {
+        // Namesakes in two renamed files have no pairs, but each was compared with the old version of its own file.
+        let old_file = readings
+            .iter()
+            .find(|reading| std::ptr::eq(reading.file, unit.file))
+            .and_then(|reading| reading.other_version);
+        if old_file.into_iter().flat_map(units).any(|old| old.path() == unit.path()) {
+            continue;
+        }
+
         let quoted = |paths: Vec<String>| listed(paths.iter().map(|path| format!("'{path}'")).collect());
         let reason = match candidates.len() {
             0 => format!(

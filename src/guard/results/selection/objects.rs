@@ -1,6 +1,7 @@
-//! Finds the calls of bindings that may reach other procedures than before, for an object of an extended type. The
-//! invented objects of a run have only their declared types.
+//! Finds the changes in the treatment of objects that runs cannot see. The invented objects of a run have only their
+//! declared types, and only the components that both versions have are compared.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_interpreter::program::ProgramUnit;
@@ -14,6 +15,30 @@ use crate::results::changes::statements::{called_names, running_units};
 use crate::results::changes::variant::Variant;
 use crate::results::obstacle::Obstacle;
 use crate::side::Side::{self, New, Old};
+
+/// Returns the obstacle for a statement that treats a whole object differently. If `a = b` loses its defined
+/// assignment, both may share the target of a pointer, and yet all values agree.
+pub(super) fn changed_object(variant: &Variant<'_>) -> Option<Obstacle> {
+    for new in running_units(variant.units[New]) {
+        let Some(old) = variant.counterpart(New, new) else { continue };
+        let meanings =
+            LazyCell::new(|| [(old, Old), (new, New)].map(|(unit, side)| Meanings::new(unit, side, variant.pair)));
+        for changed in variant.changed_statements(New, new).iter() {
+            let Some(partner) = changed.partner else { continue };
+            let [before, after] = [(old, Old, partner), (new, New, changed.id)]
+                .map(|(unit, side, id)| meanings[side].writer(id).whole_objects(&unit.file.tree.statements[id].kind));
+            // If one version has no whole object, the edit may have spelt out its components, which the runs test.
+            let is_same_use = old.file.source_text(partner) == new.file.source_text(changed.id)
+                || !before.is_empty() && !after.is_empty();
+            if is_same_use && before != after {
+                let reason =
+                    "an object or a namelist has other contents, or another procedure assigns, reads or writes it";
+                return Some(Obstacle::new(Cause::ChangedDeclaration, reason).at(New, new.file.site(changed.id)));
+            }
+        }
+    }
+    None
+}
 
 /// Returns the obstacle for a changed statement with a polymorphic call that the other version does not make.
 pub(super) fn changed_dispatch(variant: &Variant<'_>) -> Option<Obstacle> {
