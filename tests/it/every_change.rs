@@ -158,6 +158,11 @@ fn a_changed_submodule_must_be_checked_out() {
 fn implicit_none_changes_neither_a_dummy_procedure_nor_a_name_from_a_missing_module() {
     let text = "subroutine start(f)\nuse grid, only: rank, step\nprocedure(step) :: f\nrank = 0\ncall f()\nend\n";
     gate(&edited(&[("a.f90", text)], &[("procedure(", "implicit none\nprocedure(")]), &[], 0);
+
+    let text = "module m\nuse grid, only: step\ntype t\nprocedure(step), pointer, nopass :: f\nend type\ncontains\n\
+                subroutine start(a)\ntype(t) :: a\ninteger(int_ptr_kind()) :: n\ncall a%f(n)\nend\nend\n";
+    let notes = gate(&edited(&[("a.f90", text)], &[("type t", "implicit none\ntype t")]), &[], 0).notes;
+    assert!(notes.contains("no procedure changed"), "{notes}");
 }
 
 #[test]

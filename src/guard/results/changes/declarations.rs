@@ -37,6 +37,12 @@ impl<'m> Canonical<'_, 'm> {
                 FxBuildHasher.hash_one((self.entity_type(entity), self.inside(entity.file, statement).statement()))
             }
             SymbolKind::DerivedType => self.constructor(entity),
+            // The vendor's function in `integer(int_ptr_kind())` is unknown under IMPLICIT NONE, and external without.
+            SymbolKind::Function { interface: None }
+                if self.depth > 0 && entity.symbol().declaration_span.is_none() =>
+            {
+                self.variable(entity, with_shape)
+            }
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure => {
                 self.procedure(entity)
             }

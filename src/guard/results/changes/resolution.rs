@@ -70,7 +70,7 @@ impl<'m> Canonical<'_, 'm> {
         let mut texts = BTreeSet::new();
         for procedure in names.specifics(tree, names.scope_of(self.id), name).procedures {
             let dummies = procedure.interface.map_or(&[][..], |interface| &interface.dummies);
-            let pairs = || dummies.iter().zip(actuals);
+            let pairs = || dummies.iter().zip(actuals).filter(|(dummy, _)| !dummy.is_procedure);
             if pairs().all(|(dummy, &actual)| self.may_accept(dummy.type_, actual)) {
                 // Kinds, ranks and ELEMENTAL choose among the rest, or let an intrinsic operation take over.
                 let kinds = pairs().map(|(dummy, _)| {
@@ -100,7 +100,15 @@ impl<'m> Canonical<'_, 'm> {
     }
 
     pub(super) fn type_of(&self, operand: &Expression) -> Option<SymbolType> {
-        self.context().declared_type(forms::as_reference(operand)?)
+        let reference = forms::as_reference(operand)?;
+        // A procedure that is passed may have the type of its first letter, which says nothing about it.
+        let name = reference.as_name().and_then(|name| self.file.names.symbol_at(self.id, name.name));
+        if let Some(SymbolKind::ExternalProcedure | SymbolKind::ProcedurePointer) =
+            name.map(|id| &self.file.names.symbol(id).kind)
+        {
+            return None;
+        }
+        self.context().declared_type(reference)
     }
 
     /// Returns the specific bindings that the last part of a reference may denote.

@@ -37,8 +37,9 @@ impl<'m> Canonical<'_, 'm> {
             let layout = self.meanings.pair.surroundings.layouts.get(self.meanings.side, &name, || Some(type_.file));
 
             let mut hasher = FxHasher::default();
-            (self.type_text(file, component.type_), self.declared_type(type_.file, None, &declaration))
-                .hash(&mut hasher);
+            // Without IMPLICIT NONE, `procedure(f), pointer :: p` has the type of its first letter.
+            let data_type = if component.is_procedure { None } else { component.type_ };
+            (self.type_text(file, data_type), self.declared_type(type_.file, None, &declaration)).hash(&mut hasher);
             (component.attributes.pointer, component.attributes.allocatable).hash(&mut hasher);
             if layout.is_none() {
                 self.bounds(type_.file, &declaration).hash(&mut hasher);

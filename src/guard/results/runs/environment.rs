@@ -194,7 +194,7 @@ impl<'p> OtherVersion<'p> {
                 symbol.type_.is_some_and(|type_| self.variant.pair.surroundings.has_reordered_type(other.file, type_));
             let has_other_table =
                 self.layout(variable.file, &name).is_some() && initial_values(variable) != initial_values(other);
-            !has_other_table && !(is_reordered && other.declaration().is_initialised())
+            !(has_other_table || is_reordered && other.declaration().is_initialised())
         };
         Some(is_variable && is_alike && (rank(variable) == rank(other) || self.layout(variable.file, &name).is_some()))
     }
