@@ -3,7 +3,7 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 14] = [
+const STEPS: [&str; 15] = [
     "rules",
     "base",
     "side",

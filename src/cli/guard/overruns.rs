@@ -128,13 +128,13 @@ impl OverrunSearch<'_> {
     /// Returns the change to blame for a finding of the new version, unless the finding is not to be reported.
     fn cause(&self, file: &str, placed: &PlacedFinding, outcome: &GuardOutcome) -> Option<&IndexChange> {
         let PlacedFinding { finding, unit, statement } = placed;
-        if finding.severity == Severity::Note || is_reported(placed, outcome) {
+        if finding.severity == Severity::Note {
             return None;
         }
         let code = Vec::from_iter(finding.subjects.iter().chain([statement]).map(String::as_str)).join(" ");
         let cause = self.changes.cause(file, unit.as_deref(), &code)?;
         let selects_other_build = is_for_other_build(finding) && self.changes.is_new_size(cause);
-        (!selects_other_build).then_some(cause)
+        (!selects_other_build && !is_reported(placed, cause, outcome)).then_some(cause)
     }
 }
 
@@ -149,22 +149,27 @@ fn is_for_other_build(finding: &Finding) -> bool {
 }
 
 /// Returns whether the outcome has the same finding, or an error about the layout in its statement or of its array.
-fn is_reported(PlacedFinding { finding, unit, .. }: &PlacedFinding, outcome: &GuardOutcome) -> bool {
-    let is_repeated =
-        outcome.results.iter().any(|known| known.rule == finding.rule && known.location == finding.location);
-    is_repeated
-        || outcome.groups.iter().any(|group| {
-            let name = unqualified_name(&group.array);
-            // `module::procedure::name` has namesakes in other procedures.
-            let is_visible = group
-                .array
-                .rsplit_once("::")
-                .and_then(|(owner, _)| owner.rsplit_once("::"))
-                .is_none_or(|(_, owner)| unit.as_deref() == Some(owner));
-            let is_subject = is_visible && finding.subjects.iter().any(|subject| unqualified_name(subject) == name);
-            let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error);
-            errors.any(|error| is_subject || finding.location.encloses(&error.location))
-        })
+fn is_reported(
+    PlacedFinding { finding, unit, statement }: &PlacedFinding,
+    cause: &IndexChange,
+    outcome: &GuardOutcome,
+) -> bool {
+    if outcome.results.iter().any(|known| known.rule == finding.rule && known.location == finding.location) {
+        return true;
+    }
+    outcome.groups.iter().any(|group| {
+        let name = unqualified_name(&group.array);
+        // `module::procedure::name` has namesakes in other procedures.
+        let procedure = group.array.rsplit_once("::").and_then(|(owner, _)| owner.rsplit_once("::"));
+        let is_visible = procedure.is_none_or(|(_, owner)| unit.as_deref() == Some(owner));
+        let is_named = finding.subjects.iter().any(|subject| unqualified_name(subject) == name)
+            || camfort_source::words(statement.as_bytes()).any(|word| word == name.as_bytes());
+        // A stale use in a callee may be reported again at the call, where the array is not named.
+        let is_cause = matches!(cause, IndexChange::Storage(array) if array == name);
+
+        let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error);
+        errors.any(|error| is_visible && is_named || is_cause || finding.location.encloses(&error.location))
+    })
 }
 
 /// Merges the findings with one cause into the first of the most severe ones.

@@ -556,7 +556,7 @@ fn suspicious(before: &Snapshot, new_source: &str) -> BTreeMap<usize, (UseClass,
         .filter(|array_use| array_use.class < UseClass::NotCompared);
     uses.map(|array_use| {
         let start = array_use.location.location().start;
-        (starts[start.line as usize - 1] + start.column as usize - 1, (array_use.class, array_use.message.clone()))
+        (starts[start.line as usize - 1] + start.column as usize - 1, (array_use.class, array_use.message.plain_text()))
     })
     .collect()
 }

@@ -95,7 +95,9 @@ impl<'s> Case<'_, 's> {
             old.constant_term() == 0 && old.terms().map(|(_, factor)| i128::from(factor)).sum::<i128>() == 0;
         match self.change_of(differences) {
             Some(change) if pairs_names && !old_relation.is_different() && !self.is_edited(old) => {
-                self.relation(New, &change)
+                // A name that replaces another may be the new counterpart.
+                let relation = self.relation(New, &change);
+                if relation == Relation::Unrelated { Relation::Unknown } else { relation }
             }
             _ => Relation::Unknown,
         }
