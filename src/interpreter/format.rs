@@ -20,6 +20,7 @@ pub(super) fn list_directed(items: &[Data]) -> Vec<u8> {
                 record.extend(text.iter());
                 continue;
             }
+            // Each width fits the most negative integer of its kind, such as -128.
             Data::Integer(integer, kind) => format!("{:>1$}", integer.value, [4, 6, 11, 20][kind.ilog2() as usize]),
             Data::Real(number, kind) => list_directed_real(number.float, kind),
             Data::Complex([x, y], kind) => {
@@ -80,6 +81,7 @@ fn scientific(value: f64, digits: usize, has_leading_digit: bool, exponent_digit
 
 /// Returns the records that a format writes, separated by line ends. Returns `None` if the format is not supported.
 pub(super) fn formatted(format: &FormatSpecification, items: &[Data]) -> Option<Vec<u8>> {
+    // A complex item takes two edit descriptors, one for each part.
     let parts = |item: &Data| match *item {
         Data::Complex(parts, kind) => parts.map(|part| Data::Real(part, kind)).to_vec(),
         _ => vec![item.clone()],
@@ -128,6 +130,8 @@ impl Writer {
     /// Processes format items. Returns false if the output ends there for lack of data.
     fn group(&mut self, items: &[FormatItem]) -> Option<bool> {
         for FormatItem { repeat, edit } in items {
+            // The unlimited count in `*(i5)` repeats until the items run out. Counting steps ends a group such as
+            // `*(:)`, which takes no item and writes nothing.
             for _ in 0..repeat.unwrap_or(u32::MAX) {
                 self.steps += 1;
                 if self.steps.max(self.text.len() + self.blanks) > MAX_LENGTH {
@@ -147,6 +151,7 @@ impl Writer {
                         self.write(&field);
                     }
                     EditDescriptor::Text(text) => self.write(text),
+                    // Blanks are only counted, because `5x` at the end of a record writes nothing.
                     EditDescriptor::Right(columns) => self.blanks += (*columns as usize).min(MAX_LENGTH),
                     EditDescriptor::NextRecord => self.next_record(),
                     _ => return None,
@@ -161,6 +166,7 @@ impl Writer {
 fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
     let width = edit.width.map(|width| width as usize);
     let digits = edit.digits as usize;
+    // The field is built in memory, so an absurd width must not be allocated.
     if width.unwrap_or(0).max(digits).max(edit.exponent_digits.unwrap_or(0) as usize) > 1000 {
         return None;
     }
@@ -189,6 +195,7 @@ fn field(edit: &DataEdit, item: &Data) -> Option<Vec<u8>> {
         (b'e' | b'd', Data::Real(number, _)) if width.is_some() && matches!(edit.variant, None | Some(b's')) => {
             let is_scientific = edit.variant.is_some();
             let exponent_digits = edit.exponent_digits.map(|digits| digits as usize);
+            // `es10.3` has four significant digits, and `e10.3` has three.
             let text = scientific(number.float, digits + usize::from(is_scientific), is_scientific, exponent_digits);
             if edit.letter == b'd' { text.replace('E', "D") } else { text }
         }

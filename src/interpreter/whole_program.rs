@@ -47,6 +47,7 @@ pub fn initial_values<'p>(
 ) -> Option<Vec<(usize, u64)>> {
     let is_derived = |entity: Entity<'_>| entity.symbol().type_.is_some_and(|type_| type_.derived().is_some());
     let owner = match holder {
+        // An object of a derived type may have default values without any initialiser.
         Holder::Variable(entity) if !entity.declaration().is_initialised() && !is_derived(entity) => {
             return Some(Vec::new());
         }

@@ -176,6 +176,7 @@ impl ResultComparer<'_> {
         let mut allowances = Allowances::new(readings, self.rules);
         let budget = Budget { steps: EDITED_STEPS, bytes: runs::MAX_RUN_BYTES };
         verdict::acquit_cleared_procedures(&mut results);
+        // The retrial comes before `merge_causes`, because it needs each finding with the procedure that has it.
         Retrial { driver, projects, assumptions, budget }.add_hidden_edits(
             procedures,
             &mut results,
@@ -187,6 +188,7 @@ impl ResultComparer<'_> {
         let unpaired = unpaired::unpaired_results(&pairs[0], readings, &results);
         results.extend(unpaired.into_iter().filter(|result| selection.has_path(&result.path)));
 
+        // The account comes last, because the class of a line depends on the final verdicts.
         let auditor = Auditor {
             project: &projects[New],
             primary: &pairs[0],
@@ -306,6 +308,7 @@ impl ResultComparer<'_> {
         progress(ResultProgress::Planned(cut_short.len()));
         for (position, &index) in cut_short.iter().copied().enumerate() {
             let second = Budget { steps: share(*steps, cut_short.len() - position), bytes: runs::MAX_RUN_BYTES };
+            // A second search starts from the beginning, so a slightly larger budget would mostly repeat the first.
             if second.steps >= 2 * first.steps || results[&index].shortage == Some(Resource::Memory) {
                 let result = self.driver.install(|| judge(&procedures[index], assumptions, second))?;
                 *steps = steps.saturating_sub(result.steps);

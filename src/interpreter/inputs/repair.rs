@@ -133,6 +133,7 @@ fn newton_step(samples: &[(Sample, f64)], change: f64) -> Option<(f64, Repair)> 
     };
 
     let merit = (largest * sample.value).abs() * if sample.is_element { 1.0 } else { SCALAR_MERIT };
+    // A derivative of nearly 0 gives a huge or infinite step, which would overflow in the next run.
     let is_in_range = (repair.shift + repair.slope).abs() < 1e30;
     is_in_range.then_some((merit, repair))
 }

@@ -104,12 +104,15 @@ impl Scenario {
     pub(crate) fn real(&self, variable: u64, key: u64, element: &Element, constants: &[Number]) -> Number {
         let hash = mix(self.real_seed, key);
         let is_array = !element.subscripts.is_empty();
+        // The top 53 bits fill the significand, and give a uniform value from 0 up to 1.
         let unit = (hash >> 11) as f64 / (1_u64 << 53) as f64;
         let choice = mix(hash, 0) as usize;
         // Scalars are often divisors, such as a time step, so they are not made zero.
         Number::from_float(match self.reals {
+            // A random number must be below 1. With 16 bits, it cannot round up to 1 in single precision.
             _ if element.origin == Origin::Random => (unit * 65536.0).floor() / 65536.0,
             Reals::Signed => 4.0 * unit - 2.0,
+            // Drawing from a few values makes equal operands likely, which distinguishes `>` from `>=`.
             Reals::Ties if is_array => [-1.0, 0.0, 0.5, 1.0, 1.0, 2.0][choice % 6],
             Reals::Ties => [0.5, 0.5, 1.0, 1.0, 2.0, -0.5][choice % 6],
             Reals::Sparse if is_array && choice.is_multiple_of(2) => 0.0,
@@ -124,6 +127,7 @@ impl Scenario {
             }
             Reals::NearConstants if !constants.is_empty() && !choice.is_multiple_of(3) => {
                 let constant = constants[choice / 3 % constants.len()];
+                // Values at a threshold, close to it and further away test each outcome of `x > 273.15`.
                 match mix(hash, 1) % 4 {
                     0 | 1 => return constant,
                     2 => constant.float * (0.98 + 0.04 * unit),

@@ -92,6 +92,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 (None, Some(model)) => model.bounds(),
                 (None, None) => Vec::new(),
             };
+            // Only a polymorphic object or a deferred length takes its type from the statement.
             let type_ = match stated_type.or(model.as_ref().map(|model| model.type_)) {
                 Some(requested) if slot.has_flexible_type() => requested,
                 _ => slot.declared_type,
@@ -101,6 +102,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
 
             let view = self.new_view(type_, &bounds)?;
+            // MOLD= supplies only the type and the bounds.
             if let Some(model) = &model
                 && source.is_some()
             {
@@ -158,6 +160,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
         let mut view = view.map(|view| View { parent: None, ..View::clone(&view) });
         let slot = &self.memory.slots[id];
+        // A pointer of `type(base)` sees only the parent part of an extended object.
         if let (Some(view), Type::Derived(_), false) = (&mut view, slot.declared_type, slot.is_polymorphic) {
             view.type_ = slot.declared_type;
         }

@@ -28,10 +28,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (Some(Referent::Procedure(callee)), _) => {
                 return self.add_slot(Slot { procedure: Some(callee), allocation: Status::known(true), ..slot });
             }
+            // The two share one slot, so that the caller sees an ALLOCATE or `=>` in the callee.
             (_, Some((id, given))) if slot.storage != Storage::Fixed && given.storage != Storage::Fixed => {
                 if !given.allocation.holds && !symbol.is_pointer && !symbol.is_allocatable {
                     return self.add_slot(Slot { presence: given.allocation, ..given });
                 }
+                // An allocatable INTENT(OUT) argument is deallocated on entry.
                 if symbol.intent == Some(Intent::Out) && slot.storage == Storage::Allocatable && given.presence.holds {
                     self.associate(id, None, Trace::NONE);
                 }
@@ -105,7 +107,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match (slot.declared_type, actual.type_) {
             (Type::Character(UNKNOWN_LENGTH), Type::Character(_)) | (Type::Unknown, _) => {}
             (Type::Derived(_), Type::Derived(_)) if slot.is_polymorphic => {}
+            // A dummy argument of `type(base)` sees only the parent part of an extended object.
             (Type::Derived(_), Type::Derived(_)) => view.type_ = slot.declared_type,
+            // A shorter dummy argument is associated with the leftmost characters of the string.
             (Type::Character(length), Type::Character(given)) if length < given && slot.rank == 0 => {
                 view.type_ = slot.declared_type;
                 view.substring = actual.substring.or(Some((0, given)));
@@ -150,6 +154,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             substring: sequence.substring,
             ..View::contiguous(sequence.offset, sequence.type_, &bounds)
         };
+        // A compiler would copy `a(1:n:2)` in and out. A list of its addresses needs no copy.
         if !sequence.is_contiguous() {
             self.spend(sequence.length())?;
             view.list = Some((0..sequence.length()).map(|index| sequence.address(index)).collect());

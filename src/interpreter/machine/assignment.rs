@@ -49,6 +49,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
         }
 
+        // If `a = b` allocates `a`, it takes the lower bounds of `b`, which the value alone lacks.
         let whole_source = if let Referent::Whole(_) = source { Some(self.view_of(&source)?) } else { None };
         let mut value = self.value_of(source)?;
         if let Referent::Whole(slot) = target
@@ -58,6 +59,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
 
         let view = self.view_of(&target)?;
+        // Objects are held by reference, so `p(2:n) = p(1:n-1)` must copy them before any is overwritten.
         if !view.dimensions.is_empty() {
             value = self.detach(value)?;
         }
@@ -116,6 +118,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 match data {
                     Data::Logical(true) => {}
                     Data::Logical(false) => continue,
+                    // With an undefined mask, it is unknown whether the element has its old value or the new one.
                     _ => element.data = Data::Undefined(view.type_),
                 }
                 element.trace = self.traces.select(element.trace, trace);
@@ -169,6 +172,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
             StatementKind::WhereConstruct(condition) => {
                 let last = self.construct_at(id)?.last;
+                // Each mask is evaluated once, because the body may change its operands: `where (a < 0) a = 0`.
                 let [mut selected, mut pending] = self.split_mask(condition, mask)?;
                 let mut next = id + 1;
                 while next < last {

@@ -110,6 +110,7 @@ impl<'p> Callee<'p> {
         {
             return dummies;
         }
+        // Without a body, every argument may be used, and only its declaration can rule out a change.
         let dummies = self.interface.iter().flat_map(|(_, interface)| &interface.dummies).map(|dummy| {
             let attributes = dummy.attributes;
             let may_change = !attributes.value && attributes.intent != Some(Intent::In);
@@ -266,6 +267,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 .declared_type;
             let mut result = machine.scalar(value)?;
             result.data = machine.convert(result.data, type_)?;
+            // `nested` discards the selectors, so the result must carry the dependence on subscripts.
             let selectors = machine.selectors.clone();
             result.trace = selectors.into_iter().fold(result.trace, |joined, selector| machine.join(joined, selector));
             Ok(Referent::Value(Operand::Scalar(result)))
@@ -387,6 +389,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             arguments.insert(dummy.id, actual.referent);
         }
 
+        // Every value that the callee stores depends on this call, and on the conditions that led to it.
         let call = self.statement_trace(crate::trace::Trace::NONE);
         self.nested(|machine| {
             machine.callees.push(body.key());
@@ -396,6 +399,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let Some(result) = machine.program.result_of(body) else { return Ok(None) };
             let slot = machine.slot_of(result.id)?;
             match machine.memory.slots[slot].storage {
+                // A pointer result keeps its association, which `p => f(x)` needs.
                 Storage::Pointer => Ok(Some(Referent::Whole(slot))),
                 Storage::Fixed | Storage::Allocatable => {
                     machine.value_of(Referent::Whole(slot)).map(|value| Some(Referent::Value(value)))

@@ -190,6 +190,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match kind {
             Kind::Assignment { target, value } => self.assign(target, value)?,
             Kind::PointerAssignment { target, value } => self.assign_pointer(target, value)?,
+            // A run has only one thread, so a lock has no effect.
             Kind::Call { .. } if self.file.lock_routine(id).is_some() => {}
             Kind::Call { procedure, .. } => self.call_subroutine(procedure)?,
             Kind::Allocate { type_spec, objects, options } => self.allocate(type_spec.as_deref(), objects, options)?,
@@ -229,6 +230,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return Ok(Flow::After(last));
             }
             Kind::Associate(associations) => {
+                // All selectors are evaluated before any name is bound, as `associate (a => b, b => a)` requires.
                 let selectors = associations
                     .iter()
                     .map(|association| self.refer_expression(&association.selector))
@@ -358,6 +360,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     (holds, selector.trace)
                 }
                 (StatementKind::Else(_) | StatementKind::Case { .. }, _) => {
+                    // CASE DEFAULT need not be last, so the later cases are still tested.
                     chosen = Some(header);
                     continue;
                 }
@@ -406,6 +409,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let distance = match &tree.statements[header].kind {
                 StatementKind::TypeGuard(TypeGuard::TypeIs(type_spec), _) => {
                     match (self.type_of_spec(type_spec, None)?, actual) {
+                        // The guard is always `character(*)`, which accepts any length.
                         (Type::Character(_), Type::Character(_)) => Some(0),
                         (guard, _) => (guard == actual).then_some(0),
                     }
@@ -420,6 +424,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
 
         let Some((_, header)) = best else { return Ok(Flow::Jump(construct.last)) };
+        // `select type (x)` is short for `select type (x => x)`.
         let selector_name =
             if let ExpressionKind::Reference(reference) = &selector.selector.kind { reference.as_name() } else { None };
         if let Some(name) = selector.name.or(selector_name) {

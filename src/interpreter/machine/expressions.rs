@@ -28,6 +28,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 }
             },
             ExpressionKind::Parenthesised(inner) => {
+                // `(x)` is a value, which a later assignment to `x` must not change.
                 let operand = self.evaluate(inner)?;
                 self.detach(operand)
             }
@@ -38,6 +39,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ExpressionKind::Binary(chain) => self.chain(chain),
             ExpressionKind::Complex(parts) => {
                 let parts = [self.evaluate(&parts.0)?, self.evaluate(&parts.1)?];
+                // `(1, 2d0)` takes the kind of its more precise real part, and `(1, 2)` the default kind.
                 let kind = if parts.iter().any(|part| part.type_() == Type::Real(8)) { 8 } else { 4 };
                 self.elemental_intrinsic("cmplx", &parts.map(Some), Some(kind))
             }
@@ -172,6 +174,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             LiteralKind::Real => {
                 let digits = text.split('_').next().unwrap_or(text).replace('d', "e");
                 let kind = if self.literal_type(literal, TypeCategory::Real)? == Type::Real(4) { 4 } else { 8 };
+                // Parsing as a double and then converting would round twice.
                 let float = if kind == 4 { digits.parse::<f32>().map(f64::from) } else { digits.parse() };
                 let Some((float, exact)) = float.ok().zip(Exact::from_decimal(&digits)) else {
                     return self.not_modelled(format!("the number {text}"));

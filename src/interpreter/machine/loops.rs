@@ -271,6 +271,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     if !holds {
                         continue;
                     }
+                    // The body has no branch for the mask, so the indices carry the dependence on it.
                     for (_, index) in &mut indices {
                         index.trace = self.join(index.trace, decision);
                     }

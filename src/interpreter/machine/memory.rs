@@ -351,6 +351,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Assigns to the element with this index in array element order, as the present statement.
     pub(crate) fn store(&mut self, view: &View, index: usize, value: Value) -> Result<()> {
         let address = view.address(index);
+        // The cell only refers to a record. Storing that reference would make `a = b` share the components.
         if let (Type::Derived(key), Data::Record(source, _)) = (view.type_, &value.data) {
             let Data::Record(target, _) = self.load_cell(address, view.type_)?.data else { return Ok(()) };
             return self.copy_record(key, *source, target);

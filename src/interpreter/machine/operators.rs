@@ -59,6 +59,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let left = self.typed_operand(left, types[0])?;
         let right = self.typed_operand(right, types[1])?;
         let is_numeric = |type_: Type| matches!(type_, Type::Integer(_) | Type::Real(_) | Type::Complex(_));
+        // `.xor.` is a common extension, which is parsed as a defined operator.
         if let (BinaryOperator::Defined(name), Type::Logical) = (operator, left.type_())
             && self.file.text(name) == "xor"
         {
@@ -83,6 +84,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.defined_operation(OperatorName::binary(operator), vec![left, right], operator.is_relational());
         }
 
+        // One operand may decide these although the other is undefined, as in `i <= n .and. a(i) > 0`.
         if let BinaryOperator::And | BinaryOperator::Or = operator {
             return self.connective(operator == BinaryOperator::Or, &left, &right);
         }
@@ -195,6 +197,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         span: Span,
     ) -> Result<Value> {
         let data = match (operation, &left.data, &right.data) {
+            // An integer exponent is not converted to a real: `x**2` is a product, and is valid for negative `x`.
             (Power, &Data::Real(base, kind), Data::Integer(exponent, _)) => Data::Real(
                 Number {
                     float: integer_power(base.float, exponent.value, kind),
@@ -264,6 +267,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     W::observe(self, Event::DivisionByZero);
                 }
                 self.observe_tile_size(left, right);
+                // `n/2` is not linear in the inputs, but still depends on the inputs of `n`.
                 left.form.approximate()
             }
             Power => Form::UNKNOWN,

@@ -71,6 +71,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 return self.construct(type_.key(), actuals).map(Some);
             }
         }
+        // A generic interface may extend an intrinsic name, which then handles the remaining argument types.
         if matches!(kind, SymbolKind::Intrinsic) || is_overloaded && intrinsics::procedure(name).is_some() {
             return self.call_intrinsic(name, actuals, is_function, span);
         }
@@ -179,6 +180,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let Some((type_, rank)) = self.describe(&actual.referent) else {
                 if dummy.is_procedure { continue } else { return false }
             };
+            // A shape of rank 0 is the assumed rank in `a(..)`, which accepts any argument.
             let has_rank =
                 dummy.shape.as_ref().map_or(rank == 0, |shape| shape.rank == 0 || usize::from(shape.rank) == rank);
             if dummy.is_procedure
@@ -300,6 +302,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let bindings = self.bindings(key, name)?;
         for (callee, passing) in &bindings {
             let actuals = passing.arguments(callee, object, &others);
+            // Only a generic binding needs the arguments to choose its procedure.
             if bindings.len() == 1 || self.is_accepted(callee, &actuals) {
                 return self.invoke(callee, actuals, is_function);
             }
@@ -329,6 +332,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let spellings = operator.spellings(&self.file.tree.names);
         let actuals =
             Vec::from_iter(operands.iter().map(|operand| Actual::positional(Referent::Value(operand.clone()))));
+        // An interface for `==` also defines `.eq.`, and the reverse.
         for spelling in &spellings {
             if let Some(callee) = self.overload(spelling, &actuals)?
                 && let Some(result) = self.invoke(&callee, actuals.clone(), true)?

@@ -48,6 +48,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             }
         }
 
+        // Inherited components come first, so a component has the same position in all extensions.
         let components = Vec::from_iter(ancestry.iter().rev().flat_map(|type_| type_.own_components()));
         let positions = components.iter().map(|component| component.name).zip(0..).collect();
 
@@ -106,6 +107,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Copies the components that a type has, as intrinsic assignment does.
     pub(crate) fn copy_record(&mut self, key: TypeKey, source: RecordId, target: RecordId) -> Result<()> {
+        // In `a = a`, allocating a component of the target again would lose the values of the source.
         let count = if source == target { 0 } else { self.record_type(key)?.components.len() };
         let selectors = self.context();
         self.nested(|machine| {
@@ -164,6 +166,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 matches!(actual.referent, Referent::Whole(given) if !self.memory.slots[given].allocation.holds);
             match self.memory.slots[slot].storage {
                 Storage::Pointer => self.point(slot, actual.referent, None)?,
+                // `t(null())`, or an unallocated argument, leaves the component unallocated.
                 Storage::Allocatable if is_unallocated => {}
                 Storage::Allocatable | Storage::Fixed => {
                     self.assign_referent(Referent::Whole(slot), actual.referent)?

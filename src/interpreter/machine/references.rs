@@ -64,6 +64,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             for (position, list) in lists.iter().enumerate() {
                 let view = self.named_view(&current, name)?;
+                // The second list in `names(:)(1:3)` is a substring, although its parent is an array.
                 let part = if view.dimensions.is_empty() || position > 0 {
                     self.substring(&view, list)?
                 } else {
@@ -93,6 +94,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.not_modelled(format!("the name '{text}'"));
         };
         let symbol = file.names.symbol(id);
+        // Inside the scalar function `f`, `f(n - 1)` can only be a call, whereas `f(1:3)` is a substring.
         let is_recursive_call =
             symbol.is_result && symbol.shape.is_none() && lists.first().is_some_and(|list| !list.is_range());
         let is_data = match symbol.kind {
@@ -123,6 +125,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     .elemental_intrinsic(if name == "re" { "real" } else { "aimag" }, &[Some(value)], None)
                     .map(Referent::Value);
             }
+            // Without the type, `g%f(i)` may be an array element or a call. `call_member` handles both.
             (Type::Unknown, _) if let Some(arguments) = lists.split_off_first() => {
                 return self.call_bound_function(object, name, arguments);
             }
@@ -147,6 +150,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             };
             return self.call_bound_function(object, name, arguments);
         };
+        // A component without a type is a procedure pointer, so its list has arguments.
         if type_.components[position].declaration.type_spec.is_none()
             && let Some(arguments) = lists.split_off_first()
         {
@@ -157,6 +161,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let is_array = type_.components[position].declaration.shape.is_some();
         let part = self.component_of_array(&view, position, name, lists.first())?;
+        // The subscripts in `cells(:)%flux(2)` have been applied. The list in `cells(:)%name(1:3)` has not.
         if is_array {
             lists.split_off_first();
         }
@@ -269,6 +274,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let upper = range.upper.as_ref().map_or(Ok(end), |upper| self.integer(upper))?;
         let message =
             || format!("the substring {}:{} is outside a string of length {length}", lower.value, upper.value);
+        // An empty substring, such as `s(n+1:n)`, may lie outside the string.
         let is_valid = lower.value <= upper.value
             && self.require_order(one, lower, message)?
             && self.require_order(upper, end, message)?;
@@ -400,6 +406,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return W::out_of_bounds(self, view.type_, &dimensions);
         }
 
+        // `call f(a(3))` may pass the rest of the array, so an element records its array.
         let parent = (dimensions.is_empty() && view.is_contiguous()).then(|| Rc::clone(view));
         let part = View { list: view.list.clone(), offset, dimensions, parent, assumed_size: None, ..**view };
         if vectors.is_empty() {

@@ -178,6 +178,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let declared = self.entity_slot(entity, declaration)?;
             let slot = self.memory.slots[known].clone();
             return match slot.view {
+                // A cell holds a typed value and not bytes, so only the shape of a member may differ.
                 _ if other != position || slot.declared_type != declared.declared_type => {
                     self.not_modelled(format!("the COMMON block /{block}/, with different members in two procedures,"))
                 }
@@ -402,6 +403,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     if view.substring.is_some() {
                         return machine.not_modelled("a substring in DATA");
                     }
+                    // The values are consumed even if they do not apply, so that the next object gets the right ones.
                     let applies = W::takes_initial_value(machine, view.address(0));
                     let object_values = Vec::from_iter(values.by_ref().take(view.length()));
                     if applies {

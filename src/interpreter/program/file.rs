@@ -116,6 +116,7 @@ impl File {
         }
 
         for (id, unit) in tree.units.iter_enumerated() {
+            // An interface body has the name of a procedure, but no statements to run.
             if let Some(name) = tree.unit_name(id)
                 && unit.kind != UnitKind::InterfaceBody
             {

@@ -107,6 +107,7 @@ impl<'p> Machine<'p> {
             && let (Data::Integer(left, _), Data::Integer(right, _)) =
                 (self.evaluate(&chain.first)?.element(0).data, self.evaluate(right)?.element(0).data)
         {
+            // Constraints have the form `low <= high`. For integers, `a < b` is `a + 1 <= b`.
             let orders = match operator {
                 BinaryOperator::Less => vec![(left.plus(1), right)],
                 BinaryOperator::LessEqual => vec![(left, right)],

@@ -247,6 +247,7 @@ impl<'p> Machine<'p> {
         source: Source,
     ) -> Result<Slot<'p>> {
         let mut bounds = self.declared_bounds(declaration)?;
+        // The declaration `a(:)` has no bounds, so they come from the program's ALLOCATE statement.
         if let Some(shared) = &shared
             && slot.storage != Storage::Fixed
             && slot.rank > 0
@@ -302,6 +303,7 @@ impl<'p> Machine<'p> {
         let view = self.new_view(type_, &bounds)?;
         if slot.storage != Storage::Fixed {
             let function = if slot.storage == Storage::Pointer { "associated" } else { "allocated" };
+            // An invented linked list must end, or `do while (associated(p))` might not.
             let ends_chain = matches!(type_, Type::Derived(_)) && source.name.matches('%').count() >= MAX_CHAIN;
             slot.allocation =
                 if ends_chain { Status::known(false) } else { self.invent_status(&source.property(function, None)) };

@@ -79,6 +79,7 @@ impl Machine<'_> {
             }
         }
 
+        // The outputs of a second call must not be paired with the outputs of the first.
         for output in &mut observation.outputs {
             output.element.key = mix(output.element.key, call);
         }
@@ -183,6 +184,7 @@ impl Machine<'_> {
     }
 
     fn observe_record(&mut self, record: RecordId, source: &Source, observation: &mut Observation) -> Result<()> {
+        // Pointers may form a cycle.
         if !observation.visited.insert(record) {
             return Ok(());
         }

@@ -208,6 +208,7 @@ impl<'p> Machine<'p> {
         for (index, actual) in actuals.iter().enumerate() {
             let position = dummy_index(actual.keyword, index, dummies.iter().map(|dummy| dummy.name));
             let dummy = position.and_then(|position| dummies.get(position));
+            // Passing another value cannot matter if the callee ignores the argument.
             if dummy.is_some_and(|dummy| !dummy.is_used && !dummy.may_change) {
                 continue;
             }
@@ -493,6 +494,7 @@ impl<'p> Machine<'p> {
     ) -> Result<()> {
         self.spend(view.length())?;
         for index in 0..view.length() {
+            // The versions may pass the same data with other bounds, so the key uses the position.
             let mut element = source.element(view, index);
             element.key = mix(source.key, index as u64);
             match self.load(view, index)?.data {

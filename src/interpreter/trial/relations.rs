@@ -270,6 +270,7 @@ impl<'p> Machine<'p> {
         let Some(object) = objects.get(site.object) else { return Ok(None) };
         let item = object.parts.last().and_then(|part| part.lists.first()?.items.get(dimension));
         let Some(bound) = item.and_then(|item| item.allocation_bounds()[side]) else {
+            // `allocate (a(n))` has the lower bound 1.
             return Ok((side == 0).then_some(Integer::constant(1)));
         };
 

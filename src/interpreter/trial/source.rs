@@ -126,6 +126,8 @@ impl Source {
         let subscripts = view.subscripts(index);
         let mut key = self.key;
         let mut sum = 0_i64;
+        // Corresponding elements need the same key in both versions. So the axes are in their old order, and a shifted
+        // axis is counted from its first common element.
         for Axis { position, is_shifted, margins } in Layout::axes(self.layout.as_deref(), subscripts.len()) {
             let lower = view.dimensions[position].lower.value;
             let origin = if is_shifted { lower + margins.widths(lower)[0] - 1 } else { 0 };

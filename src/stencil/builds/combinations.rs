@@ -37,6 +37,7 @@ impl<'p> Combinations<'p> {
             (path, start.line..=end.line)
         };
 
+        // The reads of `b(i) = a(i+k)` also depend on the branch that defines `k`, and on the names in that definition.
         let dependent_lines = |&statement: &Span| {
             let mut spans = vec![statement];
             let mut names = FxHashSet::default();

@@ -65,6 +65,7 @@ impl<'t> OpenMpBuild<'t> {
             Some(has_same_reads(access, &parallel.describe(array, &access.interpretation).ok()?))
         };
 
+        // A line such as `!$ c = 2*c` changes the weights but not the reads, so the formulas are compared separately.
         let fingerprint = |computation: &Computation| {
             computation.formula.as_ref().ok()?.formula.fingerprints(&|element| element.raw().into()).pop()
         };

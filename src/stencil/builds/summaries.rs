@@ -14,6 +14,7 @@ use crate::computations::{FileReadSummaries, OutputArgument, SummaryLibrary, fil
 /// Returns the summary of each procedure on which all configurations that compile it agree.
 pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn SummaryLibrary) -> FileReadSummaries {
     let mut views = view.configurations();
+    // A line such as `!$ k = k + 1` is compiled only with OpenMP, which is therefore one more build.
     if has_conditional_line(view) {
         views.push(view.in_openmp_build());
     }
@@ -28,6 +29,8 @@ pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn Summary
         let variations = (!summarised.is_empty()).then(|| Variations::new(&view));
         for (_, _, name) in FileProcedures::new(tree, view.names()).public_procedures() {
             let text = tree.names.text(name);
+            // The merge below compares only existing summaries. It would miss a build in which the procedure has no
+            // summary, and a macro value that no configuration tries.
             if !summarised.contains(text) || variations.as_ref().is_some_and(|found| found.has_procedure(name)) {
                 varying_names.insert(text.to_owned());
             }

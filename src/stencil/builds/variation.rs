@@ -160,8 +160,10 @@ impl<'v> Variations<'v> {
     /// Removes the description of each array whose reads may depend on the build.
     pub(crate) fn withdraw_dependent(&self, computation: &mut Computation) {
         let id = computation.statement;
+        // One comment covers the reads of `a` in `b(i) = a(i-1); c(i+HALO) = a(i)`, so each left side matters.
         let last = if computation.shared_arrays.is_empty() { id + 1 } else { statements_on_line(self.tree, id).end };
         let on_left = (id.raw()..last.raw()).find_map(|id| self.obstacle_on_left(StatementId::from_raw(id)));
+        // A macro whose body names the array may read other elements of it in another build.
         let in_macro = |access: &ArrayAccess| {
             let used_macros = &self.statements.get(&id)?.macros;
             let name = access.spelling.rsplit('%').next()?.to_ascii_lowercase();
@@ -222,6 +224,8 @@ impl<'v> Variations<'v> {
                 lines.filter(|line| line_role(line, source.form) != LineRole::Annotation).flat_map(assigned_names);
             let is_subscript =
                 |scalar: String| access.reads.iter().any(|read| words(read.span).any(|word| word == scalar));
+            // An inactive branch may continue the statement, read the array into a scalar (`t = a(i+1)`), or change a
+            // subscript (`k = i + 1`).
             match words(branch).any(|word| word == name) {
                 true => span.encloses(branch) || assigned.next().is_some(),
                 false => assigned.any(is_subscript),
@@ -297,6 +301,8 @@ impl<'v> Variations<'v> {
                 variation.macros.union_with(&name.macros);
                 name.has_varying_value.then_some(VaryingText::Value)
             };
+            // In `IDX(i,j)`, the arguments belong to the varying text, because another definition may use them
+            // differently.
             let list_length = if kind == Some(VaryingText::Value) { list_length(rest) } else { 0 };
             variation.texts.extend(kind.map(|kind| (span(word.start, word.end + list_length), kind)));
         }
@@ -305,6 +311,7 @@ impl<'v> Variations<'v> {
             variation.texts.push((statement_span, VaryingText::Missing));
         }
         if is_fypp {
+            // A fypp substitution such as `${k}$` starts one character before its brace.
             let openings = memchr::memchr_iter(b'{', text).filter(|&brace| brace > 0);
             variation.texts.extend(openings.map(|brace| (span(brace - 1, brace + 1), VaryingText::Fypp)));
         }
@@ -342,6 +349,7 @@ impl<'v> Variations<'v> {
         let may_change_reads = variation.texts.iter().any(|&(_, kind)| kind != VaryingText::Alias);
         let mut changed_names = Vec::new();
         let assignment = assignment_of(&tree.statements[id].kind);
+        // Any assignment may flow to a result of its procedure, so the callers inherit the dependence.
         if let Some(procedure) = assignment.and(tree.unit_of[id]).and_then(|unit| tree.subprogram(unit)) {
             let name = procedure.name.name;
             let has_changed = self.procedures.entry(name).or_default().add(variation, may_change_reads);
@@ -352,6 +360,7 @@ impl<'v> Variations<'v> {
 
         for symbol_id in self.defined_symbols(id) {
             let symbol = resolved.symbol(symbol_id);
+            // Only an integer can move a subscript, but a statement function of any type can read arrays itself.
             let has_varying_value = if matches!(symbol.kind, SymbolKind::StatementFunction { .. }) {
                 may_change_reads
             } else {
@@ -442,6 +451,7 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
             && let Some(varying_macro) = macros.get(&*name)
             && varying_macro.form == MacroForm::Other
         {
+            // The macro may expand to an assignment to any of its arguments, or to any name in its body.
             let arguments = word_ranges(arguments).map(|word| lower_case(&arguments[word]));
             let words = arguments.chain(varying_macro.inner_names.iter().cloned());
             names.extend(words.filter_map(|word| tree.names.get(&word)));

@@ -95,6 +95,7 @@ impl CheckOutcome {
             });
             if !findings.is_empty() {
                 self.verdicts.add_configuration(view, verdicts);
+                // A fix would fit the comment to this combination alone, and could make it wrong in the other builds.
                 findings.iter_mut().for_each(|finding| finding.fix = None);
                 self.findings.extend(with_condition(&findings, combination.configuration()));
             }

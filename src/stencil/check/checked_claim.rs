@@ -39,6 +39,8 @@ pub(crate) fn open_operator_claims(
         {
             let computation =
                 claim.read.map(|(computation, _)| computation).or_else(|| described_computation(input, attachment));
+            // The caller describes the assignment again in detail, by itself and in one build. That would miss the
+            // other statements on its line, and the weights of other builds.
             let is_alone = |computation: &&Computation| {
                 let depends_on_build = computation.formula.as_ref().err() == Some(&Obstacle::DependsOnBuild);
                 computation.is_assignment && computation.shared_arrays.is_empty() && !depends_on_build

@@ -153,6 +153,8 @@ impl<'s, 'c> Checker<'s, 'c> {
                     finding::violation_finding(self.input, violated_claim, access, violation, &inferred_texts);
                 let rule = finding.rule;
                 let verdict = Verdict::from_rule(finding.rule);
+                // The inferred text replaces only a claim that the code refutes. An unchecked claim may be true, and
+                // the meaning of a malformed claim is unknown.
                 let edits = if verdict == Verdict::Fails && rule != &rules::MALFORMED_SPECIFICATION {
                     self.inferred_edits(&group, access, &inferred_texts)
                 } else {
@@ -221,6 +223,7 @@ impl<'s, 'c> Checker<'s, 'c> {
                     };
                     let edits = fix::removal_edits(dropped_claim.map(|denoted| denoted.claim));
                     self.report(finding, &claim, edits);
+                    // A repetition is redundant but may be true, so only a contradiction makes the group fail.
                     group.is_consistent &= is_repetition;
                     group.clashing.push(denoted_claim);
                 }
@@ -252,6 +255,7 @@ impl<'s, 'c> Checker<'s, 'c> {
         reads: &ArrayAccess,
         inferred_texts: &[String],
     ) -> CommentEdits {
+        // Without a replacement, the fix would only delete the claims and leave the array unspecified.
         if inferred_texts.is_empty() {
             return CommentEdits::new();
         }
@@ -299,6 +303,7 @@ impl<'s, 'c> Checker<'s, 'c> {
             denoted_claim.approximation() != Approximation::Exact
                 && denoted_claim.claim.attached.specification.operator().is_none()
         };
+        // An inconsistent group already has an error, which must be corrected first.
         if !group.is_consistent || self.input.paper {
             return;
         }

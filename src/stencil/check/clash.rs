@@ -50,6 +50,7 @@ fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &m
     if earlier.kind != later.kind {
         return Some(contradiction("is specified as a stencil and as an access"));
     }
+    // Different operators can both hold, as can an operator and a region, so each is checked against the code.
     if earlier.operator().or(later.operator()).is_some() {
         return (earlier.operator() == later.operator()).then_some(repetition);
     }
@@ -57,6 +58,7 @@ fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &m
         return Some(contradiction("is specified with and without 'readOnce'"));
     }
     let (left, right) = (first.denotation.union.to_index(), second.denotation.union.to_index());
+    // All claims can hold only if the regions are nested: `atLeast` inside the exact region, and that inside `atMost`.
     let (subset, superset) = match (earlier.approximation, later.approximation) {
         (Exact, Exact) | (AtLeast, AtLeast) | (AtMost, AtMost) => {
             return match compare(solver, &left, &right) {

@@ -57,6 +57,8 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
 pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
+    // An included file that is also an input reports its specifications itself. A line that another inclusion
+    // compiles is checked there.
     let is_checked_with_file = |span: &Span| {
         let (path, start, _) = texts.locate(*span);
         (path == texts.root().path || !(request.is_input_file)(path))

@@ -137,6 +137,7 @@ fn described_violation(
         return Some(Violation::Kind);
     }
     let sets = ComparedSets::new(&access.reads, region);
+    // A wrong loop variable also makes the regions differ, so this more specific fault is tested first.
     if let Some(dimension) = sets.mismatched_dimension(specification.approximation) {
         return Some(Violation::Direction { dimension });
     }
@@ -144,12 +145,15 @@ fn described_violation(
         return Some(Violation::RepeatedRead);
     }
     match find_difference(&sets, specification.approximation, solver) {
+        // If the sets agree once all fixed indices count as equal, the offsets are right. The fault is then an index
+        // such as the 2 in `a(i,2)`, which has a separate rule.
         Some(Violation::Region { not_allowed, not_read })
             if sets.has_fixed_index()
                 && find_difference(&sets.with_fixed_merged(), specification.approximation, solver).is_none() =>
         {
             Some(Violation::FixedIndex { not_allowed, not_read })
         }
+        // A region without `readOnce` claims that some element is read twice. An operator does not claim that.
         None if !specification.read_once && access.read_once && specification.operator().is_none() => {
             Some(Violation::MissingReadOnce)
         }

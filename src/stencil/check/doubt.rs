@@ -65,6 +65,7 @@ pub(super) fn doubt_about_unread(
     computation: &Computation,
     variable: &SpelledName,
 ) -> Option<String> {
+    // An unknown `f(i)` may be a function that reads the specified array.
     let undescribed_arrays = arrays(computation).filter_map(|array| array.access.err());
     let mut unknown_arrays = undescribed_arrays
         .filter(|undescribed| matches!(undescribed.reason, Reason::UndeclaredArray | Reason::ProcedureInFlow));
@@ -77,6 +78,7 @@ pub(super) fn doubt_about_unread(
         let mut part_names = reference.parts.iter().map(|part| names.text(part.name.name));
         key.split('%').all(|name| part_names.any(|part_name| part_name == name))
     };
+    // Without its declaration, the array in `b = a` looks like a scalar, and so has no reads.
     in_flow.or_else(|| {
         let mut named_references =
             references(input, statement).into_iter().filter(|(reference, _)| is_named(reference));

@@ -184,6 +184,7 @@ fn explain_region(
     let names: ConstantNames = specified_names.chain(access.constant_names.clone()).collect();
     let verb = match claim.approximation() {
         Approximation::AtLeast => "requires",
+        // The only fault is a missing read, which "allows" would not explain.
         Approximation::Exact if not_allowed.is_none() => "requires",
         Approximation::Exact | Approximation::AtMost => "allows",
     };
@@ -361,6 +362,7 @@ pub(super) fn not_read_finding(
 ) -> Finding {
     let tree = input.scopes.tree;
     let has_operator = attachment.specification.operator().is_some();
+    // The array may be read in an inner loop that was not unrolled. To report it as unread would then be wrong.
     let inner_read = match &computation.formula {
         Ok(formula) if has_operator => formula.read_in_inner_loop(&variable.key()),
         _ => None,

@@ -31,6 +31,8 @@ pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> 
 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
 pub(super) fn attach_fixes(input: CheckInput<'_>, options: &StencilOptions, findings: &mut [AttributedFinding]) {
+    // Several findings may edit one comment, so each fix uses the merged edits and all agree on the new line. The safe
+    // edits are merged separately, because the user may apply only these.
     let all_edits = merged_edits(findings, |_| true);
     let safe_edits = merged_edits(findings, |rule| rule.is_fix_safe);
     let (tree, attachments) = (input.scopes.tree, &input.specifications.attached);

@@ -39,6 +39,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
     let mut budget = Budget::new(MAX_EXPANSION_STEPS);
     for ((id, index), (computation, claims)) in groups {
         let (.., reads) = parts_of(&computation.arrays[index]);
+        // The budget is shared by the file, and one huge region must not leave the later arrays unchecked.
         budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
         let interpretation = interpretation(input, &claims, reads[0].coordinates.len(), &mut budget);
         let mut description = computation.describe(index, &interpretation);
@@ -47,6 +48,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
             let (array, spelling, _) = parts_of(&description);
             description = Err(UndescribedArray::new(array, spelling, (Reason::SearchLimit, reads[0].span)));
         }
+        // The text that a finding suggests must be the one that `infer` writes, whatever the comment uses.
         if let (Ok(access), Ok(inferred_access)) = (&mut description, &computation.arrays[index]) {
             access.inferred = Some(Box::new(ArrayAccess { classified: Vec::new(), ..inferred_access.clone() }));
         }

@@ -169,6 +169,7 @@ fn matching_arrays<'s>(
             if let Some(array) = arrays(computation).find(|array| Some(array.key()) == key.as_ref()) {
                 return vec![array];
             }
+            // If `t` is itself a variable here, the comment means that variable and not the component in `grid%t`.
             let declared_symbol = resolve_name(input, statement, &name);
             let is_partial_match = |array: &ComputationArray<'s>| {
                 array.name().split('%').any(|part| part == name)

@@ -70,6 +70,7 @@ pub fn check(
     let mut checker = Checker::new(input, solver, request);
     // The verdict on each specification so far. It holds only if some of its claims were checked, and they all hold.
     let mut verdicts: Vec<Option<Verdict>> = vec![None; input.specifications.attached.len()];
+    // The claims on one array are checked together, because they may repeat or contradict each other.
     let mut groups: BTreeMap<(ComputationId, ArrayKey, bool), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
         for variable in &attachment.specification.variables {
@@ -83,6 +84,7 @@ pub fn check(
                     checker.record_missing(attachment, variable, &finding);
                     let mut finding = AttributedFinding::for_statement(*finding, attachment.statement, &[number]);
                     let claim = StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable));
+                    // An unchecked claim may be true, so an update must not remove it as stale.
                     if finding.finding.rule != &rules::NOT_CHECKED {
                         finding.stale_claims.push(claim);
                     } else if attachment.specification.operator().is_some() {
@@ -106,6 +108,7 @@ pub fn check(
 
     let mut findings = checker.findings;
     findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
+    // The checked statements refer to their findings by index, so hints are added before any finding is removed.
     if request.wants_hints {
         add_hints(input, checker.checked_statements.values(), &mut findings);
     }
@@ -220,6 +223,7 @@ fn add_hints<'s, 'j>(
 {
     let has_findings = |statement: &&CheckedStatement<'_>| statement.groups.iter().any(|group| group.finding.is_some());
     let conventions = LazyCell::new(|| Conventions::new(input));
+    // A read may flow through a scalar to several statements. If one of them conforms, that read is probably right.
     let confirmed_reads =
         LazyCell::new(|| ConfirmedReads::new(input, statements.clone().filter(|statement| !has_findings(statement))));
     let repairs = |statement| Repairs::new(input, statement, &conventions, &confirmed_reads);

@@ -190,6 +190,7 @@ pub(super) fn reference_text_at(
 
         subscripts.push(match (DecodedIndex::decode(code), axis) {
             (DecodedIndex::Offset(_, offset), Some(axis)) => {
+                // Offsets count from the left side: under `b(i+1) = …`, the offset 1 is written `a(i+2)`.
                 let constant = offset.checked_add(left.origin(axis))?;
                 let subscript = (0..indices.len()).flat_map(axes_in).find(|(read_axis, _)| *read_axis == axis);
                 axis_offset_text(input, axis, subscript.map(|(_, span)| span), constant)

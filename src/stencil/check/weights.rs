@@ -78,6 +78,7 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
     if !terms.is_empty() && operator.is_some_and(|operator| operator.terms.len() > terms.len()) {
         finding.add_remark(format!("The other terms agree, so this concerns {}", OperatorSum { terms: terms.clone() }));
     }
+    // If only the factor is wrong, a table would show the same weights twice.
     if let Some(sentence) = operator.and_then(|operator| factor_fault(&operator.names(), mismatch)) {
         return finding.add_remark(sentence);
     }
@@ -97,6 +98,7 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
         finding.add_remark(format!("The table shows {MAX_GROUPS} of the code's {} terms", groups.len()));
     }
 
+    // The diagnosis assumes a uniform grid and known weights, so it could mislead in the other cases.
     let grid = terms.iter().flat_map(|term| &term.operators).find_map(|operator| grid_text(operator, mismatch.trial));
     match grid {
         Some(grid) => finding.add_remark(format!("These are the weights on a stretched grid on which {grid}")),
@@ -159,6 +161,7 @@ pub(crate) fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
     let mut points: BTreeSet<Point> =
         rows.iter().flat_map(|(_, weights)| weights.entries()).map(|(point, _)| point).collect();
     let dimensions: BTreeSet<usize> = rows.iter().flat_map(|(_, weights)| weights.shifted_dimensions()).collect();
+    // The table is cut off after `MAX_COLUMNS`, so equal columns could hide the differences.
     if points.len() > MAX_COLUMNS && rows.len() > 1 {
         points.retain(|point| rows.iter().any(|(_, weights)| weights.get(point) != rows[0].1.get(point)));
     }
@@ -218,6 +221,7 @@ fn diagnosis(Mismatch { terms, specified, groups, actual, .. }: &Mismatch) -> St
     let sentence = match actual.ratio_to(specified) {
         _ if groups.is_empty() => Some("The code has no term with these weights".to_owned()),
         _ if terms.is_empty() => Some("The code has this further term, with another symbolic factor".to_owned()),
+        // With a ratio of 1 the total weights are right, so the fault is in their division into terms.
         Some(ratio) if ratio == Rational::ONE && terms.iter().any(|term| term.names != terms[0].names) => {
             Some("The weights are right, but the terms do not have the stated factors".to_owned())
         }
@@ -266,6 +270,8 @@ fn consistency_fault(terms: &[Term], specified: &Weights, actual: &Weights) -> O
     let (k, found, wanted) = (0..MAX_POINTS).map_while(coefficients).find(|(_, found, wanted)| found != wanted)?;
     let name = operator.name();
     let order = operator.order.or(operator.accuracy())?;
+    // A scheme for derivative N must cancel the lower terms of the series, and have the right factor in term N. The
+    // first wrong term after that determines its order of accuracy.
     match k.checked_sub(operator.derivative) {
         None => Some(format!("The weights include {found} times the derivative of order {k}, which should cancel")),
         Some(0) => Some(format!("The code approximates {} times the specified '{name}'", found.over(wanted)?)),

@@ -238,6 +238,7 @@ impl Classifier<'_, '_> {
             values.push((value, index.derivation.origin));
         }
 
+        // Each subscript of `a(min(i+1,n), min(j+1,m))` reaches its limit separately, so all combinations occur.
         let is_independent = indices.iter().all(|index| index.derivation.is_clamped);
         SubscriptValues { values, is_independent }
     }
@@ -279,6 +280,7 @@ impl Classifier<'_, '_> {
             }
             Ok(None) => {
                 let name = subscript.constant_name.as_deref();
+                // The subscript in `sum(a(1:n))` does not move either, but it is not a single fixed index.
                 let encoded = (!index.inside.runs_over).then(|| encode_fixed_index(&index.form, name));
                 Coordinate::Absolute(AbsoluteIndex { form: index.form.clone(), encoded })
             }

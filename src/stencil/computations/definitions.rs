@@ -105,6 +105,7 @@ impl<'t> FileDefinitions<'t> {
             StatementKind::Parameter(constants) => {
                 constants.iter().for_each(|(name, value)| add(name.name, Definer::Initial(value)));
             }
+            // A namelist READ can define the members without naming them.
             StatementKind::Namelist(groups) => {
                 groups
                     .iter()
@@ -411,6 +412,8 @@ fn list_objects(
                 0..=Position::linear_index(&position_in(variable, &last?)?)
             }
         };
+        // One element more than the limit is enough to reject the next object, and a huge array is never listed in
+        // full.
         elements.extend(numbers.take(room + 1).map(|number| (symbol, number)));
     }
     Some(())

@@ -169,6 +169,7 @@ pub(super) fn describe(
     let mut left = left_side(unit, root);
     let reads: Vec<_> =
         by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions, &element)).collect();
+    // The reads under an associate name are also listed under its target, and must be placed only once.
     let unaliased_reads = by_array.iter().zip(&reads).filter(|(contributions, _)| !contributions[0].read.is_alias);
     let unaliased_reads = unaliased_reads.filter_map(|(_, reads)| reads.as_deref().ok());
     let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, unaliased_reads)));

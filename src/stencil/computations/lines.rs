@@ -48,6 +48,7 @@ fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize
         line[number].arrays[index] = Err(UndescribedArray::new(array, spelling, problem));
         return;
     }
+    // Only the first of several readers on the line covers the array.
     if members.first().is_none_or(|&(first, _)| first < number) {
         return;
     }

@@ -144,6 +144,7 @@ pub fn computations(
     let model = if paper_mode { Model::Paper } else { Model::Origins };
     for_each_unit(tree, resolved, model, library, is_needed, |unit| {
         let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, request);
+        // Only the check of a specification needs all classified reads, so a file without one saves that memory.
         if specified_statements.is_empty() {
             unit_computations.iter_mut().for_each(Computation::forget_unneeded_reads);
         }
@@ -225,6 +226,7 @@ fn unit_computations(
                 && is_alone_on_line(tree, statement)
                 && !has_specifiable_operands(&tree.statements[statement].kind)
                 && describe::is_pointwise(unit, root);
+            // This selection annotates only stencils, so the arrays of `b(i) = a(i)` need no description.
             let computation = match is_pointwise && selection == Selection::Stencils {
                 true => describe::describe(unit, None, root, &[], Err(Obstacle::NoFormula)),
                 false => describe(root),

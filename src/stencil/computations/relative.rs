@@ -167,6 +167,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
         Measure::Free(_) => access.interpretation.has_free_origin && left.array.is_some(),
         Measure::Fixed(..) | Measure::Open(_) => false,
     };
+    // `d(m) = f(m-1)` is a stencil even without a loop variable, because the read has an offset from the left side.
     access.kind = if measures.iter().flatten().any(is_stencil) { ComputationKind::Stencil } else { left.kind };
     access.default_dimensions = default_dimensions(left, &measures, reads.iter().all(|read| read.is_factor));
     access.skips_left_dimension = skips_left_dimension(left, reads, &measures);

@@ -64,6 +64,7 @@ impl UnitContext<'_> {
         // An assignment to an array element flows to nothing, so these come first.
         elements.into_iter().for_each(|position| try_as_root(search, &mut in_root, position));
         scalars.retain(|position| !in_root.contains(position.index()));
+        // In `t = a(i-1); s = t + a(i)`, the second statement must come first, or the first would become a root too.
         for position in search.consumers_first(&scalars) {
             try_as_root(search, &mut in_root, position);
         }
@@ -98,6 +99,7 @@ impl UnitContext<'_> {
             return computations;
         }
 
+        // A consumer covers the statements that flow to it, so it must come before them.
         candidates.extend(search.consumers_first(&scalars));
         for position in candidates {
             if covered_positions.contains(position.index()) {

@@ -249,6 +249,8 @@ impl<'t> ReadSummaries<'t> {
         // A read that flows to several returns counts once.
         let mut seen_reads = FxHashSet::default();
         contributions.retain(|contribution| seen_reads.insert(contribution.read.id));
+        // The search does not follow values through a local array, so it would miss the read of `a` in `w(1) = a(i); f
+        // = w(1)`.
         if limits::exceeds!(contributions.len(), MAX_READS)
             || contributions.iter().any(|contribution| self.is_local_array(unit, contribution))
         {
@@ -462,6 +464,7 @@ fn function_index(
         return Err(Reason::IndirectIndex);
     }
     let is_counter = |symbol: SymbolId| values.is_loop_counter(position, symbol);
+    // A variable that the function changes, as by `k = k + 1`, no longer has the value of an actual argument.
     if value.inside.version.is_some() {
         return Err(Reason::LoopVaryingIndex);
     }

@@ -94,6 +94,8 @@ impl GridFormula {
             let element = read.element.ok_or(Obstacle::IndirectRead(read.span))?;
             let codes: Vec<i64> =
                 read.offsets.iter().copied().collect::<Option<_>>().ok_or(Obstacle::IndirectRead(read.span))?;
+            // If `k` is either `i-1` or `i+1`, then `a(k)` has two reads, and its weight belongs to neither for
+            // certain.
             let is_first_read = elements.insert(element);
             if !is_first_read {
                 return Err(Obstacle::IndirectRead(read.span));

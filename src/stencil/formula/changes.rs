@@ -57,6 +57,8 @@ impl Formula {
 
         let mut error_after =
             |change: &CoefficientChange| error(&self.with_coefficient(change.node, change.coefficient));
+        // A number has too many possible values to try. Its value is solved from the error at one point, before and
+        // after the number is doubled.
         let numbers = self.used_nodes().filter(|(_, node)| node.operation == Operation::Number && !node.is_foreign);
         for (node, number) in numbers {
             let Some(doubled) = number.coefficient.times(2.into()) else { continue };
@@ -68,6 +70,7 @@ impl Formula {
         }
 
         changes.dedup();
+        // The solutions fit only one point and the signs are untested, so each change is checked against all weights.
         changes.retain(|change| error_after(change).is_some_and(|weights| weights.is_empty()));
         changes
     }
@@ -146,6 +149,7 @@ impl Formula {
             return number_edit(node.span, &text, change.coefficient * change.coefficient.numer().signum());
         }
 
+        // The sign may be on an earlier line, so it is sought in the text without comments and continuation marks.
         let characters = (statement.start as usize..statement.end as usize)
             .map(|index| (source.cooked[index], source.origins[index]));
         let mut before: Vec<(u8, u32)> = characters.take_while(|&(_, origin)| origin != node.span.start).collect();
@@ -225,6 +229,7 @@ fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
     let (mantissa, suffix) = text
         .split_at(text.find(|character: char| !character.is_ascii_digit() && character != '.').unwrap_or(text.len()));
     let is_real = mantissa.contains('.') || suffix.starts_with(|character: char| character.is_ascii_alphabetic());
+    // A real in place of an integer would change the type of the expression.
     if !is_real && !value.is_integer() {
         return None;
     }

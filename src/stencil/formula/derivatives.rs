@@ -147,6 +147,7 @@ impl<'f> Derivatives<'f> {
                     let Some(literal) = literals[variable as usize] else { continue };
                     let exponent = monomial.exponent(variable);
                     *weight = weight.times(literal_value(literal)?.power(exponent)?)?;
+                    // `0.333` is accurate only to its last digit, and the relative errors of factors add up.
                     relative_error += f64::from(exponent.abs()) * last_place(literal) / literal;
                 }
 
@@ -302,6 +303,8 @@ impl<'f> Evaluation<'_, 'f> {
             }
             Operation::Sum(terms) => {
                 let sum = terms.iter().try_fold(Polynomial::default(), |sum, &term| sum.plus(&self.value(term)?))?;
+                // If the finite terms cancel, as in `x(i+1) - x(i)`, the lowest remaining order is the value of the
+                // sum.
                 if sum.finite_count() == 0 { sum.leading_part()? } else { sum }
             }
             Operation::Product(factors) => {

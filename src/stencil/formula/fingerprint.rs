@@ -65,6 +65,7 @@ impl Formula {
             ("sign", &[value, sign]) => value.abs() * sign.sign(),
             (">", &[left, right]) | ("<", &[right, left]) => (left - right - margin).step(),
             (">=", &[left, right]) | ("<=", &[right, left]) => (left - right + margin).step(),
+            // The square gives `a == b` and `b == a` the same value.
             ("==", &[left, right]) => Value::random(2, (left - right).power(2).fingerprint()),
             ("/=", _) => not(self.expanded("==", arguments, values)?),
             (".not.", &[condition]) => not(condition),
@@ -89,6 +90,7 @@ impl Formula {
             let Node { coefficient, operation, .. } = &self.nodes[id];
             steps_left = steps_left.checked_sub(1)?;
             let factor = outer_factor.times(*coefficient)?;
+            // `-min(a, b)` is `max(-a, -b)`.
             let nested_name = if factor > Rational::ZERO { "max" } else { "min" };
             let is_nested = matches!(operation, Operation::Opaque(name, _) if generic_name(name) == nested_name);
             if is_nested || matches!(operation, Operation::Sum(terms) if terms.len() == 1) {
@@ -98,6 +100,7 @@ impl Formula {
             }
         }
 
+        // The order and the repetition of arguments do not change a maximum.
         candidates.sort_unstable_by_key(|candidate| candidate.fingerprint());
         candidates.dedup_by_key(|candidate| candidate.fingerprint());
         (1..=MAX_CANDIDATES).contains(&candidates.len()).then_some(candidates)

@@ -79,6 +79,7 @@ impl ArrayWeights<'_> {
 
         let mut masks = Vec::new();
         for (_, node) in self.formula.used_nodes() {
+            // A mask is the condition in `merge(x, y, wet(i))`, or the array in `m(i)*x + (1 - m(i))*y`.
             let candidate = match branches(node) {
                 Some([condition, ..]) => Some(self.condition(condition).0),
                 None => self.term_beside_one(node, -1).filter(is_mask_array),

@@ -231,6 +231,7 @@ impl Structure {
                 && !self.roles[id].has_stated_name()
         });
 
+        // Each node comes after its operands, so in reverse order all uses of a node are known when it is reached.
         for (id, node) in formula.nodes.iter_enumerated().rev() {
             let mut usage = usages[id];
             let role = self.roles[id];

@@ -236,6 +236,7 @@ impl ArrayWeights<'_> {
                 };
             }
         }
+        // Even agreement proves nothing if a stated factor may also be hidden, as `dx` is in `sqrt(dx)`.
         self.structure.hidden_factor.clone().map_or(Ok(None), Err)
     }
 }

@@ -169,6 +169,7 @@ impl<'f> ArrayWeights<'f> {
     ) -> Result<Groups<'f>, Obstacle> {
         let Derivatives { by_element, factors, rounding } = Derivatives::new(self, reading, setting, budget)?;
 
+        // The fixed indices are part of the key, so that the components in `q(i,1) - q(i,2)` do not cancel.
         let mut by_factor: BTreeMap<(&Point, &Monomial), Vec<Occurrence>> = BTreeMap::new();
         for GridRead { element, offsets, fixed_indices } in &self.reads {
             for (monomial, weight) in by_element.get(element).into_iter().flatten() {

@@ -43,6 +43,7 @@ impl Evaluator<'_, '_> {
                     |value: &Index| value.is_linear() && value.variables().all(|symbol| self.values.is_integer(symbol));
                 values.iter().all(is_integer).then(|| computed(values))
             }
+            // The other functions have several possible values, as `min(i+1, n)` has, but an exact index has only one.
             _ if self.is_exact => None,
             Evaluation::Remainder | Evaluation::Modulo => self.periodic_index(call, argument("a")?, argument("p")?),
             Evaluation::Minimum => self.clamped_index(End::Upper, &arguments()?),
@@ -94,6 +95,7 @@ impl Evaluator<'_, '_> {
     fn clamped_index(&self, end: End, arguments: &[&Expression]) -> Option<Vec<Index>> {
         let mut arguments: Vec<Vec<Index>> = arguments.iter().map(|argument| self.evaluate(argument)).collect();
         let find = |moves: &dyn Fn(&Index) -> bool| arguments.iter().position(|values| values.iter().any(moves));
+        // Outside a loop over `i`, only the offset shows which argument of `min(i+1, n)` is the index.
         let is_neighbour = |value: &Index| value.derivation.source.is_some() && value.offset() != 0;
         let mut values = arguments.swap_remove(find(&|value| self.has_counter(value)).or_else(|| find(&is_neighbour))?);
         let moving_value = values.iter().find(|value| self.has_counter(value) || is_neighbour(value))?.clone();

@@ -24,6 +24,7 @@ impl BoundCopies {
     /// Finds the variables of a file that are assigned lower bounds, as in `lb = lbound(b)`.
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
         let mut result = BoundCopies::default();
+        // The copies serve statements such as `allocate(a(lb:ub))`, so a file without ALLOCATE is not searched.
         if !tree.statements.iter().any(|statement| matches!(statement.kind, StatementKind::Allocate { .. })) {
             return result;
         }
@@ -34,6 +35,7 @@ impl BoundCopies {
                 && let Some(holder) = holder(context, target)
             {
                 let entry = result.copies.entry(holder).or_insert_with(|| Some(bounds.clone()));
+                // The order of the statements is ignored, so a variable that gets two different bounds may hold either.
                 if *entry != Some(bounds) {
                     *entry = None;
                 }
@@ -71,6 +73,7 @@ impl BoundCopies {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let (symbol, element) = holder(context, reference)?;
         let &(changes, copy_count) = self.definition_counts.get(&symbol)?;
+        // After any other definition, such as `lb = lb - 1`, the variable may no longer hold the bound.
         if changes != copy_count {
             return None;
         }

@@ -81,6 +81,8 @@ impl<'t> LowerBounds<'t> {
                 let written_bounds = written_bounds(context, copies, target);
                 self.record_bounds(context, target, written_bounds.or_else(|| target_bounds(context, value)));
             }
+            // `a = b` gives an allocatable `a` the bounds of `b` only if it allocates `a`, so these bounds are stored
+            // separately.
             StatementKind::Assignment { target, value } => {
                 if let Some(key) = allocatable_target(context, target)
                     && let Some(bounds) = value_bounds(context, value)
@@ -163,11 +165,13 @@ impl<'t> LowerBounds<'t> {
 
     fn resolve_bound(&self, array: &TrackedArray, dimension: usize, depth: usize) -> LowerBound {
         let symbolic_bound = |is_undetermined| LowerBound::Symbolic { key: array.bound(dimension), is_undetermined };
+        // Allocations take precedence, because an assignment of the same shape leaves the bounds unchanged.
         let allocations = self.allocated.get(&array.key);
         let Some(bound_lists) = allocations.or_else(|| self.assigned.get(&array.key)) else {
             return symbolic_bound(true);
         };
 
+        // It is unknown which of these statements was executed last, so all must agree.
         let mut common_bound: Option<LowerBound> = None;
         for bounds in bound_lists {
             let bound = match bounds.get(dimension) {
@@ -192,6 +196,7 @@ impl<'t> LowerBounds<'t> {
         }
 
         match common_bound {
+            // An unknown lower bound is assumed to be 1, so it conflicts only with other values.
             Some(bound) if bound == LowerBound::Known(1) || !self.with_unknown_bounds.contains(&array.key) => bound,
             _ => symbolic_bound(false),
         }

@@ -78,6 +78,7 @@ impl Evaluator<'_, '_> {
             BinaryOperator::GreaterEqual => Ordering::is_ge,
             _ => return test(None),
         };
+        // As the sign of `i - n`, a test such as `i < n` can be decided from the range of the loop.
         let difference = self.exact(&operations.first).form.checked_add_multiple(&self.exact(right).form, -1);
         test(difference.map(|difference| (difference, accepts)))
     }

@@ -110,6 +110,7 @@ impl ValueContext<'_> {
         let flow = self.flow;
         let usage = self.flow.effects.uses[index];
         let value = flow.values.value_by_use[index].map(|value| flow.values.all[value]);
+        // A value that arrives without a merge of definitions has not passed the back edge of a loop.
         if self.paper_mode || matches!(value, Some(SsaValue::Defined(_))) {
             return Some(Distance::new());
         }
@@ -179,6 +180,8 @@ impl ValueContext<'_> {
                 break;
             }
             let facts = facts();
+            // A value from an iteration of an outer loop must enter through the first iteration of this loop. If it
+            // cannot, the search ends.
             if reaches_use(Iterations::all(self, id, &facts).after_first(false)) {
                 loops.push(id);
             } else if !reaches_use(Iterations::all(self, id, &facts).first()) {

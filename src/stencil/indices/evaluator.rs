@@ -194,6 +194,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             if constant_spans.iter().any(|span| span.encloses(subexpression.span)) {
                 return;
             }
+            // `size(a)` does not depend on the elements of `a`, so it must not make the index indirect.
             if self.context.integer_constant(subexpression).is_some() || self.context.is_inquiry(reference) {
                 constant_spans.push(subexpression.span);
             } else {
@@ -211,6 +212,8 @@ impl<'a, 't> Evaluator<'a, 't> {
                 dependencies.add(&value.inside);
             }
             let sums: Vec<IndexSum> = values.into_iter().map(|value| value.form).collect();
+            // A chain of statements such as `k = k*m; m = k*m` would nest ever larger keys. The position identifies the
+            // values too, although equal values at different positions then seem to differ.
             let is_large = limits::exceeds!(opaque::size(&sums), MAX_REPLACED_SIZE);
             let values = if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(sums) };
             replaced_values.push((symbol, values));

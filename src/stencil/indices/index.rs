@@ -131,6 +131,8 @@ impl Index {
             is_computed: left.is_computed || right.is_computed,
             is_clamped: left.is_clamped || right.is_clamped,
             boundary_width: left.boundary_width.into_iter().chain(right.boundary_width).min(),
+            // Only an added constant preserves the source: `c + 1` is a neighbour of `c`, but `1 - c` and `c + k` are
+            // not.
             source: match (self.form.as_constant(), other.form.as_constant()) {
                 (_, Some(_)) => left.source,
                 (Some(_), None) if factor == 1 => right.source,

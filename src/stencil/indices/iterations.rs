@@ -73,6 +73,7 @@ impl<'a, 't> Iterations<'a, 't> {
     pub(super) fn truth(&self, position: FlowPosition, condition: &Condition) -> Option<bool> {
         match condition {
             Condition::Not(operand) => self.truth(position, operand).map(|truth| !truth),
+            // One true operand decides `.or.`, and one false operand decides `.and.`, even if the others are unknown.
             Condition::Junction(deciding_value, operands) => {
                 let truths: SmallVec<[_; 4]> = operands.iter().map(|operand| self.truth(position, operand)).collect();
                 let is_decided = truths.contains(&Some(*deciding_value));
@@ -118,11 +119,13 @@ impl<'a, 't> Iterations<'a, 't> {
         let positions = flow.positions_of(self.id);
         let whole_definitions = values.memo.whole_definitions.get_or_compute((self.id, variable), || {
             let definitions = flow.values.definitions.items(variable).iter().map(|&id| flow.effects.definitions[id]);
+            // `if (i > 1) s = a(i)` counts too, because its condition may hold in all these iterations.
             let is_whole = |definition: &Definition| {
                 definition.kills || values.assigned_scalar(definition.position) == Some(variable)
             };
             definitions.filter(|definition| positions.contains(&definition.position) && is_whole(definition)).collect()
         });
+        // At the limit, the cautious answer is that every earlier value may survive.
         if !self.try_count(whole_definitions.len() / DEFINITIONS_PER_BLOCK) {
             return Vec::new();
         }
@@ -168,6 +171,7 @@ impl<'a, 't> Iterations<'a, 't> {
         let mut visited = FixedBitSet::new();
         let mut pending = Vec::from_iter(is_free(from + 1, control.blocks[first].last + 1).then_some(first));
         while let Some(block) = pending.pop() {
+            // At the limit, the cautious answer is that a path exists.
             if !self.try_count(1) {
                 return true;
             }
@@ -176,6 +180,7 @@ impl<'a, 't> Iterations<'a, 't> {
                 if next == last && is_free(statements.first, to) {
                     return true;
                 }
+                // A path through the header or out of the loop has left the iteration.
                 let is_inside = next != header && positions.contains(&statements.first);
                 if is_inside && is_free(statements.first, statements.last + 1) && !visited.contains(next.index()) {
                     visited.grow_and_insert(next.index());

@@ -99,6 +99,7 @@ impl ValueContext<'_> {
     ) -> Option<i64> {
         let mut sums = vec![sum.clone()];
         let mut substitution_count = 0;
+        // Inner loops come first, because their bounds may bring in an outer variable, as in `do j = 1, i`.
         for (id, counter) in self.counters(position) {
             let atom = IndexAtom::Variable(counter.symbol);
             if sums.iter().all(|sum| sum.coefficient(&atom) == 0) {
@@ -112,6 +113,7 @@ impl ValueContext<'_> {
             let range = assumed.filter(|(symbol, _)| *symbol == counter.symbol).map_or(&*declared, |(_, range)| range);
             for sum in std::mem::take(&mut sums) {
                 let coefficient = sum.coefficient(&atom);
+                // `n - i` is largest where `i` is smallest.
                 let counter_end = if coefficient > 0 { end } else { end.opposite() };
                 let bounds = if counter_end == End::Lower { &range.lower } else { &range.upper };
                 if coefficient == 0 {

@@ -239,6 +239,7 @@ fn lines_with_missing_code(source: &Prescanned) -> Vec<u32> {
         }
         visited_names.insert(name);
 
+        // The include line is not a statement, so it is found by the file's name in the source texts.
         for text in source.texts.all() {
             let mentions = memchr::memmem::find_iter(&text.bytes, name.as_encoded_bytes()).map(|index| index as u32);
             let is_include = |&index: &u32| {

@@ -84,6 +84,7 @@ impl Analysis for Infer {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
         let has_inclusions = self.inclusions.get(view.path()).is_some();
+        // The analysis of another file may already have analysed this one, to agree on a file that both include.
         let early_result = if has_inclusions { self.early_results().remove(&view_key(view)) } else { None };
         let (mut inference, mut checked_file) =
             early_result.map_or_else(|| self.infer_and_check(view, context), Traced::into_inner);
@@ -223,6 +224,7 @@ impl Infer {
             for combination in &views {
                 add(combination)?;
             }
+            // A combination that was not analysed may read other elements, so it counts as a disagreement.
             inclusions.extend(untested.into_iter().filter_map(|span| Inclusion::objection(view.all_texts(), span)));
         }
         Some(inclusions)
@@ -280,6 +282,7 @@ impl Infer {
             return Vec::new();
         }
 
+        // The inclusions are cached before anything is withdrawn, so that they do not depend on the order of the files.
         let file_inclusions = if view.configuration().is_primary() {
             self.inclusions
                 .get_or_compute(view.path(), |_| self.all_inclusions(view, context, (inference, checked_file)))
@@ -290,6 +293,7 @@ impl Infer {
 
         let mut included_files =
             file_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
+        // The lines for included files are not filtered, so they could include comments that the user has excluded.
         if self.options.filter != InferenceFilter::default() {
             included_files.clear();
         }

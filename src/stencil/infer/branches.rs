@@ -42,6 +42,8 @@ pub(super) fn merge_configurations(
     merged.insertions = insertions.into_values().flatten().collect();
 
     let translate = view.all_texts().span_converter(view.texts());
+    // A statement outside the conditionals occurs in every configuration, but is listed once. The condition and the
+    // assignment of a one-line IF have the same span, so the key distinguishes them.
     let mut seen_spans: FxHashSet<(Span, bool)> = merged
         .inference
         .computations
@@ -67,6 +69,7 @@ pub(super) fn merge_configurations(
 
         outcome.included.retain(|new| merged.included.iter().all(|included_file| included_file.path != new.path));
         merged.included.extend(outcome.included);
+        // An error of another configuration blocks the insertions only if the user can see its finding.
         let is_reported = |code: &&str| merged.findings.iter().any(|finding| finding.rule.code == *code);
         outcome.blocking_rules.retain(|code| is_reported(code) && !merged.blocking_rules.contains(code));
         merged.blocking_rules.extend(outcome.blocking_rules);
@@ -112,6 +115,8 @@ fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Propo
                     proposal.regions.push(specification.head.clone());
                     continue;
                 };
+                // The weaker forms are recorded too, because configurations with different operators may agree on
+                // these.
                 for alternatives in operator.alternatives.iter().filter(|alternatives| alternatives.array() == name) {
                     proposal.regions.push(alternatives.region.head.clone());
                     proposal.operators.push(operator.sum.clone());
@@ -146,6 +151,7 @@ fn withdraw_disputed(
     }
 
     statements.retain(|&span| !paper_mode && primary.texts().is_in_root(span));
+    // Two `#if` branches may change the reads only together, so their combinations vote too.
     let Combinations { views: combinations, untested } = Combinations::new(primary, &statements);
     votes.extend(combinations.iter().map(|view| (view, proposals(view, &analyse(view).inference))));
 

@@ -54,6 +54,7 @@ pub(super) fn inclusions(
 
     let inclusion = |(base, starts): (u32, Vec<u32>)| {
         let text = texts.text_at(base);
+        // Every compiled line gets an entry. An empty one disputes the comment that another includer proposes.
         let line_of = |start: u32| (text.line_column(start - base).line, NewComment::default());
         let mut lines: NewComments = starts.into_iter().map(line_of).collect();
         let computations = inference.computations.iter();
@@ -128,6 +129,7 @@ impl InclusionAgreement<'_> {
         let mut first_proposal = None;
         // Each includer costs a whole inference, so the first disagreement ends the search.
         for file in includers.chain(path_as_input) {
+            // An includer that cannot be read, or that has errors, might need a different comment.
             let Some(inclusions) = (self.inclusions)(file) else { return false };
             let path_inclusions = inclusions.iter().filter(|inclusion| inclusion.real_path == real_path);
             // The indentation and the comment sign depend on the source form of the includer.

@@ -42,6 +42,7 @@ pub fn operator_of(
         return None;
     }
     let rank = access.default_dimensions.len();
+    // `check` must accept the result, so the reads are measured as it measures them for an operator.
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
     let weights = formula.weights(measured, StatedNames::default()).ok()?;
     let NamedWeights { mut sum, mut plain } =

@@ -51,6 +51,8 @@ impl Allowances {
             allowances.new.merge(Suppressions::read(&reading.file.tree.source, registry));
         }
 
+        // Line numbers shift, so comments are paired by wording and context. Each old comment cancels only one, because
+        // a second comment with the same wording may accept a new change.
         let mut added = comments(readings, New);
         for old in comments(readings, Old).into_values() {
             let copies = added.iter().filter(|(_, new)| {
@@ -110,10 +112,12 @@ fn comments(readings: &[Reading<'_>], side: Side) -> BTreeMap<(PathBuf, u32), Co
         for comment in
             source.comments.iter().filter(|comment| Suppressions::is_allow_comment(source.texts.bytes(comment.span)))
         {
+            // A trailing comment belongs to the statement before it, and any other to the next statement.
             let index = comment.statements_before.saturating_sub(u32::from(!comment.has_own_line));
             let id = Some(StatementId::from_raw(index)).filter(|&id| file.tree.statements.get(id).is_some());
             let Location { path, start, .. } = Location::from_span(&source.texts, comment.span);
             comments.entry((path, start.line)).or_insert_with(|| Comment {
+                // The first character is omitted, so that a change from `C` to `!` is not a new wording.
                 wording: without_layout(&source.texts.bytes(comment.span)[1..]),
                 unit: id
                     .and_then(|id| file.tree.unit_of[id])

@@ -66,6 +66,7 @@ impl Retrial<'_> {
         {
             let findings =
                 Vec::from_iter(result.findings.iter().filter(|finding| finding.rule != &rules::ROUNDING_DIFFERS));
+            // A finding that is not accepted fails the comparison anyway.
             if !findings.iter().all(|finding| allowances.accepts(finding)) {
                 continue;
             }
@@ -115,9 +116,11 @@ impl Retrial<'_> {
         let mut texts = BTreeMap::new();
         for (path, mut reversals) in reversals {
             let Ok(mut text) = options.files.read(&path) else { continue };
+            // Each configuration of a procedure lists the same edit again.
             let mut seen = FxHashSet::default();
             reversals.retain(|reversal| seen.insert(reversal.clone()));
             reversals.sort_by_key(|(range, _)| (range.start, range.end));
+            // Work backwards, so that the earlier offsets stay valid. An overlapping range is no longer valid.
             let mut end = text.len();
             for (range, old) in reversals.into_iter().rev() {
                 if range.end <= end {
@@ -135,6 +138,7 @@ impl Retrial<'_> {
 
     /// Returns the worst verdict on a procedure in its configurations, if `project` is the new version.
     fn verdict(&self, procedure: &ChangedProcedure<'_>, project: &Project, budget: Budget) -> anyhow::Result<Verdict> {
+        // Undoing statements does not restore the old arguments.
         if procedure.has_new_arguments {
             return Ok(Verdict::NotCompared);
         }
@@ -152,6 +156,7 @@ impl Retrial<'_> {
             );
             changed.retain(|other| other.has_changed_statements && other.unit().path() == units[New].path());
             for procedure in changed {
+                // `add_hidden_edits` has already handled the untestable change.
                 let procedure = ChangedProcedure { untestable_change: None, ..procedure };
                 worst = worst.max(judge(&procedure, self.assumptions, budget)?.verdict);
             }
@@ -183,6 +188,8 @@ fn edits(variant: &Variant<'_>) -> Vec<Edit> {
         let old_unit = variant.counterpart(New, unit);
         let statements = variant.changed_statements(New, unit);
         for changed in statements.iter() {
+            // An edited statement gets its old text. An added or moved one becomes CONTINUE, and the next loop restores
+            // a moved one at its old position. Removing only `if (c) then` would break its construct.
             let old_text = match changed.partner {
                 Some(old) if !changed.has_copy => {
                     (is_simple(old_file, old) == is_simple(file, changed.id)).then(|| written(old_file, old))

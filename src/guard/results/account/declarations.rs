@@ -62,6 +62,7 @@ impl Auditor<'_, '_> {
         let subject = &fact.subject;
         let unit = subject.owner.split("::").nth(1).unwrap_or(&subject.owner);
         let is_selected = self.selection.has_name(fact.file, unit)
+            // A COMMON block links units that do not name each other, so the name of a BLOCK DATA unit cannot decide.
             || subject.aspect == Aspect::CommonValue
                 && self.selection.has_file(fact.file, &self.files.pairs[fact.file]);
         if !is_selected {
@@ -78,11 +79,13 @@ impl Auditor<'_, '_> {
         let is_unused = || subject.word.as_ref().is_some_and(|word| self.count_mentions(word) <= declaration_count);
         let is_exported = || subject.is_public && self.main_programs().next().is_none();
         match subject.aspect {
+            // If the only COMMON statement is in a header, the offsets change for all its users alike.
             Aspect::CommonOffset if subject.word.as_ref().is_some_and(|block| !self.is_declared_twice(block)) => {
                 Reason::SameMeaning
             }
             // Only the unknown users of a library could test a public constant that the library does not use.
             Aspect::Declaration if !is_exported() || !is_unused() => Reason::Dependents,
+            // The unknown users of a library may declare the block too.
             Aspect::CommonValue if self.main_programs().next().is_none() => Reason::Declaration,
             _ if is_unused() && !is_exported() => Reason::Unused,
             Aspect::InitialValue if self.is_overwritten(subject) => Reason::Overwritten,
@@ -94,6 +97,7 @@ impl Auditor<'_, '_> {
     fn verdict_on(&self, fact: &ChangedFact, reason: Reason) -> Option<OtherChange> {
         let [old, new] = &fact.locations;
         let old_text = old.as_ref().and_then(|old| Some((self.old_text(old)?, old.start.line)));
+        // Prefer the new version even for a removed declaration, because an `allow` comment can only be written there.
         let place = new.clone().or_else(|| old_text.map(|(text, line)| text.new_place(line))).or(old.clone())?;
         let (cause, clause) = description(&fact.subject);
         let mut change =
@@ -104,6 +108,7 @@ impl Auditor<'_, '_> {
             change.finding = Finding::new(&rules::RESULTS_DIFFER, place, message);
             change.finding.set_help("restore the value, or accept the new one with `! camfort: allow(G012)`");
         }
+        // An unchanged line, such as `real :: x = c` with a new value of `c`, would not show the difference.
         if let Some((text, line)) = old_text
             && text.changed_items(Old).any(|item| item.lines.contains(&line))
         {

@@ -101,6 +101,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
         for text in
             self.files.texts.iter().enumerate().filter(|&(index, _)| self.is_selected(index)).map(|(_, text)| text)
         {
+            // The new version comes first, so that the one finding of a hunk marks a line that still exists.
             for side in [New, Old] {
                 let path = paths::canonical(text.path(side));
                 let inclusions = inclusions.get(&(side, path.clone())).map_or(&[][..], Vec::as_slice);
@@ -153,6 +154,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
     fn is_selected(&self, index: usize) -> bool {
         let text = &self.files.texts[index];
         let name = file_name(text.path(New));
+        // Other files include the template `sizes.h.in` as `sizes.h`.
         let generated_name = name.rsplit_once('.').map_or("", |(stem, _)| stem);
         let mut users = self
             .files
@@ -227,6 +229,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
             return Reason::Template;
         }
         if source.missing_includes.iter().any(|&(span, _)| inclusion.touches(line)(span)) {
+            // The unknown text cannot matter in an added or deleted procedure that no run reaches.
             return if in_unit() == Some(Reason::Unused) { Reason::Unused } else { Reason::MissingInclude };
         }
         if let Some(directive) = source.directives.iter().find(|directive| inclusion.touches(line)(directive.span)) {
@@ -235,6 +238,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
             let unit = file.tree.unit_of.get(StatementId::from_raw(directive.statements_before)).copied().flatten();
             let procedure = unit.map(|id| ProgramUnit { file, id }).filter(|&unit| is_procedure(unit));
             return match procedure {
+                // The verdict on a procedure covers its parallel directives: a lost safeguard is an obstacle.
                 Some(unit) if is_parallel => self.judge_code(inclusion.reading, unit, None),
                 // A new `!$acc declare create(t)` only makes a variable available on a device.
                 _ if is_hint() || is_parallel && side == New && !item.text.starts_with("threadprivate") => Reason::Hint,
@@ -263,13 +267,17 @@ impl<'a, 'p> Auditor<'a, 'p> {
         if file.tree.is_fragment(unit.id) || file.tree.is_generic(unit.id) {
             return Reason::Unread;
         }
+        // A module has no runs. Its declarations act through the meanings of the statements that use them.
         if !is_procedure(unit) {
             let has_changed_user = self.procedures.iter().any(|procedure| procedure.has_changed_statements);
             return if has_changed_user { Reason::Dependents } else { Reason::SameMeaning };
         }
 
+        // An internal procedure is covered by the verdict on its host.
         let procedure = unit.host_procedure().unwrap_or(unit);
         let Some(other) = pair.counterpart(side, procedure, other_version) else {
+            // Only its callers can test a procedure that one version lacks. A main program needs no caller, so a
+            // replaced one is not unused.
             let path = procedure.path();
             let is_replaced_program = file.tree.units[procedure.id].kind == UnitKind::MainProgram
                 && other_version.is_some_and(|other| other.tree.has_main_program());
@@ -286,6 +294,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
             results.find(|(changed, result)| changed.unit().file.id == new.file.id && result.procedure == path);
 
         let changed = variant.changed_statements(side, unit);
+        // Only executable statements are aligned. Any other may be the reason why the procedure has a result.
         let may_matter = match statement {
             Some(id) if file.is_executable(id) => changed.iter().any(|changed| changed.id == id),
             _ => result.is_some(),
@@ -305,6 +314,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
         let mut names = FxHashSet::from_iter(facts.map(|fact| last_name(&fact.subject.name).to_owned()));
         for text in &self.files.texts {
             let definitions = text.changed_items(Old).filter(|item| matches!(item.directive(), Some(("define", _))));
+            // A `#define` with the same text among the new items still has its value.
             let edited = definitions.filter(|old| text.changed_items(New).all(|new| new.text != old.text));
             names.extend(edited.filter_map(|item| item.words().nth(1)));
         }
@@ -361,6 +371,7 @@ fn acquit_moves(entries: &mut [Entry<'_>]) {
         let key = (&*unit, &item.conditions, Vec::from_iter(around.map(|item| &item.text)), &item.text);
         groups.entry(key).or_default()[*side].push(reason);
     }
+    // Unequal counts mean that a copy of the line was added or removed.
     for group in groups.into_values().filter(|[old, new]| old.len() == new.len()) {
         group.into_iter().flatten().for_each(|reason| *reason = Reason::Moved);
     }

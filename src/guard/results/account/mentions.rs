@@ -41,6 +41,7 @@ impl<'p> Auditor<'_, 'p> {
         statements.retain(|text| {
             let is_list =
                 matches!(camfort_source::words(text.as_bytes()).next(), Some(b"end" | b"private" | b"public" | b"use"));
+            // `use m, only: g => gravity` counts, because the uses of `g` do not have the word.
             !is_list || text.contains('=')
         });
         let count =

@@ -34,6 +34,7 @@ impl Auditor<'_, '_> {
         let name = subject.name.as_str();
         let all_units = Vec::from_iter(self.files_with(name).flat_map(units));
         let Some(owner) = all_units.iter().find(|unit| unit.path() == subject.owner) else { return false };
+        // The search finds reads by name. It would miss a read through an alias, or in a defined assignment.
         let is_plain = owner.declared(name).map(Entity::symbol).is_some_and(|symbol| {
             !symbol.may_have_aliases()
                 && !symbol.is_volatile
@@ -45,6 +46,7 @@ impl Auditor<'_, '_> {
 
         let mut search = Search { program: &self.primary.programs[New], subject, known: FxHashMap::default() };
         let main_programs = Vec::from_iter(self.main_programs());
+        // The unknown users of a library may read a public variable at any time.
         if main_programs.is_empty() && subject.is_public {
             return false;
         }
@@ -82,8 +84,10 @@ impl Search<'_> {
         if let Some(&access) = self.known.get(&unit.key()) {
             return access;
         }
+        // A recursive call finds this cautious answer.
         self.known.insert(unit.key(), FirstAccess::MayRead);
         let source = &unit.file.tree.source;
+        // An inactive branch or a missing file may have a read that the tree lacks.
         if self.known.len() > MAX_PROCEDURES || !source.conditionals.is_empty() || !source.missing_includes.is_empty() {
             return FirstAccess::MayRead;
         }
@@ -92,6 +96,7 @@ impl Search<'_> {
         let mut may_have_jumped = false;
         for &id in unit.statements() {
             let tree = &unit.file.tree;
+            // An assignment inside a construct, or after `if (done) return`, may be skipped.
             let is_certain = !may_have_jumped && tree.construct_of[id].is_none();
             let access = self.statement(unit, id);
             if access == FirstAccess::MayRead || access == FirstAccess::Assigns && is_certain {
@@ -138,9 +143,11 @@ impl Search<'_> {
                 .procedure(file, unit.scope(), name)
                 .map_or(FirstAccess::MayRead, |body| self.procedure(body));
             may_read |= access == FirstAccess::MayRead;
+            // A generic name calls only one of its procedures, and a function reference need not be evaluated.
             assigns |=
                 access == FirstAccess::Assigns && callees.len() == 1 && matches!(kind, StatementKind::Call { .. });
         }
+        // `if (c) x = 0` need not assign `x`.
         match (may_read, assigns && kind.action().is_none()) {
             (true, _) => FirstAccess::MayRead,
             (false, true) => FirstAccess::Assigns,

@@ -77,6 +77,7 @@ impl Substitution for Canonical<'_, '_> {
                 with_hash(format!("{value:e}"), bytes)
             }
             Some(_) => with_hash(number.to_owned(), bytes),
+            // The kind in `1.0_wp` could not be evaluated, so the declaration of `wp` takes its place.
             None => with_hash(text.to_owned(), self.named(kind)),
         }
     }
@@ -219,6 +220,7 @@ impl<'m> Canonical<'_, 'm> {
             let names = dummies.iter().map(|dummy| dummy.map_or("*", |dummy| dummy.name()));
             let position = argument.dummy_index(index, names, &self.file.tree.names);
             let Some(position) = position.filter(|&position| position < dummies.len()) else {
+                // An argument that the callee does not declare is a fault, so the call counts as changed.
                 texts.push(format!("{}{}", self.argument(argument), self.mark(true)));
                 continue;
             };
@@ -226,6 +228,7 @@ impl<'m> Canonical<'_, 'm> {
             let is_plain =
                 |expression: &Expression| self.context().type_of(expression).is_some() && !self.may_call(expression);
             let name = match fates[position] {
+                // An unused argument matters only if evaluating it may call a function.
                 Fate::Unused
                     if argument
                         .expression()
@@ -233,6 +236,7 @@ impl<'m> Canonical<'_, 'm> {
                 {
                     continue;
                 }
+                // `call f(dt)` equals `call f()` if the other version of `f` uses the global variable `dt` itself.
                 Fate::Replaced(pair)
                     if self.is_variable(argument, &pair.identity)
                         && pair.places[side.other()].lifetime == Some(Lifetime::Global) =>
@@ -245,6 +249,7 @@ impl<'m> Canonical<'_, 'm> {
             };
             texts.push(format!("{name}={}", <dyn Substitution>::argument_text(self, argument)));
         }
+        // A call that omits a required argument, or the replacement of a variable, was not adapted to the callee.
         let is_needed = |position: usize| {
             is_missing[position] || matches!(fates[position], Fate::Replaced(_)) && list.items.len() <= position
         };
@@ -317,6 +322,8 @@ impl<'m> Canonical<'_, 'm> {
         let steps = &designator.steps;
         let parts = &reference.parts[..steps.len()];
         let (name, paired) = shared.map_or_else(|| (text_of(steps), 0..0), |name| (name.text, name.paired));
+        // The usual hash includes the place of a variable, and so differs after a move. The hash of a constant does
+        // not, and is needed for its value.
         let variable = match paired.contains(&0) {
             true if designator.lifetime != Lifetime::Constant => None,
             _ => Some(self.entity(entity, layouts[0].is_none())),
@@ -368,11 +375,13 @@ impl<'m> Canonical<'_, 'm> {
         );
         let Some(layout @ ChangedLayout { change, .. }) = layout else { return texts };
         let axes = layout.layout(self.meanings.side).axes;
+        // `intrinsic` watches this count, because `sum(a)` now adds the elements in another order.
         if list.is_none_or(|list| {
             list.items.iter().any(|item| item.expression().is_none_or(|subscript| self.context().is_array(subscript)))
         }) {
             self.meanings.reordered_values.update(|count| count + 1);
         }
+        // After `a(10)` has become `a(0:11)`, the section `a(1:10)` denotes the elements of the old `a`.
         for (old, &Axis { position, .. }) in
             axes.iter().enumerate().filter(|_| change.is_resized() || change.rank() > change.old_rank)
         {

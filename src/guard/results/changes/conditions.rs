@@ -76,12 +76,14 @@ impl Conditions {
                 camfort_source::words(directive.as_bytes()).filter_map(|word| str::from_utf8(word).ok()),
             );
             let numbers = words.iter().filter_map(|word| word.parse::<i32>().ok()).map(i64::from);
+            // A test such as `ORDER > 2` changes its outcome next to its number, and `#if DEBUG` does so at 0.
             let neighbours = Vec::from_iter(numbers.flat_map(|number| number - 1..=number + 1).chain([0]));
             for (&previous, &name) in words.iter().zip(words.iter().skip(1)) {
                 if name == "defined" || name.starts_with(|first: char| first.is_ascii_digit()) {
                     continue;
                 }
                 values.extend([(name, None), (name, Some(1))]);
+                // The value does not matter to `#ifdef A` or `defined(A)`.
                 if previous != "defined" && !previous.ends_with("def") {
                     values.extend(neighbours.iter().map(|&value| (name, Some(value))));
                 }
@@ -98,6 +100,7 @@ pub(super) fn distinguishing_configurations(hunks: &[[&[Item]; 2]]) -> Option<Ve
         let [old, new] = hunk.map(|items| BTreeSet::from_iter(items.iter().map(|item| &item.conditions)));
         pairs.extend(old.difference(&new).flat_map(|&lost| new.difference(&old).map(move |&gained| [lost, gained])));
     }
+    // A line that has moved to another branch may be in two different hunks, so lines are also paired by text.
     let [old, new] = [Old, New].map(|side| {
         let mut conditions: FxHashMap<&str, BTreeSet<&Conditions>> = FxHashMap::default();
         for item in hunks.iter().flat_map(|hunk| hunk[side]) {
@@ -113,6 +116,7 @@ pub(super) fn distinguishing_configurations(hunks: &[[&[Item]; 2]]) -> Option<Ve
     for pair in pairs {
         configurations.extend(all_settings(pair)?);
     }
+    // The default configuration is compared in any case.
     let mut seen = FxHashSet::from_iter([Configuration::default()]);
     configurations.retain(|configuration| seen.insert(configuration.clone()));
     (!limits::exceeds!(configurations.len(), MAX_CONFIGURATIONS)).then_some(configurations)

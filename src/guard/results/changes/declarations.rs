@@ -86,6 +86,7 @@ impl<'m> Canonical<'_, 'm> {
         let declaration = constant.declaration();
         let value = match constant.symbol().kind {
             SymbolKind::Parameter(Some(value)) => vec![value.to_string()],
+            // An enumerator without a value takes it from the enumerators before it.
             _ if declaration.values.is_empty() => {
                 self.statements_around(constant, |kind| matches!(kind, StatementKind::Enumerator(_)))
             }
@@ -107,6 +108,7 @@ impl<'m> Canonical<'_, 'm> {
         (symbol.intent == Some(Intent::Out)).hash(&mut hasher);
 
         if symbol.is_equivalenced {
+            // Storage may be shared through a chain, as in `equivalence (a, b), (b, c)`, so all such statements count.
             self.statements_around(variable, |kind| matches!(kind, StatementKind::Equivalence(_))).hash(&mut hasher);
         }
         if symbol.in_common {
@@ -117,6 +119,7 @@ impl<'m> Canonical<'_, 'm> {
             // A procedure that has moved to another module may see a namesake there.
             variable.qualified_name().hash(&mut hasher);
         } else {
+            // `real :: x = 0` implies SAVE.
             (symbol.is_saved || declaration.is_initialised(), self.locality(variable)).hash(&mut hasher);
             self.add_initial_values(variable, with_shape, &mut hasher);
         }
@@ -277,6 +280,7 @@ impl<'m> Canonical<'_, 'm> {
             return <dyn Substitution>::statement_text(&writer, &StatementKind::TypeDeclaration(Box::new(alone)));
         };
 
+        // In `character(8) :: a*4`, the length after the name wins. Constant lengths are already in `type_text`.
         let mut text = match declaration.length.or(length.as_ref()) {
             Some(Length::Expression(length)) if is_unknown(length) => writer.expression(length),
             Some(Length::Assumed) => "*".to_owned(),
@@ -333,6 +337,7 @@ impl<'m> Canonical<'_, 'm> {
                 (type_, shape) = (component.type_, component.shape.as_ref());
                 is_dynamic = (component.attributes.pointer, component.attributes.allocatable);
             }
+            // If an array has a known new layout, its bounds are expected to differ.
             let bounds = shape.iter().filter(|_| layouts[position].is_none()).flat_map(|shape| &shape.bounds);
             if steps.contains(&position) {
                 bounds.for_each(|bounds| bounds.hash(&mut hasher));
@@ -343,6 +348,7 @@ impl<'m> Canonical<'_, 'm> {
             }
         }
         if steps.start == 0 {
+            // The bounds above are only the constant ones, and would not distinguish `a(n)` from `a(m)`.
             let has_variable_bounds = symbol
                 .shape
                 .iter()
@@ -352,6 +358,7 @@ impl<'m> Canonical<'_, 'm> {
             let is_written =
                 has_variable_bounds && !symbol.is_pointer && !symbol.is_allocatable && layouts[0].is_none();
             let is_special = [symbol.is_value, symbol.intent == Some(Intent::Out)];
+            // The storage that EQUIVALENCE shares is not compared here, so such a variable always counts as changed.
             (is_special, symbol.is_equivalenced.then_some(self.meanings.side)).hash(&mut hasher);
             let written_bounds = is_written.then(|| self.bounds(file, &declaration));
             (self.type_parameters(file, &declaration), written_bounds).hash(&mut hasher);

@@ -75,6 +75,7 @@ impl Files {
         }
         files.add_other_texts(versions);
 
+        // This comes last, because an included text may be a source file or one of the other texts.
         for (index, text) in files.texts.iter().enumerate() {
             let names = [Old, New].map(|side| file_name(text.path(side)));
             let includers = files.pairs.iter_mut().filter(|pair| names.iter().any(|name| pair.words.may_include(name)));
@@ -100,6 +101,7 @@ impl Files {
             let is_included = |name: &str| self.pairs.iter().any(|pair| pair.words.may_include(name));
             let is_template = TEMPLATE_EXTENSIONS.contains(&extension)
                 && (discovery::is_fortran(Path::new(stem)) || is_included(stem));
+            // This test comes before the one for C, because Fortran files may include a `.h` file too.
             if is_template || is_included(&name) {
                 let new = paths::relative(&working_directory, &paths::normalised(&new));
                 others.push([(&versions.old, old), (&versions.new, new)].map(|(program, path)| {
@@ -159,6 +161,7 @@ fn pair_files(versions: &Versions) -> Vec<[Option<&SourceFile>; 2]> {
             files.into_iter().for_each(|file| groups.entry(key(side, file)).or_default()[side].push(file));
         }
         for [old, new] in groups.into_values() {
+            // With unequal counts the partners are ambiguous, so the next key decides.
             if old.len() == new.len() {
                 pairs.extend(old.into_iter().zip(new).map(|(old, new)| [Some(old), Some(new)]));
             } else {

@@ -146,6 +146,7 @@ impl Layouts {
         let mut layouts = Layouts::default();
         for pair in &comparison.correspondence.variables {
             let report = comparison.arrays.iter().find(|report| report.array == pair.places[New].last().name);
+            // An array with a mapped layout gets its mapping from its report, in the next loop.
             if report.and_then(mapped_margins).is_none() {
                 pair.places
                     .iter()

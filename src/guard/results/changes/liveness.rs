@@ -62,6 +62,7 @@ impl<'p> Liveness<'p> {
         let control = &self.flow.control;
         let block = control.block_of[position];
         let earlier_blocks = control.blocks_reaching(control.block_of[position]);
+        // In a loop, a later assignment in the same block comes before this one in the next iteration.
         let is_in_cycle = control.successors(block).any(|next| earlier_blocks.contains(next.index()));
         let may_precede = |access: &DataAccess| {
             self.flow.position(access.statement).is_some_and(|other| match control.block_of[other] == block {
@@ -107,6 +108,7 @@ impl<'p> Liveness<'p> {
             return true;
         }
         let file = self.unit.file;
+        // Each header of a construct also decides whether the other branches run, so all of them must be dead.
         let construct = file.tree.constructs_around(id).next().filter(|construct| construct.headers.contains(&id));
         let extent = construct.map_or(id..=id, |construct| construct.headers[0]..=construct.last);
         let mut statements = self.unit.statements().iter().filter(|&inner| extent.contains(inner));
@@ -141,6 +143,7 @@ impl<'p> Liveness<'p> {
 
         let kind = kind.executed_statement();
         let changes = matches!(kind, Kind::Assignment { .. } | Kind::Allocate { .. } | Kind::Deallocate { .. });
+        // DO WHILE is not listed, because its condition also decides whether the loop ends.
         let controls = matches!(
             kind,
             Kind::Do { control: DoControl::Counted { .. } | DoControl::Concurrent(_), .. }

@@ -40,6 +40,7 @@ pub(crate) fn check_initial_values(
             let values = declarations.map(|&holder| initial_values(&programs[side], holder, &components));
             values.collect::<Option<Vec<_>>>().map(|values| values.concat())
         });
+        // Values that cannot be evaluated count as different.
         if old.is_none() || old != new {
             let [old, new] = pair.places.each_ref().map(|place| text_of(&place.steps));
             let subject = if old == new { format!("'{old}' has moved") } else { format!("'{old}' has become '{new}'") };
@@ -94,6 +95,7 @@ impl Moves {
             let is_passed = [Old, New]
                 .into_iter()
                 .any(|version| has(Lifetime::Dummy)[version] && signature.variable(version, pair).is_some());
+            // The signature already gives both versions the same value for such an argument.
             // The variables of a main program are not inputs, and so the other version's are not shared.
             if is_paired_argument || is_passed || has(Lifetime::Main).contains(&true) {
                 continue;
@@ -126,6 +128,7 @@ impl Moves {
         for pair in correspondence.variables.iter().filter(is_global) {
             moves.join(pair.places.each_ref().map(|place| {
                 let variable = &place.steps[0];
+                // All members of a COMMON block share the storage of that block.
                 hash_text(if variable.name.starts_with('/') {
                     variable.owner().trim_matches('/')
                 } else {

@@ -139,6 +139,7 @@ impl<'t> Operands<'_, 't> {
             || matches!(expression.kind, ExpressionKind::Unary(UnaryOperator::Not, _));
         let role = match role {
             _ if is_condition => OperandRole::Clause,
+            // No run can give a constant another sign.
             OperandRole::Signed if is_constant(self.context(), expression) => OperandRole::Value,
             OperandRole::Reference if !matches!(expression.kind, ExpressionKind::Reference(_)) => OperandRole::Value,
             _ => role,
@@ -182,6 +183,8 @@ impl<'t> Operands<'_, 't> {
         for (variable, first, last, step) in kind.loop_controls() {
             let name = self.meanings.unit.file.text(variable.name);
             let constant_step = step.and_then(|step| self.context().integer_constant(step));
+            // `do i = n, 1, -1` has the same bounds as `do i = 1, n`. A probe moves a bound inwards by a whole step, so
+            // that it removes an iteration and stays within the arrays.
             let (least, greatest) =
                 if constant_step.is_some_and(i64::is_negative) { (last, first) } else { (first, last) };
             let stride = constant_step.map_or(1, i64::saturating_abs);
@@ -219,6 +222,7 @@ impl<'t> Operands<'_, 't> {
                     BinaryOperator::Divide => BinaryOperator::Multiply,
                     operator => operator,
                 };
+                // The position is part of the use in `a**b` and `a < b`, but not in `a + b` or `a .and. b`.
                 let is_ordered =
                     !matches!(first, BinaryOperator::Add | BinaryOperator::Multiply) && !first.is_logical();
                 let role = if first.is_logical() { Clause } else { Value };

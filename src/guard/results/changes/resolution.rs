@@ -221,6 +221,7 @@ impl<'m> Canonical<'_, 'm> {
                 operations.push((OperatorName::binary(*operator), [left.take(), Some(right)]));
             }
         }
+        // An expression with a known intrinsic type is taken to use only intrinsic operators.
         if operations.is_empty() || self.context().type_of(expression).is_some() {
             return Vec::new();
         }

@@ -62,6 +62,7 @@ impl<'p> Signature<'p> {
             }
         }
 
+        // This needs all pairs: `n` is a size only if the array `a(n)` has a partner.
         for side in [Old, New] {
             for position in 0..signature.fates[side].len() {
                 if let (Fate::Unmatched, Some(dummy)) =
@@ -143,6 +144,7 @@ impl<'p> Signature<'p> {
         let (Some(shape), Some(other)) = (array.declaration().shape, self.dummies[side.other()][other]) else {
             return Vec::new();
         };
+        // Here `a(:)` is a deferred shape, which the procedure may change.
         if array.symbol().is_allocatable || array.symbol().is_pointer {
             return Vec::new();
         }
@@ -225,6 +227,7 @@ impl<'p> Signature<'p> {
             let position = self.fates[side].iter().position(|fate| matches!(fate, Fate::Unmatched))?;
             Some((side, self.dummies[side][position]))
         };
+        // The new version comes first, because a finding can mark the declaration there.
         let (side, dummy) = unmatched(New).or_else(|| unmatched(Old))?;
         let name = dummy.map_or("*", Entity::name);
         let clause = match side {

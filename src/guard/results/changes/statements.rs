@@ -89,6 +89,7 @@ pub(crate) struct UnitChanges {
 impl UnitChanges {
     pub(crate) fn new<'p>(pair: &'p ProgramPair<'p>, units: [ProgramUnit<'p>; 2]) -> Self {
         let [old, mut new] = [Old, New].map(|side| Meanings::new(units[side], side, pair));
+        // This comes before any hashing, so that renumbering the labels changes no statement.
         new.take_labels(&old);
         let meanings = [old, new];
         let diff = StatementDiff::new(&meanings);
@@ -174,6 +175,7 @@ impl StatementDiff {
         let mut headers = Vec::new();
         for (position, hunk) in self.changed_positions(side) {
             let id = self.ids[side][position];
+            // A statement that was edited in place is still in the same branch.
             if self.counterpart(meanings, side, position, hunk).is_some() {
                 continue;
             }
@@ -194,6 +196,7 @@ impl StatementDiff {
                 ) && !copies.is_empty()
                     && !copies.iter().any(keeps);
                 if branch == id || has_moved {
+                    // ELSE has no condition to test. The nearest IF or ELSE IF before it decides whether it runs.
                     let is_test = |header: &&StatementId| {
                         **header <= branch && !matches!(tree.statements[**header].kind, StatementKind::Else(_))
                     };
@@ -233,6 +236,7 @@ impl StatementDiff {
             }
         }
 
+        // A header that is listed only because its block has changed is itself unchanged, and so has a twin.
         for statement in statements.iter_mut().filter(|changed| changed.partner.is_none()) {
             statement.partner = twin(&self.matches, side, statement.id);
         }
@@ -277,6 +281,7 @@ impl StatementDiff {
         }
 
         let replaced = &self.ids[side.other()][hunk[side.other()].clone()];
+        // With one statement on each side there is no choice, so the two need not resemble each other.
         if replaced.len() == 1 && hunk[side].len() == 1 {
             return Some(replaced[0]);
         }
@@ -322,6 +327,7 @@ impl StatementDiff {
         }
 
         let mut between = Vec::from_iter((position.min(place)..position.max(place)).filter(|&other| other != position));
+        // Only a few statements are tested, so the nearest come first.
         between.sort_by_key(|other| other.abs_diff(position));
         let others = between.into_iter().map(|other| self.ids[side][other]).filter(|&other| is_simple(other));
         others
@@ -391,6 +397,7 @@ pub(crate) fn control_statements(unit: ProgramUnit<'_>) -> Vec<StatementId> {
             .next()
             .is_some_and(|construct| construct.last == id && file.is_executable(construct.headers[0]));
         let statement = &tree.statements[id];
+        // A serial run cannot test a lock routine. Such calls are compared with the directives.
         file.is_executable(id) && file.lock_routine(id).is_none()
             || ends_construct
             || statement.label.is_some() && !matches!(statement.kind, StatementKind::Format(_))

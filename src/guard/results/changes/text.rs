@@ -49,10 +49,12 @@ pub(crate) fn items(source: &SourceText) -> Vec<Item> {
     let mut items: Vec<Item> = Vec::new();
     for (item, mut lines) in plain.items.iter().zip(lines) {
         let mut text = String::from_utf8_lossy(&item.text).into_owned();
+        // `#!` starts a comment of fypp.
         if item.is_comment || text.is_empty() || text.starts_with("#!") {
             continue;
         }
         if let Some(rest) = text.strip_prefix('#') {
+            // `#  define` means the same as `#define`.
             text = format!("#{}", rest.trim());
         }
         if lines.is_empty() {
@@ -60,6 +62,7 @@ pub(crate) fn items(source: &SourceText) -> Vec<Item> {
             lines.push(items.last().and_then(|previous| previous.lines.last().copied()).unwrap_or(1));
         }
         match items.last_mut() {
+            // A directive continues after a backslash for the C preprocessor, and after `&` for fypp.
             Some(previous) if previous.text.starts_with('#') && previous.text.ends_with(['\\', '&']) => {
                 previous.text.extend(lines.iter().map(|&line| String::from_utf8_lossy(source.line(line).trim_ascii())));
             }

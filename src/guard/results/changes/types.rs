@@ -80,6 +80,7 @@ impl<'m> Canonical<'_, 'm> {
             for component in &table.components {
                 (&component.name, self.component(file, table, component)).hash(&mut hasher);
                 component.shape.as_ref().map(|shape| &shape.bounds).hash(&mut hasher);
+                // The target of a pointer is not part of the object.
                 if !component.attributes.pointer {
                     inner.contents(file, component.type_).hash(&mut hasher);
                 }

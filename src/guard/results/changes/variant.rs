@@ -97,6 +97,7 @@ impl<'p> Variant<'p> {
                 .flatten()
                 .is_none_or(|dummy| dummy.symbol().intent == Some(Intent::In))
         };
+        // An expression such as `n + 1` cannot be assigned. An unknown callee may assign any variable.
         let is_harmless = |(position, argument): (usize, &Argument)| {
             is_one_sided(argument)
                 || argument.reference().is_none()

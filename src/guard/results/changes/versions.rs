@@ -64,12 +64,14 @@ impl Surroundings {
             .map(|side| Vec::from_iter(sources.edited().filter_map(|index| sources.pairs[index].paths[side].clone())));
         let files = [Old, New]
             .map(|side| Vec::from_iter(edited_paths[side].iter().filter_map(|path| programs[side].file_at(path))));
+        // This comes first, because it withdraws pairs that `add_names` would use.
         let mut correspondence = comparison.correspondence.clone();
         check_initial_values(&mut correspondence, programs, &files);
 
         let moved =
             correspondence.units.iter().filter(|pair| pair.has_other_arguments || pair.paths[Old] != pair.paths[New]);
         let layouts = Layouts::new(comparison);
+        // If the result of a function has a new layout, its calls mean something else although their text is the same.
         let has_other_result =
             |unit: &ProgramUnit<'_>| unit.result().is_some_and(|result| layouts.of(New, result).is_some());
         let functions = FxHashSet::from_iter(

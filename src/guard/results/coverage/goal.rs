@@ -278,6 +278,7 @@ impl Goal {
         if self.is_disabled() {
             return None;
         }
+        // The invented objects have only their declared types, so no run can test a guard for an extension.
         if matches!(kind, StatementKind::TypeGuard(..)) && !self.is_moved {
             return Some(Gap::DynamicType);
         }

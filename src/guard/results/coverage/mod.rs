@@ -135,6 +135,7 @@ impl Coverage {
             else {
                 continue;
             };
+            // This needs every run to be stopped by a decision that depends on no input.
             goal.is_unreachable = Some(
                 goal.is_unreachable != Some(false) && !has_run && trace == Trace::NONE && execution.halt.is_none(),
             );
@@ -253,6 +254,7 @@ pub(crate) fn obstacle(file: &File, id: StatementId, execution: &Execution) -> O
 fn readers(unit: ProgramUnit<'_>, id: StatementId) -> Vec<StatementId> {
     let file = unit.file;
     let tree = &unit.file.tree;
+    // A host and its internal procedures share variables, so any of them may read the value.
     let family = with_internal_procedures(unit.host_procedure().unwrap_or(unit)).flat_map(ProgramUnit::statements);
     let table: FxHashMap<StatementId, _> = family
         .filter(|&&statement| file.is_executable(statement))

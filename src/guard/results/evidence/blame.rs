@@ -61,6 +61,7 @@ impl<'v> Edit<'v> {
         let is_move = changed.has_copy;
         let other = |id: Option<StatementId>| Some((variant.counterpart(side, unit)?.file, id?));
         if side == New {
+            // With several changed operands, any of them may be the cause, so the whole statement is marked.
             let operand = if let [only] = changed.operands[..] { Some(only.span) } else { None };
             let similar =
                 if changed.partner.is_none() { most_similar_old_statement(variant, unit, changed.id) } else { None };
@@ -75,6 +76,7 @@ impl<'v> Edit<'v> {
             });
         }
 
+        // Findings mark the new version, so a removed statement is shown at the position that it had.
         let new = other(changed.partner.or(changed.place))?;
         let old = Some((unit.file, changed.id));
         let operand = changed.partner.and_then(|_| Edit::at(variant, New, new.0.site(new.1))?.operand);
@@ -161,6 +163,7 @@ impl<'v> Edit<'v> {
         } else if has_same_text {
             self.describe_surroundings((old_file, old), line)
         } else {
+            // A long quotation must not lose the part that was edited.
             let text = shortened(&text, first_difference(&text, &one_line(file, id)));
             ("this edit".to_owned(), Note::Remark(format!("Line {line} of the old version: `{text}`")))
         };
@@ -278,6 +281,7 @@ fn describe<'p>(program: &'p Program<'p>, entity: Entity<'p>, user: StatementId)
     let symbol = entity.symbol();
     let text = |&id: &StatementId| match &home.file.tree.statements[id].kind {
         StatementKind::TypeDeclaration(declaration) => {
+            // `real :: a, b, c` is reduced to the one entity, which shortening might otherwise cut off.
             let declared = declaration.entities.iter().find(|declared| declared.name.name == home.symbol().name)?;
             let alone = StatementKind::TypeDeclaration(Box::new(declaration_of(declaration, declared)));
             Some(format!("`{}`", shortened(&statement_text(&alone, &home.file.tree.names, Style::Fortran), 0)))
@@ -472,6 +476,7 @@ fn suspicion(
 
     match digests {
         _ if !runs[side].executed.contains_key(&site) => Suspicion::Idle,
+        // A statement that computed the same values in both runs cannot have caused the difference.
         Some([Some(digest), Some(other)]) if digest == other => Suspicion::Idle,
         Some(_) if is_reordered() => Suspicion::Reordered,
         Some([digest, other]) if digest != other => Suspicion::Deviating,

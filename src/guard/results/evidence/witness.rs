@@ -104,6 +104,7 @@ impl Witness<'_> {
         values: Option<(&Output, &Output)>,
     ) -> (&'static Rule, &'static str, String) {
         let change = values.map(|(old, new)| match (&old.value.data, &new.value.data) {
+            // A token is a hash for a value of unknown type, and would mean nothing to the user.
             (Data::Token(_), _) | (_, Data::Token(_)) => format!("{} has other contents than before", new.element),
             (before, after) => {
                 let [before, after] = distinguished(before, after);

@@ -223,6 +223,7 @@ impl<'e> RunComparison<'e> {
         let mut latest_call = None::<usize>;
         for (_, call) in new_calls {
             let Some(index) = call.counterpart else {
+                // An unpaired old call of the same name is taken to be this call, so that one difference shows both.
                 let namesake =
                     unpaired.iter().position(|old| old.name == call.name).map(|position| unpaired.remove(position));
                 self.roots[Old].others.extend(namesake.map(|old| old.trace));
@@ -243,6 +244,7 @@ impl<'e> RunComparison<'e> {
             self.roots[Old].others.push(old.trace);
             self.roots[New].others.push(call.trace);
 
+            // Another order of input/output is visible. The order of two calls may not matter, so it is only a doubt.
             if call.kind == CallKind::Transfer {
                 if latest_transfer > Some(index) {
                     differences.push(Difference::Order(call));
@@ -263,6 +265,7 @@ impl<'e> RunComparison<'e> {
         }
 
         differences.extend(unpaired.into_iter().map(|call| Difference::Call(Old, call, None)));
+        // A call in a loop may differ in every iteration, and would fill the list.
         let mut sites = FxHashSet::default();
         differences.retain(|difference| match difference {
             Difference::Call(side, call, _) => sites.insert((*side, call.site)),

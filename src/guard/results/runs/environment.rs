@@ -71,6 +71,7 @@ impl<'p> OtherVersion<'p> {
                 matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Call { .. })
             };
             let names = variant.changed_ids(side).filter(is_call).flat_map(|id| callees_at(file, id));
+            // A renamed callee is counted under both names, so that its old and new calls cancel.
             let names = names.flat_map(|name| variant.with_other_names(side, FxHashSet::from_iter([name.to_owned()])));
             names.for_each(|name| *surplus.entry(name).or_default() += sign);
         }
@@ -106,6 +107,7 @@ impl<'p> OtherVersion<'p> {
 
     fn inlining(&self, callee: ProgramUnit<'_>) -> Inlining {
         let Some(changes) = self.variant.changes(self.side, callee) else { return Inlining::Dependent };
+        // These callees have no separate runs that could test them.
         if changes.has_new_arguments || callee.host_procedure().is_some() || self.has_unconfirmed_arguments(callee) {
             return Inlining::Dependent;
         }

@@ -268,6 +268,7 @@ impl<'p> Runner<'p> {
                 } else {
                     repairs.into_iter().for_each(|repair| self.ranges.add(repair));
                 }
+                // These statements have accepted some inputs, so `bypass` must never skip them.
                 self.rejections.extend(runs[Old].executed.keys().map(|&site| (site, None)));
                 self.longest_run = self.longest_run.max(runs[Old].steps);
                 return Some(runs);
@@ -318,7 +319,9 @@ impl<'p> Runner<'p> {
             }
 
             self.has_passed_assumptions = true;
+            // STOP is a behaviour to compare, and not a failure of the run.
             let halt = old.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_)));
+            // The run has revealed more about the inputs, so they are chosen again before any halt is judged.
             if self.inputs.is_outdated() {
                 continue;
             }
@@ -345,7 +348,9 @@ impl<'p> Runner<'p> {
             }
 
             let new = self.execute_new_version(&old);
+            // A fault of only the new version is a difference, so it must not be worked around.
             let halt = new.halt.as_ref().filter(|halt| !matches!(halt.kind, HaltKind::Stop(_) | HaltKind::Fault(_)));
+            // A saved variable shows its effect only in a second call.
             self.is_called_twice |= old.has_own_state || new.has_own_state;
             // The operands of a callee are watched only once a run has reached it.
             let has_new_goals = known_callees != self.tested_callees.each_ref().map(FxHashSet::len);

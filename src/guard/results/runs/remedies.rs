@@ -89,12 +89,14 @@ impl Runner<'_> {
     /// Counts a scenario that a statement of the old version has rejected. Returns whether later runs will skip that
     /// statement, or the callee that contains it.
     pub(super) fn bypass(&mut self, site: Site, reason: &str) -> bool {
+        // `None` means that a valid run has executed the statement, so some inputs satisfy it.
         let Some(count) = self.rejections.entry(site).or_insert(Some(0)) else { return false };
         if self.is_optional {
             return false;
         }
         *count += 1;
 
+        // Skipping code weakens the evidence, so it is done only while some change has not run.
         let mut goals = self.coverage.iter().flat_map(|coverage| coverage.goals.values());
         let is_needed = self.run_count == 0 || goals.any(|goal| !goal.has_run && !goal.is_disabled());
         if *count < MAX_REJECTIONS || !is_needed {
@@ -110,6 +112,7 @@ impl Runner<'_> {
                 return false;
             }
         }
+        // The constraints of the skipped code would still exclude the same inputs.
         self.inputs.forget_constraints();
         true
     }

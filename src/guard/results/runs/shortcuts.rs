@@ -134,6 +134,7 @@ pub(crate) fn shorten_loop(variant: &Variant<'_>, versions: &mut [OtherVersion<'
             && !versions[Old].shortcuts.shortened.contains(&header)
     };
     let mut headers = Vec::from_iter(run.executed.iter().filter(is_long).map(|(&header, &count)| (count, header)));
+    // The loop that was entered least often comes first, so an outer loop precedes its inner ones.
     headers.sort_unstable();
 
     let is_time_loop = |pair: &[(ProgramUnit<'_>, StatementId); 2]| {
@@ -181,6 +182,7 @@ fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<
                 has_subscript |= is_array && counter.is_some() && forms::as_name(index) == counter
             });
         });
+        // `if (t > t_end) exit` also decides when the loop ends.
         if is_jump(file, id) {
             let conditions = tree.constructs_around(id).take_while(|construct| construct.kind != ConstructKind::Do);
             controls.extend(conditions.flat_map(|construct| &construct.headers).chain([&id]));

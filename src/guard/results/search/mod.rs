@@ -148,6 +148,7 @@ impl<'p> Search<'p> {
         let mut best = self.scenarios.clone();
         best.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
         for (rank, (_, scenario)) in best.iter().take(REPEATED_RUNS).enumerate() {
+            // The best run is repeated in every mode. The others take alternate modes, which halves their cost.
             for mode in (0..MODES.len()).filter(|mode| rank == 0 || mode % 2 == rank % 2) {
                 if rank == 0 || !self.is_exhausted() {
                     let scenario = self.in_mode(scenario, mode);
@@ -227,6 +228,7 @@ impl<'p> Search<'p> {
         let conditions =
             goals.filter_map(|goal| Some((goal.first_success.clone()?, goal.switches.clone(), goal.boundary)));
         let mut conditions = Vec::from_iter(conditions);
+        // Conditions with the same switches and boundary would get the same runs.
         let mut seen = FxHashSet::default();
         conditions.retain(|(_, switches, boundary)| seen.insert((switches.clone(), *boundary)));
 

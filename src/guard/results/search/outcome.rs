@@ -42,6 +42,7 @@ impl Search<'_> {
 
         self.runner.run_count += 1;
         let comparison = compare_runs(runs.each_ref());
+        // After a fault, the other differences may be only its consequences.
         let differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
         self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[New]).is_some());
         let reports = explain(&self.runner, &runs, &differences);
@@ -88,6 +89,7 @@ impl Search<'_> {
         for Report { evidence, finding, objection, edit, is_forced } in reports {
             let is_known = self.findings.iter().any(|(known, other)| *known >= evidence && is_alike(&finding, other));
             let objection = match objection {
+                // A forced path may be impossible, so the difference counts only if real inputs confirm it.
                 None if is_forced => {
                     if let Some(edit) = &edit {
                         self.await_confirmation(edit.site, pinned);
@@ -97,6 +99,7 @@ impl Search<'_> {
                         "the versions differ only when comparisons of reals are forced, which no inputs confirmed",
                     ))
                 }
+                // This check needs further runs, so it is made at most once for all reports.
                 None if !is_known && finding.rule != &rules::ROUNDING_DIFFERS => {
                     size_objection.get_or_insert_with(|| self.objection_to_sizes(pinned, guessed_array)).clone()
                 }

@@ -26,6 +26,7 @@ impl Runner<'_> {
         let mut repaired = Vec::new();
         while repaired.len() < MAX_REPAIRS && !self.is_spent() {
             let Some(run) = self.run_alone(side, scenario) else { return };
+            // Two repairs may undo each other, so each test is repaired only a few times.
             let is_fresh = |test: &Site| repaired.iter().filter(|&earlier| earlier == test).count() < MAX_REPEATS;
             let exit = self.early_exit(side, &run);
             let has_reached = run.executed.contains_key(&site);

@@ -64,6 +64,7 @@ impl SlipTest<'_, '_> {
     /// Adds the evidence of the run to each open check of a goal.
     pub(crate) fn test(&mut self, site: Site, goal: &mut Goal) {
         let run = self.runs[self.side];
+        // Each slip costs a run, and is unlikely to show if no output depends on the statement.
         let max_failures =
             if self.influences.statements.contains(&site) { MAX_FAILURES } else { MAX_UNLIKELY_FAILURES };
         for index in 0..goal.checks.len() {
@@ -88,6 +89,7 @@ impl SlipTest<'_, '_> {
             } else {
                 check.failures += 1;
             }
+            // The check needs more evidence, which the kind of run that has just given some is likely to give.
             if has_shown && !goal.passes(&goal.checks[index]) {
                 let scenario = self.runner.inputs.scenario();
                 goal.promising_mode = Some((scenario.reals, scenario.comparisons));

@@ -99,6 +99,7 @@ impl<'p> DependentSearch<'_, 'p> {
         let pairs = &self.files.pairs;
         let mut found =
             Dependents { builds: vec![Build::default()], further_programs: Vec::new(), facts: BTreeSet::new() };
+        // A new layout or list of arguments concerns unchanged files too, so their users are examined from the start.
         let is_edited = |name: &&String| edited.iter().any(|&index| pairs[index].words.contains(name));
         let names = Vec::from_iter(self.surroundings.affecting_names.iter().filter(is_edited));
         let users = (0..pairs.len()).filter(|&index| names.iter().any(|name| pairs[index].words.contains(name)));
@@ -110,6 +111,8 @@ impl<'p> DependentSearch<'_, 'p> {
             for fact in self.compare_facts(programs, std::mem::take(&mut build.pending)) {
                 let is_new = found.facts.insert(fact.clone());
                 let subject = &fact.subject;
+                // Only these aspects change the meanings of statements in other files. The account judges the other
+                // facts at their declarations.
                 if is_new
                     && subject.is_shared
                     && matches!(subject.aspect, Aspect::Visibility | Aspect::Declaration | Aspect::Binding)
@@ -155,6 +158,7 @@ impl<'p> DependentSearch<'_, 'p> {
         let pairs = &self.files.pairs;
         let mut users = BTreeSet::new();
         let mut known_count = None;
+        // A module may export again the names that it imports, so each user becomes a provider.
         while known_count != Some(users.len()) {
             known_count = Some(users.len());
             for (index, pair) in pairs.iter().enumerate() {
@@ -229,6 +233,7 @@ impl<'p> DependentSearch<'_, 'p> {
         let mut paths = BTreeSet::new();
         for (index, symbol) in file.names.symbols().enumerate() {
             let name = file.text(symbol.name);
+            // If the edited lines of both versions name the constant, both follow its value in each build.
             if !matches!(symbol.kind, SymbolKind::Parameter(_)) || !words.contains(name) || other_words.contains(name) {
                 continue;
             }
@@ -254,6 +259,7 @@ impl<'p> DependentSearch<'_, 'p> {
         for view in views.iter().rev().flatten() {
             let mut further = view.configurations().split_off(1);
             further.extend(view.depends_on_openmp().then(|| view.in_openmp_build()));
+            // The usual configurations omit the branches of a header that contain only declarations.
             if has_changed_header {
                 further.extend(view.declaration_configurations());
             }
@@ -275,6 +281,7 @@ impl<'p> DependentSearch<'_, 'p> {
                 options.defines.iter().chain(&options.undefines).filter_map(|text| text.split('=').next()),
             );
             for mut configuration in texts().flat_map(|text| text.configurations.iter().flatten()).cloned() {
+                // A macro that the user has defined or undefined keeps that setting.
                 configuration.overrides.retain(|setting| !chosen.contains(&setting.name.as_str()));
                 wanted.push(configuration);
             }

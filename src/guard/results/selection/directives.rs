@@ -106,6 +106,7 @@ impl ParallelCode {
 
         for (safeguard, span) in safeguards {
             self.locations.insert(safeguard.clone(), Location::from_span(&file.tree.source.texts, span));
+            // A new NOWAIT then lowers a count, just as a removed BARRIER does.
             let weight = if matches!(safeguard, Safeguard::ImpliedWait(_)) { -1 } else { 1 };
             *self.safeguards.entry(safeguard).or_default() += weight;
         }
@@ -125,6 +126,7 @@ fn directive_safeguards(file: &File, directives: &Directives, id: DirectiveId) -
     let mut safeguards = Vec::new();
     let clause_text = |clause: &Clause| text(file, clause.span);
     for name in directive.leaves.iter().map(|leaf| leaf.name()) {
+        // `!$omp end critical` is part of the safeguard that its opening directive has counted.
         if directive.is_end || !SYNCHRONISING_DIRECTIVES.contains(&name) {
             continue;
         }
@@ -143,6 +145,7 @@ fn directive_safeguards(file: &File, directives: &Directives, id: DirectiveId) -
         safeguards.push(Safeguard::SharedLoop);
     }
 
+    // A new IF clause may prevent a copy, so `update host(a) if (c)` does not replace `update host(a)`.
     let condition = directive.clause("if").map(clause_text).unwrap_or_default();
     for clause in &directive.clauses {
         match clause.name {
@@ -187,6 +190,7 @@ pub(crate) fn removed_safeguard(
         let [old, new] = code.each_ref().map(|code| code.safeguards.get(safeguard).copied().unwrap_or(0));
         new < old
     };
+    // A first NOWAIT or ASYNC has a key only in the new version.
     let candidates = procedure[Old].safeguards.keys().chain(procedure[New].safeguards.keys());
     // The rules for races see across a NOWAIT, and serial code had no wait to lose.
     let is_first_nowait =
@@ -208,6 +212,7 @@ pub(crate) fn removed_safeguard(
         Safeguard::ImpliedWait(clause) => format!("a new {} clause removes a wait", clause.to_uppercase()),
     };
 
+    // A new clause can be marked. A removed directive has no line in the new version, so the message cites the old one.
     let side = if let Safeguard::ImpliedWait(_) = safeguard { New } else { Old };
     let (old_line, mark) = match (side, procedure[side].locations.get(safeguard)) {
         (Old, Some(location)) => (format!(" (see line {} of the old version)", location.start.line), None),

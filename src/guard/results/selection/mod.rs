@@ -111,6 +111,7 @@ fn variants_by_procedure<'p>(source: &FilePair, pairs: &[&'p ProgramPair<'p>]) -
         for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit) || is_module(unit)) {
             let Some(old) = pair.counterpart(New, unit, old_file) else { continue };
             let variant = Variant { pair, units: [old, unit] };
+            // A module has nothing to run. It is listed only to report a change of its CUDA attributes or lines.
             if is_module(unit) && changed_device_use(&variant).is_none() {
                 continue;
             }
@@ -158,6 +159,7 @@ fn find_changes<'p>(
 
     let is_changed = |variant: &Variant<'p>| variant.changed_ids(Old).chain(variant.changed_ids(New)).next().is_some();
     let has_changed_statements = variants.iter().any(is_changed);
+    // A configuration without changed statements has no edit for the runs to test.
     if has_changed_statements {
         variants.retain(is_changed)
     } else {

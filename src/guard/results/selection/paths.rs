@@ -44,6 +44,7 @@ impl PathSelection {
             files: examined,
             used: FileWords::default(),
         };
+        // If the paths contain the whole change, a second search would find the same dependents.
         if files.texts.iter().all(|text| selection.has_text(text)) {
             return selection;
         }
@@ -90,6 +91,7 @@ fn used_words(search: &DependentSearch<'_, '_>, named: &BTreeSet<usize>, examine
     for (index, pair) in search.files.pairs.iter().enumerate() {
         if named.contains(&index) {
             used.add(&pair.words);
+        // The units lack the words of inactive branches, so a file with such branches is taken as a whole.
         } else if examined.contains(&index)
             && let [_, Some(file)] = versions_of(search.primary, pair)
             && file.tree.source.inactive_spans.is_empty()

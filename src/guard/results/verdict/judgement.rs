@@ -44,6 +44,7 @@ pub(crate) fn judge(
     let mut result = ProcedureResult::new(procedure, Verdict::Same, None);
     let mut tally = Tally::default();
     for variant in &procedure.variants {
+        // A change that an earlier configuration has tested is not tested again.
         if result.runs > 0 && !tally.has_open_change(variant) {
             continue;
         }
@@ -283,6 +284,7 @@ fn conclude<'p>(
 
     if !result.findings.iter().all(is_rounding) {
         result.verdict = Verdict::Differs;
+        // More budget cannot change this verdict, so the procedure need not be run again.
         result.shortage = None;
     } else if let Some((variant, obstacle)) = obstacle {
         result.cause = Some(obstacle.cause);

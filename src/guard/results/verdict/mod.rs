@@ -216,6 +216,7 @@ impl ProcedureResult {
         let is_blamed = |finding: &Finding| {
             result.location.encloses(&finding.location) && finding.rule != &rules::RESULTS_NOT_COMPARED
         };
+        // A caller may differ for another reason, so it counts only if its finding marks this procedure.
         let blaming = tests.iter().filter(|(caller, _)| caller.findings.iter().any(is_blamed));
         let blaming = blaming.min_by_key(|(caller, _)| Reverse(caller.verdict));
         let cleared = Vec::from_iter(tests.iter().filter(|(caller, _)| caller.verdict <= Verdict::SameUpToRounding));
@@ -311,6 +312,7 @@ pub(crate) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results:
         names.sort_unstable();
         for name in names {
             let body = program.procedure(unit.file, unit.scope(), name).map(ProgramUnit::key);
+            // If the name cannot be resolved, any changed procedure of that name may be the callee.
             let is_callee = |&callee: &usize| body.is_none_or(|body| body == procedures[callee].unit().key());
             calls.extend(by_name[name].iter().copied().filter(is_callee).map(|callee| (caller, callee)));
         }

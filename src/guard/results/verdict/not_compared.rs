@@ -44,6 +44,7 @@ impl Obstacle {
         let file = place.and_then(|(side, site)| variant.pair.programs[side].file(site.file));
         let modules =
             place.zip(file).map(|((_, site), file)| missing_modules(file, site.statement)).unwrap_or_default();
+        // Missing modules do not explain a lack of steps or memory.
         if !modules.is_empty() && !is_shortage {
             let names = join_with_and(modules.iter().take(MAX_MODULES).map(|name| format!("'{name}'")).collect());
             let (noun, verb) = if modules.len() == 1 { ("module", "is") } else { ("modules", "are") };
@@ -64,6 +65,7 @@ impl Obstacle {
                 return (reason, finding);
             }
             Some(((New, site), file)) => finding.location = location(file, site.statement),
+            // A finding can mark only the new version, so an old statement without a twin is quoted.
             Some(((side, site), file)) => match variant.twin(side, site) {
                 Some((unit, id)) => finding.location = location(unit.file, id),
                 None => {

@@ -81,6 +81,7 @@ pub(crate) fn unpaired_results(
             untested.filter_map(|procedure| Some((find(&procedure.path, &procedure.file)?, &procedure.candidates))),
         )
     });
+    // If nothing was deleted, an added procedure replaces nothing, and has no old results to keep.
     if deleted.is_empty() {
         return Vec::new();
     }

@@ -45,6 +45,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     ) -> Result<Operand> {
         let name = function.name;
         let named = |keyword: &str| function.position(keyword).and_then(|position| arguments[position].as_ref());
+        // These come first, because `selected_real_kind(r=30)` has no first argument.
         if let ("selected_real_kind" | "selected_int_kind", None) = (name, named("radix")) {
             let values = arguments.iter().take(2).map(|argument| {
                 argument
@@ -61,6 +62,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let Some(Some(array)) = arguments.first() else { return self.not_modelled(name.to_uppercase()) };
         let second = arguments.get(1).and_then(Option::as_ref);
         let rank = array.shape().len();
+        // The DIM of SPREAD refers to the result, which has one more dimension.
         let dimension = named("dim")
             .map(|dimension| self.dimension_index(dimension, rank + usize::from(name == "spread")))
             .transpose()?;
@@ -175,6 +177,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let lines = Lines::new(array, dimension);
         let span = self.operation_span;
         let largest = super::inquire_type("huge", array.type_(), 0, 4);
+        // These are also the results for an empty array.
         let start = match (name, largest) {
             ("any" | "all", _) => Data::Logical(name == "all"),
             ("count", _) => Data::Integer(Integer { value: 0, form: Form::UNKNOWN }, kind),
@@ -200,6 +203,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     ("norm2", ..) => self
                         .arithmetic(Multiply, &value, &value, span)
                         .and_then(|square| self.arithmetic(Add, &result, &square, span))?,
+                    // The first element replaces the start value, which would win against an infinite element.
                     ("maxval" | "minval", ..) if index == 0 => value,
                     ("maxval" | "minval", ..) => self.extremum(name == "maxval", &result, &value)?,
                     ("count", &Data::Integer(total, _), &Data::Logical(holds)) => Value {
@@ -236,6 +240,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let mut positions = self.selected(line, mask)?;
             let mut found = None;
             let mut trace = Trace::NONE;
+            // The first of equal elements wins below, so BACK only needs the reverse order.
             if is_backward {
                 positions.reverse();
             }
@@ -249,6 +254,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     (Data::Logical(first), Data::Logical(second)) => Some(first.cmp(second)),
                     _ => self.order(&value, &rival)?,
                 };
+                // The position depends on every element that was compared, and not only on the chosen one.
                 trace = self.join(trace, value.trace);
                 trace = self.join(trace, rival.trace);
                 let is_better = match name {
@@ -287,6 +293,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return self.fault("a scalar is used as an array");
         };
         self.require_conformance(&[*inner], &[*other_inner])?;
+        // The standard defines the complex DOT_PRODUCT as `sum(conjg(a)*b)`.
         let is_conjugated = name == "dot_product" && matches!(left.type_(), Type::Complex(_));
         let left =
             &if is_conjugated { self.elemental_intrinsic("conjg", &[Some(left.clone())], None)? } else { left.clone() };
@@ -373,6 +380,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         boundary: Option<Option<&Operand>>,
         dimension: usize,
     ) -> Result<Operand> {
+        // These are the standard's defaults for BOUNDARY. Conversion pads the empty string with blanks.
         let default = match array.type_() {
             Type::Logical => Data::Logical(false),
             Type::Character(_) => Data::Text([].into()),

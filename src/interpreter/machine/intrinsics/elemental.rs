@@ -28,6 +28,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         kind: Option<u8>,
     ) -> Result<Operand> {
         let operands = Vec::from_iter(arguments.iter().flatten());
+        // MERGE may have an undefined value in the argument that it does not choose.
         if let ("merge", &[if_true, if_false, mask]) = (name, &operands[..]) {
             return self.merge(if_true, if_false, mask);
         }
@@ -58,6 +59,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     machine.computed(data, operands, [0.0; 2], machine.operation_span)
                 }
                 _ => {
+                    // `sign(a, b)` uses `b` only in a comparison with zero, so the slope for `b` is 0.
                     if name == "sign" {
                         machine.comparison([&values[1], &Data::integer(0).into()], false);
                     }
@@ -102,6 +104,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 self.observe_tile_size(*right, *left);
             }
             let is_lower_limit = is_maximum && (left.form == Form::CONSTANT || right.form == Form::CONSTANT);
+            // Other inputs may select the other operand, so the formula of the result is not exact.
             if !is_lower_limit && left.form != right.form {
                 left.form = left.form.approximate();
                 right.form = right.form.approximate();
@@ -131,6 +134,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     fn numeric_function(&mut self, name: &str, arguments: &[&Data], kind: Option<u8>) -> Result<Option<Data>> {
         let first = arguments[0].clone();
+        // `real(z)` keeps the kind of a complex argument, but `real(1d0)` has the default kind.
         let default_kind = if let Type::Complex(kind) = first.type_() { kind } else { 4 };
         let target = match name {
             "real" => Type::Real(kind.unwrap_or(default_kind)),
@@ -138,6 +142,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             "int" => Type::Integer(kind.unwrap_or(4)),
             "cmplx" if arguments.len() == 1 => Type::Complex(kind.unwrap_or(4)),
             "cmplx" | "complex" | "dprod" => {
+                // `cmplx(1d0, 2d0)` has the default kind. Only the extension COMPLEX follows its arguments.
                 let has_double_part = arguments.iter().any(|part| part.type_() == Type::Real(8));
                 let is_double = name == "dprod" || name == "complex" && has_double_part;
                 let kind = kind.unwrap_or(if is_double { 8 } else { 4 });
@@ -174,6 +179,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let integers: Vec<Integer> = integers.collect::<Option<_>>()?;
         let values = Vec::from_iter(integers.iter().map(|integer| integer.value));
         if BIT_FUNCTIONS.contains(&name) {
+            // The further arguments of the other functions are positions and counts, as in `ishft(i, 3)`.
             let fields = if matches!(name, "iand" | "ior" | "ieor") { &integers[..] } else { &integers[..1] };
             fields.iter().for_each(|&field| W::observe(self, Event::BitField(field)));
         }
@@ -183,6 +189,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ("btest", &[value, position]) => {
                 return Some(Data::Logical(bit_function("ibits", &[value, position, 1], kind)? == 1));
             }
+            // These return a default integer for any kind of argument.
             ("popcnt" | "leadz" | "trailz", _) => return bit_function(name, &values, kind).map(Data::integer),
             ("abs" | "mod" | "modulo" | "sign" | "dim" | "iand" | "ior" | "ieor", _) => {
                 intrinsics::function(name)?.evaluation?.evaluate_scalars(&values)
@@ -190,11 +197,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ if BIT_FUNCTIONS.contains(&name) => Some(bit_function(name, &values, kind)?),
             _ => return None,
         };
+        // `mod(i, 8)` and `iand(i, 7)` may give the position within a tile.
         if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {
             self.observe_tile_size(index, size);
         }
 
         let form = match integers[0].form {
+            // `abs(n)` equals `n` in this run, but not for all inputs.
             form if name == "abs" && values[0] >= 0 => form.approximate(),
             _ if integers.iter().all(|integer| integer.form == Form::CONSTANT) => Form::CONSTANT,
             _ => Form::UNKNOWN,
@@ -232,6 +241,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ("dim", _) => Number::from_float(0.0),
             ("mod" | "modulo", &[x, y]) => {
                 let remainder = x.float % y.float;
+                // MOD has the sign of `x`, like `%`. MODULO has the sign of `y`, even for a result of zero.
                 let is_adjusted = name == "modulo" && remainder != 0.0 && (remainder < 0.0) != (y.float < 0.0);
                 let float = match remainder {
                     _ if is_adjusted => round_to_kind(remainder + y.float, kind),
@@ -322,6 +332,7 @@ fn text_function(name: &str, arguments: &[&Data], kind: u8) -> Option<Data> {
                 "index" => text[start..].starts_with(pattern),
                 _ => text.get(start).is_some_and(|byte| pattern.contains(byte) == (name == "scan")),
             };
+            // The end is included, because `index(s, '', back=.true.)` is `len(s) + 1`.
             let mut starts = (0..=text.len()).filter(matches);
             let found = if matches!(back, [Data::Logical(true)]) { starts.next_back() } else { starts.next() };
             integer(found.map_or(0, |start| start + 1))

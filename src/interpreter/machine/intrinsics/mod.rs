@@ -25,6 +25,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         span: Span,
     ) -> Result<Option<Referent<'p>>> {
         let row = if is_function { intrinsics::function(name) } else { None };
+        // COMMAND_ARGUMENT_COUNT and LOC count as impure, because argument values do not determine their results.
         let Some(row) = row
             .filter(|row| row.class != IntrinsicClass::Impure && !matches!(row.name, "command_argument_count" | "loc"))
         else {
@@ -56,6 +57,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             if values.iter().flatten().any(|value| value.type_() == Type::Unknown) {
                 let operands =
                     values.into_iter().flatten().chain(kind.map(|kind| Data::integer(kind.into()).into())).collect();
+                // A conversion has a known result type even if the declaration of its argument is missing.
                 let result_type = match row.name {
                     "real" => Type::Real(kind.unwrap_or(4)),
                     "int" | "nint" | "floor" | "ceiling" => Type::Integer(kind.unwrap_or(4)),
@@ -167,6 +169,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 {
                     let other = self.view_of(&target)?;
                     self.spend(pointee.length())?;
+                    // By the standard, `associated(p, t)` is false for arrays of size zero.
                     status.holds = pointee.length() == other.length()
                         && pointee.length() > 0
                         && (0..pointee.length()).all(|index| pointee.address(index) == other.address(index));

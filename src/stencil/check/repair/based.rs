@@ -22,6 +22,7 @@ pub(super) fn based_subscript_changes(
     let mut candidates = Vec::new();
     for (dimension, index) in based_subscripts.clone() {
         let offset = index.offset;
+        // Only a subscript with a name has a sign or a base to mistake: `a(n+1)` for `a(n-1)` or `a(m+1)`.
         if index.name.is_some() {
             candidates.extend(change(Mistake::Sign, &[(dimension, index, offset.saturating_neg())]));
             candidates.extend(bases.iter().filter_map(|base| change(Mistake::Variable, &[(dimension, base, offset)])));

@@ -32,6 +32,7 @@ fn requirements<'s>(
     let mut requirements = Vec::new();
     for group in &statement.groups {
         let operators = Vec::from_iter(group.claims.iter().filter_map(|claim| claim.specification.operator()));
+        // A claim without an operator fails because of the reads, which no coefficient changes.
         if operators.is_empty() && group.finding.is_some() {
             return None;
         }
@@ -56,6 +57,7 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
     let error = |formula: &Formula| first_error(&requirements, formula, budget);
     let mut edits: Vec<TokenEdit> =
         formula.repairs(error).into_iter().filter_map(|change| formula.edit(change, source)).collect();
+    // No sign or number helps, so the slip may be a name or its power: `/dy` for `/dx`, or `/dx` for `/dx**2`.
     if edits.is_empty() {
         let terms = requirements.iter().flat_map(|requirement| &requirement.operator.terms);
         let powers = BTreeSet::from_iter(terms.flat_map(|term| term.names.powers()));
@@ -72,6 +74,7 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
     if edits.iter().any(is_token) {
         edits.retain(is_token);
     }
+    // An unfinished search may have missed a second repair, so its result is not known to be the only one.
     if edits.len() == 1 && !budget.is_exhausted() { edits.pop() } else { None }
 }
 

@@ -92,6 +92,7 @@ impl<'j, 's> Repairs<'j, 's> {
                 let disorder = order::disorder(statement, &change);
                 candidates.push((Likelihood { deviation, mistake: change.mistake, disorder }, change));
             }
+            // An incomplete list may lack the right repair, and would make a wrong one look like the only one.
             if budget.is_exhausted() {
                 return Repairs { checked: statement, candidates: Vec::new() };
             }

@@ -206,6 +206,7 @@ pub(super) fn suspect_spans(
 
         if specification.read_once {
             for spans in sets::repeated_references(reads) {
+                // After a change to one of three identical references, two are still identical.
                 if spans.len() > 2 {
                     return BTreeSet::new();
                 }

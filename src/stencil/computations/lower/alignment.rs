@@ -151,6 +151,7 @@ impl Lowering<'_, '_> {
             .enumerate()
             .map(|actual| (dummy_index(actual).unwrap_or(usize::MAX), actual.1))
             .collect();
+        // The formula must not depend on the order in which keyword arguments are written.
         actuals.sort_by_key(|&(index, _)| index);
         for (index, actual) in actuals {
             let is_kind = function.arguments.get(index).is_some_and(|dummy| dummy.name == "kind");

@@ -128,6 +128,7 @@ impl Lowering<'_, '_> {
         if let Some((array, spelling, subscripts)) = alias {
             self.reads.push(ArrayReference { array, spelling, subscripts, is_alias: true, ..read });
         }
+        // The subscripts of a composed read are not the written ones, so it must not count as a direct read.
         self.reads.push(ArrayReference { ordinal: is_composed.into(), ..read });
         true
     }

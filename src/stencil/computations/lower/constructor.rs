@@ -63,6 +63,7 @@ impl Lowering<'_, '_> {
         match context.resolved.rank(context.tree, context.statement, value) {
             Some(1) => {
                 let offset = position.as_ref().and_then(|position| position.form.as_constant());
+                // In `b(1:n) = [0.0, a(1:n-1)]`, the item starts one element late, so `b(i)` reads `a(i-1)`.
                 let shift = offset.and_then(|offset| placement.shift.checked_sub(offset)).ok_or(Reason::SymbolicOffset);
                 let alignment = Alignment::Aligned { axis: placement.axis, shift };
                 self.collect_expression(value, &Alignments::PerDimension(vec![alignment]));
@@ -81,6 +82,8 @@ impl Lowering<'_, '_> {
         let context = self.context();
         let Some(symbol) = context.resolved.symbol_at(context.statement, implied_do.variable.name) else { return };
         let symbol = canonical_symbol(context.resolved, symbol);
+        // The variable advances with the assigned element only if each iteration yields one element, as in `[(a(k+1), k
+        // = 1, n)]`.
         let counter_value = match implied_do.items.as_slice() {
             [item] if self.context().is_scalar(item) => {
                 position.and_then(|position| self.implied_do_index(implied_do, placement, position, symbol))
@@ -127,6 +130,8 @@ impl Lowering<'_, '_> {
         };
         let displacement = Index::constant(placement.shift.checked_mul(step)?);
         let initial_value = self.evaluator.exact(&implied_do.lower);
+        // In `b(2:n) = [(a(k), k = 1, n-1)]`, the element `b(i)` has `k = 1 - 2 + i`. Each earlier element of the
+        // constructor delays `k` by one step.
         initial_value
             .plus_scaled(position, -step)?
             .plus_scaled(&displacement, 1)?

@@ -97,6 +97,8 @@ impl<'t> Lowering<'_, 't> {
 
         key.components.extend(written.key.components.iter().copied());
         let is_composed = is_composed || selector.parts.iter().any(|part| !part.lists.is_empty());
+        // With `t => grid%t`, the subscripts are the same under both names, so the written name is retained. With `t =>
+        // a(2:n)`, they are now the subscripts of `a`.
         if !is_composed {
             name.clone_from(&written.spelling);
         } else if reference.parts.len() > 1 {
@@ -116,7 +118,9 @@ fn compose(outer: SectionRange, inner: ReferenceDimension<'_>, is_whole: bool) -
         {
             DimensionKind::Section(outer, None)
         }
+        // The associate name of a whole array has the bounds of that array, so its subscripts need no translation.
         kind @ (DimensionKind::Section(..) | DimensionKind::Index(_)) if is_whole => kind,
+        // The name of a section counts from 1: with `p => a(3:n)`, `p(2:4)` is `a(4:6)` and `p(i)` is `a(i+2)`.
         DimensionKind::Section(range, _) => {
             DimensionKind::Section(subsection(&outer, &range).unwrap_or_default(), None)
         }

@@ -124,6 +124,8 @@ impl Lowering<'_, '_> {
             return self.opaque_of("", whole, chain.operands(), alignments);
         }
 
+        // An overloaded `+` need not add, so it is opaque. The operators of a chain have one precedence, so the first
+        // one shows the kind of the chain.
         let intrinsic_operator = if context.has_defined_operation(chain) { None } else { Some(chain.rest[0].0) };
         match intrinsic_operator {
             Some(BinaryOperator::Add | BinaryOperator::Subtract) => {
@@ -375,6 +377,8 @@ impl Lowering<'_, '_> {
 
         let first_read = self.reads.len();
         let outer = (self.evaluator, self.records_inputs);
+        // A selector is evaluated when the association is made, so its subscripts have their values from that
+        // statement.
         (self.evaluator, self.records_inputs) = (Evaluator::new(values, position), true);
         let result = lower(self);
         (self.evaluator, self.records_inputs) = outer;

@@ -83,6 +83,7 @@ impl Lowering<'_, '_> {
         let symbol = context.resolved.symbol_at(context.statement, reference.parts[0].name.name);
         let mut operands = Vec::new();
         for (index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
+            // Any other function may combine the elements of `a` in `b = f(a)`, so their offsets are unknown.
             let is_function = matches!(class, PartClass::Function | PartClass::Unknown) && !passes_through;
             let alignments = if is_function { &Alignments::unknown() } else { alignments };
             for list in part.all_lists() {
@@ -186,6 +187,7 @@ impl Lowering<'_, '_> {
             (body.axes, body.arguments, body.inlining_depth) = (Vec::new(), arguments, body.inlining_depth + 1);
             let value = body.lower_term(value, &Alignments::scalar(), false);
             let is_integer = body.is_integer(target);
+            // The result is converted to the function's type, so an integer function truncates it.
             let value = body.convert(value, is_integer);
             // The components of a dummy argument are not traced to the actual argument.
             let operation = match structures.is_empty() {
@@ -295,6 +297,7 @@ impl Lowering<'_, '_> {
         let mut copies: IndexVec<NodeId, NodeId> = IndexVec::with_capacity(formula.nodes.len());
         for (id, original) in formula.nodes.iter_enumerated() {
             let mut node = original.with_operands(|operand| copies[operand]);
+            // A span from another file has no meaning here, so findings point to the call.
             if node.is_foreign {
                 node.span = span;
             }

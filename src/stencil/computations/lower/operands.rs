@@ -84,6 +84,7 @@ pub(crate) fn lower_operands(
     let kind = &context.tree.statements[context.statement].kind;
     let is_call = matches!(kind.executed_statement(), StatementKind::Call { .. });
     for operand in operands(context.tree, kind, includes_any_action) {
+        // The mask in `where (a(2:n) > 0)` is evaluated element by element. Any other array operand is read as a whole.
         let rank = if has_mask(kind) { context.resolved.rank(context.tree, context.statement, operand) } else { None };
         if let Some(rank) = rank {
             lowering.axes = mask_axes(unit, position, rank.into());

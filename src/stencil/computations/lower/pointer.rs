@@ -124,6 +124,7 @@ impl PointerUses {
         let (pointer, target) = (resolved.symbol(association.pointer), resolved.symbol(array.symbol));
         let is_local = |variable| unit.functions.procedures.is_local(flow.unit, variable);
         let moves = |symbol| self.moves.get(&symbol).map_or(&[][..], Vec::as_slice);
+        // Only the statements of this unit are recorded, so no other procedure may be able to associate the pointer.
         let is_private = is_local(pointer)
             && !pointer.is_dummy
             && !pointer.in_common

@@ -170,6 +170,7 @@ impl Lowering<'_, '_> {
         walk_subexpressions(bound, &mut |expression| {
             let ExpressionKind::Reference(reference) = &expression.kind else { return };
             let Some(first) = reference.parts.first() else { return };
+            // The variables of this unit need no binding, because the bound is evaluated at the unit's first position.
             if unit == Some(values.flow.unit) {
                 return;
             }
@@ -180,6 +181,7 @@ impl Lowering<'_, '_> {
 
         let position = FlowPosition::default();
         let value = Evaluator { context, position, bindings: Some(&bindings), ..self.evaluator }.exact(bound);
+        // An opaque term such as `n/2` is identified by its text, which may have another value in the statement.
         let is_expression =
             |atom: &IndexAtom| matches!(atom, IndexAtom::Opaque(key) if matches!(**key, OpaqueKey::Expression(..)));
         let is_known = !value.form.atoms().any(is_expression);
@@ -252,6 +254,7 @@ impl Lowering<'_, '_> {
     /// Returns the constant offset between the section `read` and the section `left` on the left side, such as 1 for
     /// `b(1:n) = a(2:n+1)`. `read` is first shifted by `shift` elements.
     fn section_offset(&self, left: &SectionRange, read: &SectionRange, shift: i64) -> Result<i64, Reason> {
+        // In `b(1:n) = a(1:2*n:2)`, the distance between the indices grows from element to element.
         if left.stride.as_ref().map(|stride| &stride.form) != read.stride.as_ref().map(|stride| &stride.form) {
             return Err(Reason::StridedSection);
         }

@@ -145,6 +145,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
             let location = functions.procedures.location_of_bound(&bound);
             let summary = location.and_then(|location| functions.subroutine_reads_at(location));
             let dummies = summary.as_ref().map_or(&[][..], |summary| &summary.dummies);
+            // `call grid%step(x)` also passes `grid`, which must be in the list even if its dummy argument is unknown.
             let full_list = with_passed_object(&bound, &call.list, dummies, span);
             match full_list.and_then(|list| counted_as_inlined(unit, list)) {
                 Some(list) => (call.summary, call.list) = (summary, Cow::Owned(list)),

@@ -104,12 +104,14 @@ impl Lowering<'_, '_> {
         let arguments =
             || list.items.iter().filter(|argument| argument.keyword.is_none()).filter_map(Argument::expression);
         match (function.name, list.items.len()) {
+            // Without PAD and ORDER, the result has the elements of the source in array element order.
             ("reshape", 2) => {
                 let index = Position::linear_index(&selected_element(alignments)?);
                 let source = function.argument("source", list, &self.context().tree.names)?;
                 let value = self.lower_expression(source, &at_element(&[Position { index, extent: i64::MAX }]));
                 Some(self.copy(value, whole.span))
             }
+            // A further argument would be DIM or MASK, with which the result is not the sum of all elements.
             ("sum", count @ 1) | ("dot_product", count @ 2) if self.unrolls && arguments().count() == count => {
                 // DOT_PRODUCT takes the conjugate of its first argument.
                 let is_conjugated = count == 2 && self.has_category(arguments().next()?, TypeCategory::Complex);
@@ -148,6 +150,7 @@ impl Lowering<'_, '_> {
             terms.push(self.combine(Operation::Product(factors), whole.span));
         }
         self.unrolls = true;
+        // All terms have the same spans, so only their ordinals distinguish the reads.
         self.number_reads(first_read);
         Some(self.combine(Operation::Sum(terms), whole.span))
     }

@@ -54,6 +54,8 @@ impl Classifier<'_, '_> {
         let may_count = kind == BaseKind::Moving || self.outermost_loop().is_none();
         let is_counter =
             |&(symbol, _): &(SymbolId, i64)| may_count && source.is_some_and(|(source, _)| source == symbol);
+        // `a(n-1)` is described from the named constant `n`, whose value may differ between builds. A variable yields
+        // to its source, so that `a(c)` and `a(next)` have one base after `next = c + 1`.
         let base = written
             .filter(|name| is_constant(name) || is_counter(name))
             .or(source.map(|(symbol, _)| (symbol, index.offset())));

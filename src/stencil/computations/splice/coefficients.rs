@@ -39,6 +39,7 @@ impl Splice<'_, '_> {
         let (&ValueContext { tree, resolved, flow, .. }, functions) = (self.values, self.unit.functions);
         let symbol = read.array.symbol;
         let array = resolved.symbol(read.array.symbol);
+        // Assignments are found by the variable's name, which would miss a change through an alias or to a component.
         if !read.array.components.is_empty() || !read.is_known_array || !has_only_its_name(array) {
             return None;
         }

@@ -119,6 +119,7 @@ impl Splice<'_, '_> {
         let loops = flow.loops.self_and_ancestors(flow.loops.innermost(last_change));
         let id = loops.take_while(|&id| *flow.positions_of(id).end() < scalar.position).last()?;
         let header = flow.loops.loops[id].first_position;
+        // The loop gives the value only if no path skips it, and if the last change is an assignment and not a call.
         let is_certain =
             flow.always_precedes(header, scalar.position) && values.assigned_scalar(last_change) == scalar.variable;
         if !is_certain || !values.is_in_nest_of(self.root, header) {
@@ -185,6 +186,7 @@ impl Splice<'_, '_> {
         let evaluator = Evaluator { bindings: Some(&*bindings), ..Evaluator::new(values, do_loop.first_position) };
         let (first, limit) = (evaluator.exact(first).form.as_constant()?, evaluator.exact(limit).form.as_constant()?);
         let step = counter.step?;
+        // This is the standard's iteration count of a DO loop.
         let iteration_count = limit.checked_sub(first)?.checked_add(step)?.checked_div(step)?;
 
         for number in 0..iteration_count {
@@ -231,6 +233,7 @@ impl Splice<'_, '_> {
                     steps.push(Step::Assign(position));
                 }
             } else if !matches!(kind, StatementKind::End { .. } | StatementKind::Continue) {
+                // Any other statement, such as an IF, an EXIT or a CALL, may skip a step or change the total.
                 return None;
             }
         }
@@ -291,6 +294,7 @@ impl Splice<'_, '_> {
         let before = ScalarUse { position: header, ..scalar };
         let last_change = values.version(header, scalar.symbol, scalar.variable)?;
         let is_assigned = self.is_start(last_change, header) && values.assigned_scalar(last_change) == scalar.variable;
+        // The start value is computed before the loop, so it must not see the values of the current iteration.
         let iteration = self.iteration.take();
         let start = if is_assigned {
             self.assignment(last_change, distance.clone())

@@ -102,6 +102,7 @@ pub(super) fn splice_in_detail(
     let mut reads = std::mem::take(&mut splice.reads);
     let has_empty_entries = splice.has_empty_entries;
     let spliced = splice.finish();
+    // A zero entry of the table in `c(m)*f(i+m)` removes its term, so that element is not a point of the stencil.
     if has_empty_entries {
         remove_dropped_reads(&spliced, &mut reads);
     }
@@ -324,6 +325,7 @@ impl<'a, 't> Splice<'a, 't> {
         position: FlowPosition,
         distance: &Distance,
     ) -> Option<NodeId> {
+        // An element with constant subscripts may be a weight, as `c(1)` is after `data c /0.5, -0.5/`.
         let indices: Option<SmallVec<[i64; 2]>> = read.subscripts.iter().map(Subscript::as_constant).collect();
         if let Some(indices) = indices
             && read.array.components.is_empty()

@@ -52,6 +52,7 @@ impl Splice<'_, '_> {
             }
         }
 
+        // The symbol of `grid%dx` is `grid`, whose stored value would not be that of the component.
         let is_whole = !name.contains('%')
             && matches!(values.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::Parameter(_));
         Some(if is_whole { self.stored_value(symbol, &[], position, node.span) } else { None })
@@ -78,6 +79,7 @@ impl Splice<'_, '_> {
                 return self.push(counter);
             }
             let value = self.push(Node { coefficient: Rational::ONE, is_term: false, ..counter })?;
+            // A value from an earlier iteration was computed with another `i` than the one that the operator names.
             let is_outdated = node.is_outdated || !distance.is_empty();
             return self.named_value(Node { is_alias: true, is_outdated, ..node }, name, value);
         }
@@ -150,6 +152,8 @@ impl Splice<'_, '_> {
         let hidden_version = values.hidden_version(position, symbol);
         let source = sources.iter().max_by_key(|source| source.position)?;
         let is_only = match source.distance[..] {
+            // The value may also come from a later call that changes a shared variable, or from the caller, as after
+            // `if (wet) c = 2` for a dummy argument `c`.
             [] => {
                 sources.len() == 1
                     && hidden_version < Some(source.position)

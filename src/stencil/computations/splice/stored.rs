@@ -31,6 +31,7 @@ impl<'t> Splice<'_, 't> {
     ) -> Option<NodeId> {
         let variable = self.values.resolved.symbol(symbol);
         let is_constant = matches!(variable.kind, SymbolKind::Parameter(_));
+        // A named constant has the same value at every position, so one entry serves all its uses.
         let key = (symbol, indices.to_vec(), (!is_constant).then_some(position));
         if let Some(&value) = self.stored_values.get(&key) {
             return value;
@@ -38,6 +39,7 @@ impl<'t> Splice<'_, 't> {
 
         // A definition that depends on itself has no value.
         self.stored_values.insert(key.clone(), None);
+        // The result is cached for all iterations of an unrolled loop, so it must not depend on the current one.
         let iteration = self.iteration.take();
         let value = match is_constant {
             true => self.constant_value(symbol, indices, span),

@@ -72,6 +72,7 @@ impl<'c, 'p> Collector<'c, 'p> {
         let tree = &*self.file.tree;
         let is_in_structure = tree.constructs_around(id).any(|construct| construct.kind == ConstructKind::Structure);
         match &tree.statements[id].kind {
+            // The fields of a STRUCTURE look like declarations, but `add_type` handles only derived types.
             _ if is_in_structure => self.add_text(id),
             _ if self.file.is_executable(id) && is_procedure(self.unit) => {}
             Kind::DerivedType { .. } if let Some(construct) = tree.construct_of[id] => {
@@ -81,6 +82,7 @@ impl<'c, 'p> Collector<'c, 'p> {
             Kind::Interface { generic: Some(generic), .. } | Kind::Generic { spec: generic, .. } => {
                 self.add_generic(id, generic)
             }
+            // `bind(c) :: /block/` names a COMMON block, which has no facts as an entity.
             Kind::AttributeStatement { attribute: Attribute::Bind(_), blocks, .. } if !blocks.is_empty() => {
                 self.add_text(id)
             }

@@ -30,6 +30,7 @@ impl<'p> Accessibility<'p> {
 
         let mut access =
             Accessibility { is_public_by_default: unit_kind == UnitKind::Module, is_public_by_name: BTreeMap::new() };
+        // A PRIVATE statement inside a type concerns only the components or bindings of that type.
         for &id in unit.statements().iter().filter(|&&id| file.names.scope_of(id) == unit.scope()) {
             let kind = &file.tree.statements[id].kind;
             let (mut attributes, entities) = declared_entities(kind);
@@ -44,6 +45,7 @@ impl<'p> Accessibility<'p> {
             let is_public = attributes.contains(&Attribute::Public);
             if is_public || attributes.contains(&Attribute::Private) {
                 access.is_public_by_name.extend(names.iter().map(|name| (file.text(name.name), is_public)));
+                // Only PRIVATE without a list changes the default.
                 access.is_public_by_default &= is_public || !names.is_empty();
             }
         }
@@ -77,6 +79,7 @@ impl<'p> Collector<'_, 'p> {
             }
         }
 
+        // A USE without ONLY passes on names that no statement lists, unless the default is PRIVATE.
         let any_name = access.is_public_by_default.then_some(whole_modules);
         for (name, is_public) in Vec::from_iter(names.into_iter().map(|name| (name, access.is_public(name)))) {
             let origin = file.names.origin_in_module(self.unit.name(), name).map(|origin| (origin.module, origin.name));
@@ -116,6 +119,7 @@ impl<'p> Collector<'_, 'p> {
             });
             let mut sources = Vec::new();
             for &(id, module, has_only, items) in &imports {
+                // A USE that lists the name is its certain source. It goes first, so that the finding marks it.
                 match items.iter().find(|item| item.local.identifier().name == name) {
                     Some(item) => sources
                         .insert(0, (id, module, item.remote.as_ref().map_or(name, |remote| remote.identifier().name))),

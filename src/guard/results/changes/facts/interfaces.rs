@@ -32,6 +32,7 @@ impl<'p> Collector<'_, 'p> {
     pub(super) fn add_heading(&mut self, id: StatementId, heading: &Subprogram) {
         let name = self.unit.name();
         self.add(Aspect::Attributes, name, id, self.linkage(id, heading)).key = "the heading".to_owned();
+        // A module procedure or an internal one has an explicit interface, so the compiler checks its calls.
         if self.file.tree.units[self.unit.id].parent.is_some() {
             return;
         }
@@ -65,6 +66,7 @@ impl<'p> Collector<'_, 'p> {
     fn convention(&self, entity: Entity<'p>) -> Convention {
         let symbol = entity.symbol();
         let mut type_ = symbol.type_;
+        // The caller passes the length of an argument, but must declare the length of a result.
         if let Some(type_) = &mut type_
             && !symbol.is_result
         {
@@ -113,6 +115,7 @@ impl<'p> Collector<'_, 'p> {
         let mut declarations = Vec::new();
         for entity in arguments(body) {
             let statements = self.file.declaring_statements(entity.symbol().scope, entity.symbol().name);
+            // A call may name a dummy argument, as in `f(n=3)`, but never the result variable.
             let keyword = entity.symbol().is_dummy.then_some(entity.name());
             declarations.push((keyword, writer.entity(entity, true), self.other_attributes(entity.name(), statements)));
         }
@@ -143,6 +146,7 @@ impl<'p> Collector<'_, 'p> {
         let is_true =
             writer.program().external(self.file, name).is_some_and(|procedure| describe(procedure) == conventions);
         let is_implicit = linkage.is_empty() && conventions.iter().all(|(convention, _)| convention.is_implicit());
+        // A body that agrees with its procedure is right, whichever declarations the two now have.
         let fact = self.add(Aspect::Interface, name, id, ((!is_true).then_some(declarations), linkage));
         fact.subject.word = Some(name.to_owned());
         // A new interface for a procedure that agrees with it is right. Without one, the calls pass other things.

@@ -162,6 +162,7 @@ pub(crate) fn changed_facts<'p>(
     }
 
     for (side, facts) in Side::enumerate(&unpaired) {
+        // A local name that only one version has needs no entry: its uses are changed statements of the same unit.
         for (file, fact) in facts.iter().filter(|(_, fact)| fact.acts_alone || fact.subject.is_shared) {
             let change = if fact.acts_alone { Change::Edited } else { Change::OneSided };
             changes.push(fact.changed([Old, New].map(|version| (version == side).then_some(fact)), change, *file));

@@ -25,6 +25,7 @@ impl<'p> Collector<'_, 'p> {
         };
         let Some(id) = names.symbol_at(header, name.name).and_then(|symbol| names.symbol(symbol).type_?.derived())
         else {
+            // A type that name resolution does not know can be compared only as text.
             return type_.statements().for_each(|(statement, _)| self.add_text(statement));
         };
 
@@ -94,15 +95,18 @@ impl<'p> Collector<'_, 'p> {
                 let name = &binding.name;
                 if binding.is_final {
                     let target = binding.target.as_ref().unwrap_or(name);
+                    // A final procedure is not inherited. The facts about the parent type cover it.
                     implicit_calls.extend((generation == 0).then(|| self.final_procedure(target)));
                     continue;
                 }
+                // The type comes before its ancestors, so an overriding binding hides the inherited one.
                 let is_new = seen.insert(name);
                 if !is_new {
                     continue;
                 }
 
                 let dispatches = writer.dispatches(SymbolType::plain(BaseType::Derived(id)), name);
+                // `a + b` and `a = b` do not name their bindings, so no word would lead to their uses.
                 if !name.bytes().all(is_name_byte) {
                     implicit_calls.insert(format!("{name} {dispatches:?}"));
                     continue;

@@ -50,6 +50,7 @@ impl<'p> Collector<'_, 'p> {
             SymbolKind::Variable if symbol.in_common => self.add_common_member(entity, id),
             SymbolKind::Variable | SymbolKind::ProcedurePointer => {
                 self.add_implied_actions(entity, id);
+                // A variable without an initialiser needs the fact too, because the other version may have one.
                 if symbol.use_associated || symbol.is_saved || entity.declaration().is_initialised() {
                     self.add_initial_value(Aspect::InitialValue, entity, id);
                 }
@@ -108,6 +109,7 @@ impl<'p> Collector<'_, 'p> {
             let pair =
                 meanings.pair.surroundings.correspondence.pair(meanings.side, &meanings.path, &member.qualified_name());
             let fact = self.add_initial_value(Aspect::CommonValue, member, id);
+            // Units may name the same storage differently, and any of them may initialise it.
             fact.key = format!("/{block}/{place}");
             fact.subject.word = (!block.is_empty()).then(|| block.to_owned());
             fact.acts_alone = pair.is_none();
@@ -126,11 +128,13 @@ impl<'p> Collector<'_, 'p> {
         let is_unused = || !self.writer(id).program().may_use(self.unit, variable);
 
         if is_finalised && !symbol.use_associated {
+            // A local object is finalised even if no statement uses it, so adding or deleting one has an effect.
             let acts_alone = !symbol.is_dummy && is_unused();
             let fact = self.add(Aspect::Attributes, variable.name(), id, (is_out, symbol.is_saved, symbol.is_pointer));
             fact.key += " finalised";
             fact.acts_alone = acts_alone;
         } else if symbol.is_dummy && (symbol.is_allocatable || !types.is_empty()) && is_unused() {
+            // If the argument is used, INTENT(OUT) is already part of the meanings of those statements.
             self.add(Aspect::Attributes, variable.name(), id, is_out).key += " reset";
         }
     }

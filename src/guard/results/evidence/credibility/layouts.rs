@@ -18,6 +18,7 @@ impl<'c> Critic<'c> {
     pub(super) fn unmapped_layout(&self, difference: Difference<'c>, sources: &[Sources<'c>; 2]) -> Option<Obstacle> {
         let mut subjects = Vec::from_iter(differing_elements(difference).iter().map(|element| &*element.variable));
         if let Difference::Fault(_, message, _) = difference {
+            // The message of a fault has the names of its variables in single quotes.
             subjects.extend(message.split('\'').skip(1).step_by(2));
         }
         // With `a(1-h:n+h)`, an invented `h` of 0 gives an overrun, and a callee gets another number of elements.

@@ -466,6 +466,7 @@ impl<'c> Critic<'c> {
         let is_fatal = |(index, call): &(usize, &Call)| {
             matches!(call.kind, CallKind::Known(_) | CallKind::Missing)
                 && call.side_effects == SideEffects::Ordered
+                // Traces are numbered in the order of execution. Only an earlier check can protect the edit.
                 && call.trace < first_change
                 && (if side == New { call.counterpart.is_some() } else { self.paired.contains(index) })
                 && is_named_like_stop(&call.name)
