@@ -5,6 +5,7 @@ use camfort_syntax::*;
 
 use crate::execution::{Budget, Halt};
 use crate::format;
+use crate::machine::loops::IndexScope;
 use crate::machine::memory::{SlotId, Storage};
 use crate::machine::references::Referent;
 use crate::machine::{Machine, Result, World};
@@ -112,7 +113,7 @@ impl<'p> Machine<'p, Console> {
         };
 
         let mut items = Vec::new();
-        self.for_each_item(&statement.items, &mut |machine, item| {
+        self.for_each_item(&statement.items, IndexScope::Unit, &mut |machine, item| {
             let value = machine.evaluate(item)?;
             machine.add_items(value.elements(), &mut items)
         })?;

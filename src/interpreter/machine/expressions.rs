@@ -5,6 +5,7 @@ use camfort_semantics::names::{ExpressionContext, TypeCategory};
 use camfort_syntax::*;
 use smallvec::SmallVec;
 
+use super::loops::IndexScope;
 use super::references::Referent;
 use super::{Machine, Result, World};
 use crate::value::{Data, Integer, Number, Operand, Type, Value};
@@ -208,7 +209,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let mut type_ = type_spec.map(|type_spec| self.type_of_spec(type_spec, None)).transpose()?;
         let mut elements = Vec::new();
         let mut length = Integer::constant(0);
-        self.for_each_item(items, &mut |machine, item| {
+        self.for_each_item(items, IndexScope::Loop, &mut |machine, item| {
             let operand = machine.evaluate(item)?;
             let operand = machine.detach(operand)?;
             let element_type = *type_.get_or_insert(operand.type_());

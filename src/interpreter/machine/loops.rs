@@ -19,6 +19,15 @@ pub(crate) type Indices = Vec<(usize, Value)>;
 /// The meanings that names had before a construct gave them new ones.
 pub(crate) type Hidden = Vec<(SymbolId, Option<SlotId>)>;
 
+/// The scope of the index of an implied DO (Fortran standard, 19.4).
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum IndexScope {
+    /// In an array constructor or in DATA, the index hides the variable with its name.
+    Loop,
+    /// In input or output, the index is that variable: after `print *, (a(i), i = 1, n)`, `i` is `n + 1`.
+    Unit,
+}
+
 /// The values of a loop variable.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Counter {
@@ -286,6 +295,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn for_each_item(
         &mut self,
         items: &'p [Expression],
+        scope: IndexScope,
         visit: &mut dyn FnMut(&mut Self, &'p Expression) -> Result<()>,
     ) -> Result<()> {
         for item in items {
@@ -299,9 +309,17 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             for index in counter {
                 self.spend(1)?;
                 self.initialise(address, Data::Integer(index, kind).into());
-                self.for_each_item(&implied.items, visit)?;
+                self.for_each_item(&implied.items, scope, visit)?;
             }
             self.restore(hidden);
+
+            if scope == IndexScope::Unit
+                && let Some(symbol) = self.file.names.symbol_at(self.statement, implied.variable.name)
+            {
+                let variable = Referent::Whole(self.slot_of(symbol)?);
+                let view = self.view_of(&variable)?;
+                self.store(&view, 0, Data::Integer(counter.end(), kind).into())?;
+            }
         }
         Ok(())
     }

@@ -17,7 +17,7 @@ pub(crate) mod control;
 mod expressions;
 mod intrinsics;
 mod io;
-mod loops;
+pub(crate) mod loops;
 pub(crate) mod memory;
 mod operators;
 mod overloads;

@@ -5,6 +5,7 @@ use std::rc::Rc;
 use camfort_semantics::names::{ExpressionContext, Symbol, SymbolId, SymbolKind, SymbolType, TypeCategory};
 use camfort_syntax::*;
 
+use super::loops::IndexScope;
 use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
 use super::world::Event;
@@ -397,7 +398,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             self.statement = id;
             for set in sets {
                 let mut values = self.data_values(&set.values)?.into_iter();
-                self.for_each_item(&set.objects, &mut |machine, object| {
+                self.for_each_item(&set.objects, IndexScope::Loop, &mut |machine, object| {
                     let referent = machine.refer_expression(object)?;
                     let view = machine.view_of(&referent)?;
                     if view.substring.is_some() {

@@ -7,6 +7,7 @@ use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{CallKind, Context, SideEffects};
 use crate::machine::calls::Dummy;
+use crate::machine::loops::IndexScope;
 use crate::machine::references::Referent;
 use crate::trace::Trace;
 use crate::value::{Data, Value};
@@ -69,7 +70,7 @@ impl<'p> Machine<'p> {
 
         // Items are numbered by element, so that an array agrees with an implied DO over its elements.
         let mut count = 0;
-        self.for_each_item(&statement.items, &mut |machine, item| {
+        self.for_each_item(&statement.items, IndexScope::Unit, &mut |machine, item| {
             let referent = machine.refer_expression(item)?;
             let view = machine.view_of(&referent)?;
             machine.spend(view.length())?;
