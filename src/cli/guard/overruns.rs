@@ -166,9 +166,11 @@ fn is_reported(
             || camfort_source::words(statement.as_bytes()).any(|word| word == name.as_bytes());
         // A stale use in a callee may be reported again at the call, where the array is not named.
         let is_cause = matches!(cause, IndexChange::Storage(array) if array == name);
+        // Wrong bounds of a local array contradict the other statements of its procedure too.
+        let is_local = unit.is_some() && group.array.rsplit("::").nth(1) == unit.as_deref();
 
         let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error);
-        errors.any(|error| is_visible && is_named || is_cause || finding.location.encloses(&error.location))
+        errors.any(|error| is_visible && is_named || is_cause || is_local || finding.location.encloses(&error.location))
     })
 }
 

@@ -128,6 +128,16 @@ impl LayoutChange {
         self.moves_dimensions() && self.rank() == self.old_rank && self.added_dimensions().is_empty()
     }
 
+    /// Returns whether a dimension may have been split, joined or replaced, as from `a(points)` to `a(nx,ny)`. The
+    /// mapping then says little about the arrays that this one meets.
+    pub(crate) fn may_have_other_dimensions(&self) -> bool {
+        let has_other_size = self.bounds.iter().any(|BoundsChange { growth: [_, above], .. }| {
+            above.terms().any(|(_, factor)| factor > 0) && above.terms().any(|(_, factor)| factor < 0)
+        });
+        let is_replaced = self.rank() == self.old_rank && !self.added_dimensions().is_empty();
+        !self.is_known || is_replaced || self.rank() != self.old_rank && has_other_size
+    }
+
     pub fn rank(&self) -> usize {
         self.old_dimensions.len()
     }

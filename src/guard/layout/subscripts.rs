@@ -313,6 +313,20 @@ impl<'s> UsePair<'s> {
         }
     }
 
+    /// Returns whether an index may be the expected one under a new name, as if `do i = 1, n` has become
+    /// `do group = 1, groups`, or `allocate(a(n))` has become `allocate(a(groups,sets))`.
+    fn may_be_renamed(self, [expected, new]: [&TextualSum; 2]) -> bool {
+        let (Some((old_name, 1)), Some((new_name, 1))) = (expected.single_term(), new.single_term()) else {
+            return false;
+        };
+        let counts = |loops: &[LoopBounds], name: &str| loops.iter().any(|around| *around.variable == *name);
+        let is_loop_replaced = counts(&self.loop_change.removed_loops, old_name.text())
+            && counts(&self.loop_change.added_loops, new_name.text());
+        let is_size_replaced =
+            self.is_bounds() && !self.new.is_indexed_by(old_name.text()) && !self.old.is_indexed_by(new_name.text());
+        expected.constant_term() == new.constant_term() && (is_loop_replaced || is_size_replaced)
+    }
+
     /// Compares the subscripts of a use that has the right rank in both versions.
     fn compare(self, old: &[SymbolicSubscript], new_subscripts: &[SymbolicSubscript]) -> UseVerdict {
         let expected: Vec<_> = (0..new_subscripts.len()).map(|dimension| self.expected_subscript(dimension)).collect();
@@ -347,7 +361,7 @@ impl<'s> UsePair<'s> {
         let may_be_equal = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Index(new)) => {
                 let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
-                is_shifted && may_vanish(&normal_form(&minus(expected, new)))
+                is_shifted && may_vanish(&normal_form(&minus(expected, new))) || self.may_be_renamed([expected, new])
             }
             // `w(2:2)` keeps the rank of `w(:,2)` after a dimension was removed.
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Section(Some(first), Some(last), _)) => {

@@ -101,6 +101,13 @@ impl UnitSnapshot {
         self.definitions.iter().any(|definition| matches!(&definition.target, Target::Local(local) if **local == *name))
     }
 
+    /// Returns whether a condition of the unit restricts an integer variable.
+    pub(crate) fn tests(&self, name: &str) -> bool {
+        self.definitions
+            .iter()
+            .any(|definition| matches!(&definition.target, Target::Tested(tested) if **tested == *name))
+    }
+
     /// Returns the terms outside subscripts that have a loop variable.
     pub(crate) fn counter_terms(&self) -> &[CounterTerm] {
         self.footprints.as_ref().map_or(&[], |footprints| &footprints.counter_terms)

@@ -278,7 +278,11 @@ impl<'s> ProgramDeclarations<'s> {
         let allocations = self.allocations.keys().copied();
         let allocations =
             allocations.filter(|bounds| bounds.len() == declared_bounds.len() && is_deferred(declared_bounds));
-        allocations.min_by_key(|bounds| other_version.allocations.contains_key(bounds)).unwrap_or(declared_bounds)
+        // `allocate(a(1,1))` is a placeholder for runs that do not need the array.
+        let is_placeholder = |bounds| names_in_list(bounds).next().is_none();
+        allocations
+            .min_by_key(|&bounds| (other_version.allocations.contains_key(bounds), is_placeholder(bounds)))
+            .unwrap_or(declared_bounds)
     }
 }
 

@@ -191,7 +191,7 @@ impl<'s> ChangedArrays<'s> {
         for (&array, demand @ Demand { procedure, dummy, layout, example }) in &self.demands {
             let is_unchanged =
                 self.declared_bounds(array).is_some_and(|[old, new]| old == new) && !self.is_changed(array);
-            // The calls show whether the old bounds still fit, as `0:n+1` does for a halo whose width is the constant 1.
+            // The calls show whether the old bounds still fit, as `0:n+1` does if the width is the constant 1.
             let cause = Cause::Bounds(array.to_owned());
             if !is_unchanged || !causes.contains(&cause) {
                 continue;

@@ -15,9 +15,9 @@ use crate::layout::ranges::{clearances, range_in_loops};
 use crate::layout::repair::NewSubscript;
 use crate::message::{message, quoted};
 use crate::side::Side::{self, New, Old};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled};
+use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in_list, plus_scaled};
 use crate::snapshot::footprints::range_ends;
-use crate::snapshot::{ArrayUse, Target, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
+use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
 
 /// A use with subscripts that both versions have.
 struct Witness<'s> {
@@ -35,8 +35,7 @@ impl Witness<'_> {
     }
 
     fn has_tested_index(&self) -> bool {
-        let mut targets = self.unit.definitions.iter().map(|definition| &definition.target);
-        targets.any(|target| matches!(target, Target::Tested(name) if self.uses[New].is_indexed_by(name)))
+        names_in_list(self.uses[New].values.as_deref().unwrap_or_default()).any(|name| self.unit.tests(name))
     }
 
     /// Returns whether the use selects its old elements if the array has a given layout.
@@ -180,8 +179,8 @@ fn is_confirmed(
     has_edited_use && (is_outside || has_companion && !fits_better && !is_one_formula)
 }
 
-/// Returns the distances of a range from its bounds, with `None` for an end of a loop that is unrelated to them. A single
-/// index, as in `a(2,j)`, is not expected to be near a bound.
+/// Returns the distances of a range from its bounds, with `None` for an end of a loop that is unrelated to them.
+/// A single index, as in `a(2,j)`, is not expected to be near a bound.
 fn telling_clearances(range: &SymbolicSubscript, bounds: &SymbolicSubscript) -> impl Iterator<Item = Option<i64>> {
     let is_range = matches!(range, SymbolicSubscript::Section(..));
     clearances(range, bounds, &[]).into_iter().filter(move |distance| is_range || distance.is_some())

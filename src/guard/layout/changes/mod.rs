@@ -121,6 +121,13 @@ impl<'s> ChangedArrays<'s> {
         self.following_inquiries.iter().any(|&location| std::ptr::eq(location, &inquiry.provenance))
     }
 
+    /// Returns whether all declarations and allocations of an array now give it the same bounds.
+    pub(crate) fn has_unique_bounds(&self, array: &str) -> bool {
+        self.declarations.get(array).is_some_and(|DeclarationPair { new, .. }| {
+            new.allocations.len() <= 1 && new.declarations.windows(2).all(|pair| pair[0].bounds == pair[1].bounds)
+        })
+    }
+
     /// Returns whether either version allocates an array with explicit bounds.
     pub(crate) fn is_allocated(&self, array: &str) -> bool {
         self.declarations
@@ -227,7 +234,7 @@ impl<'s> ChangedArrays<'s> {
         self.layouts.get(array).cloned().unwrap_or_else(|| LayoutChange::identity(rank))
     }
 
-    /// Returns whether the bounds of an array or of those that it inherits from imply its layout, whatever its uses say.
+    /// Returns whether an array inherits its layout or has bounds that imply it, whatever its uses say.
     pub(crate) fn is_implied_by_bounds(&self, array: &str) -> bool {
         if self.inherited.contains(array) {
             return true;

@@ -67,6 +67,9 @@ impl<'s> ComparedStatement<'_, 's> {
             ..UseVerdict::new(UseClass::Stale, message(fault))
         };
         if !first.shape.old_positions().eq(second.shape.old_positions()) {
+            if first.shape.axes.len() == second.shape.axes.len() && self.may_have_other_dimensions(arrays) {
+                return Some(UseVerdict::not_compared(Doubt::Layout, message("their dimensions cannot be matched")));
+            }
             return (!self.has_caught_up(meeting)).then(|| stale("their dimensions no longer correspond"));
         }
 
@@ -150,8 +153,10 @@ impl<'s> ComparedStatement<'_, 's> {
         let mismatch = |message| UseVerdict { cause, ..UseVerdict::new(UseClass::ArgumentMismatch, message) };
 
         let rank = shape.axes.len();
-        // `call f(a(1), n)` passes the elements after a new halo.
-        let starts_sequence = rank == 0 && dummy.kind == DeclarationKind::ExplicitShape;
+        // `call f(a(1), n)` passes the elements after a new halo, and `a(points)` may be passed for `x(nx,ny)`.
+        let is_unmatched = self.may_have_other_dimensions(arrays);
+        let starts_sequence =
+            (rank == 0 || is_unmatched && rank != dummy.bounds.len()) && dummy.kind == DeclarationKind::ExplicitShape;
         if starts_sequence || rank != dummy.bounds.len() && dummy.kind == DeclarationKind::AssumedSize {
             let message = message!(quoted(&text), " is now passed to ", quoted(&procedure), " by sequence association");
             return UseVerdict::not_compared(Doubt::Callee, message);
@@ -170,7 +175,8 @@ impl<'s> ComparedStatement<'_, 's> {
             let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
             return if self.has_caught_up(meeting) {
                 UseVerdict::up_to_date()
-            } else if gets_other_bounds && !has_other_extents || self.is_general_helper(dummies[New]) {
+            } else if (gets_other_bounds || is_unmatched) && !has_other_extents || self.is_general_helper(dummies[New])
+            {
                 let message = message!(
                     "The dimensions of ",
                     quoted(&text),
@@ -238,6 +244,10 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Returns whether two arrays fit each other better in the new version, so that the edit has repaired them.
     fn has_caught_up(&self, meeting: &Meeting<'_, 's>) -> bool {
         self.shapes.change_of_fit(meeting).is_gt()
+    }
+
+    fn may_have_other_dimensions(&self, arrays: [&str; 2]) -> bool {
+        arrays.iter().any(|array| self.changes.layout(array, 0).may_have_other_dimensions())
     }
 
     /// Blames the array that has kept its layout, if the other has not.

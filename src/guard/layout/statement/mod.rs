@@ -2,6 +2,7 @@
 //! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
 
 mod meetings;
+mod reach;
 mod repairs;
 
 use std::cmp::Reverse;
@@ -18,15 +19,14 @@ use super::calls::ProceduresByName;
 use super::edited_values::EditedValues;
 use super::loops::UnitLoops;
 use super::new_dimensions::NewDimensions;
-use super::ranges::clearances;
 use super::sections::ConvertedUse;
 use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
-use crate::message::{Message, fortran, message, quoted};
+use crate::message::{Message, message, quoted};
 use crate::side::Side::New;
-use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, renamed_sum, replace_references};
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, renamed_sum, replace_references};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
@@ -303,7 +303,10 @@ impl<'s> ComparedStatement<'_, 's> {
         let verdict = shape
             .consumer_verdict(old, new, opens_loop)
             .unwrap_or_else(|| self.argument_verdict([old, new], &shape, context));
-        let doubt = self.range_verdict(new, layout).or_else(|| resized_loop_verdict(pair));
+        let doubt = self
+            .lost_halo_verdict(pair)
+            .or_else(|| self.range_verdict(new, layout))
+            .or_else(|| resized_loop_verdict(pair));
         (doubt.filter(|doubt| doubt.class <= verdict.class).unwrap_or(verdict), shape)
     }
 
@@ -376,7 +379,16 @@ impl<'s> ComparedStatement<'_, 's> {
             return None;
         }
         let UseContext { new_loops, loop_change, .. } = context;
-        for (dimension, index) in pair.new.values.as_deref()?.iter().enumerate() {
+        let indices = pair.new.values.as_deref()?;
+        // `a(i,j)` follows a swap only if both `i` and `j` have other values now.
+        let is_edited =
+            |index| self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some();
+        let mut wrong_indices = by_value.wrong_subscripts.iter().filter_map(|&(dimension, _)| indices.get(dimension));
+        if by_value.class == UseClass::Stale && !pair.layout.shifts_indices() && !wrong_indices.all(is_edited) {
+            return None;
+        }
+
+        for (dimension, index) in indices.iter().enumerate() {
             let is_shifted = pair.layout.bounds.get(dimension).is_some_and(|change| !is_zero(&change.shift));
             let is_wrong = by_value.wrong_subscripts.iter().any(|(wrong, _)| *wrong == dimension);
             let is_doubtful = match by_value.class {
@@ -416,48 +428,6 @@ impl<'s> ComparedStatement<'_, 's> {
             siblings.filter(|sibling| !std::ptr::eq(*sibling, context.old)).flat_map(|sibling| &sibling.uses);
         uses.any(|old| old.name == array_use.name && old.subscripts == array_use.subscripts)
             && hashes(context.old_unit) != hashes(self.unit)
-    }
-
-    /// Reports a use that may lie in the elements that its array has lost, or that lies outside a new dimension.
-    fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
-        let added_dimensions = layout.added_dimensions();
-        let has_new_bounds = layout.is_resized() || !added_dimensions.is_empty();
-        if array_use.has_bounds() || !has_new_bounds {
-            return None;
-        }
-
-        let [_, bounds] = self.changes.bounds(&array_use.array)?;
-        let loops = self.loops.around(self.index);
-        let indices = array_use.subscripts.as_deref()?.iter().zip(array_use.values.as_deref()?);
-        for (dimension, ((index, value), (bounds, change))) in
-            indices.zip(bounds.iter().zip(&layout.bounds)).enumerate()
-        {
-            let by_text = clearances(index, bounds, &loops);
-            let by_value = clearances(value, bounds, &loops);
-            let is_added = added_dimensions.contains(&dimension) && bounds.upper().is_some();
-            for (end, growth) in change.growth.iter().enumerate().filter(|(_, growth)| is_added || !is_zero(growth)) {
-                // A condition may still exclude the indices that are outside.
-                let verb = match by_text[end].or(by_value[end]) {
-                    Some(..0) => "reaches",
-                    None if is_negative(growth) => "may reach",
-                    _ => continue,
-                };
-                let message = message!(
-                    quoted(&array_use.text()),
-                    " ",
-                    verb,
-                    " beyond the new bounds (",
-                    fortran(&bounds),
-                    ") of dimension ",
-                    dimension + 1
-                );
-                return Some(UseVerdict {
-                    wrong_subscripts: vec![(dimension, Message::default())],
-                    ..UseVerdict::not_compared(Doubt::Reach, message)
-                });
-            }
-        }
-        None
     }
 
     /// Classifies a use that has no old counterpart.

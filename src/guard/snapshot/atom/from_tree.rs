@@ -20,6 +20,7 @@ impl Atom {
 }
 
 /// Converts a reference or an arithmetic operation.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is converted by its text")]
 fn arithmetic(expression: &Expression, names: &NameTable) -> Option<Atom> {
     let convert = |operand: &Expression| Atom::from_expression(operand, names);
     match &expression.kind {
