@@ -75,12 +75,16 @@ impl Auditor<'_, '_> {
             return Reason::Unused;
         }
 
-        let declaration_count = usize::from(fact.locations[Side::New].is_some());
+        // A single COMMON statement in a header or a module serves all users of its block.
+        let is_block = matches!(subject.aspect, Aspect::CommonValue | Aspect::CommonOffset);
+        let declaration_count = usize::from(fact.locations[Side::New].is_some() && !is_block);
         let is_unused = || subject.word.as_ref().is_some_and(|word| self.count_mentions(word) <= declaration_count);
         let is_exported = || subject.is_public && self.main_programs().next().is_none();
         match subject.aspect {
-            // If the only COMMON statement is in a header, the offsets change for all its users alike.
-            Aspect::CommonOffset if subject.word.as_ref().is_some_and(|block| !self.is_declared_twice(block)) => {
+            // If all units have the same storage, the offsets have changed for them alike.
+            Aspect::CommonOffset
+                if subject.word.as_ref().is_some_and(|block| self.has_one_storage(block, &subject.name)) =>
+            {
                 Reason::SameMeaning
             }
             // Only the unknown users of a library could test a public constant that the library does not use.
@@ -132,7 +136,9 @@ fn description(Subject { aspect, name, .. }: &Subject) -> (Cause, String) {
         }
         Aspect::InitialValue => format!("the initial value of '{name}' has changed"),
         Aspect::CommonValue => format!("the initial value of '{name}' in COMMON has changed"),
-        Aspect::CommonOffset => format!("'{name}' has another place in a COMMON block that is also declared elsewhere"),
+        Aspect::CommonOffset => {
+            format!("'{name}' has another place or type in a COMMON block that is also declared elsewhere")
+        }
         Aspect::Table => format!("the table '{name}' has other elements, which the runs may not have read"),
         Aspect::Attributes => format!("'{name}' has gained or lost an attribute that no run tests"),
         Aspect::Binding => format!("the binding '{name}' has another procedure or passed object"),

@@ -10,6 +10,7 @@ use camfort_syntax::UnitKind;
 
 use super::Auditor;
 use crate::record::words::FileWords;
+use crate::results::changes::meaning::Meanings;
 use crate::results::changes::versions::{is_procedure, units};
 use crate::side::Side::New;
 
@@ -49,8 +50,24 @@ impl<'p> Auditor<'_, 'p> {
         statements.iter().map(|text| count(text).max(1)).sum()
     }
 
+    /// Returns whether all units agree on the place and the type of a member of a COMMON block. They may include the
+    /// same `common /grid/ x(n), dx`, and yet have different values of `n`.
+    pub(super) fn has_one_storage(&self, block: &str, name: &str) -> bool {
+        if self.is_declared_twice(block) {
+            return false;
+        }
+        let storages = self.files_with(block).flat_map(units).filter_map(|unit| {
+            let member = unit.declared(name).filter(|member| member.common_block() == Some(block))?;
+            let (id, _) = member.declaration().common?;
+            let meanings = Meanings::new(unit, New, self.primary);
+            let writer = meanings.writer(id);
+            Some((writer.offset_in_common(member), writer.entity_type(member)))
+        });
+        BTreeSet::from_iter(storages).len() <= 1
+    }
+
     /// Returns whether several statements may declare a COMMON block.
-    pub(super) fn is_declared_twice(&self, block: &str) -> bool {
+    fn is_declared_twice(&self, block: &str) -> bool {
         let name = format!("/{block}/");
         block.is_empty()
             || self

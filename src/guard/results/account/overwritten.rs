@@ -3,10 +3,10 @@
 //! Either every procedure that names the variable begins by assigning it, or every main program does so, perhaps in a
 //! callee. Only a plain assignment counts: a namelist need not set a variable.
 
-use camfort_interpreter::program::{Entity, Program, ProgramUnit, UnitKey};
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, UnitKey};
 use camfort_semantics::flow::may_jump;
 use camfort_semantics::names::{PartClass, SymbolKind};
-use camfort_source::contains_word;
+use camfort_source::{contains_word, is_conditional_line};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
@@ -40,7 +40,7 @@ impl Auditor<'_, '_> {
                 && !symbol.is_volatile
                 && symbol.type_.is_some_and(|type_| type_.intrinsic().is_some())
         });
-        if !is_plain || all_units.iter().any(|&unit| may_hide_a_read(unit, name)) {
+        if !is_plain || subject.word.is_none() || all_units.iter().any(|&unit| may_hide_a_read(unit, name)) {
             return false;
         }
 
@@ -59,10 +59,9 @@ impl Auditor<'_, '_> {
     }
 }
 
-/// Returns whether a unit may read a variable under another name, or in another configuration.
+/// Returns whether a unit may read a variable under another name, after an ENTRY, or in another configuration.
 fn may_hide_a_read(unit: ProgramUnit<'_>, name: &str) -> bool {
     let file = unit.file;
-    let source = &file.tree.source;
     let has_alias = unit.statements().iter().any(|&id| {
         let kind = &file.tree.statements[id].kind;
         let is_renaming =
@@ -70,7 +69,20 @@ fn may_hide_a_read(unit: ProgramUnit<'_>, name: &str) -> bool {
         let is_shared_group = matches!(kind, StatementKind::Namelist(_)) && !is_procedure(unit);
         (is_renaming || is_shared_group) && contains_word(file.source_text(id), name.as_bytes())
     });
-    has_alias || source.conditionals.iter().any(|&span| contains_word(source.texts.bytes(span), name.as_bytes()))
+    let has_entry =
+        unit.statements().iter().any(|&id| matches!(file.tree.statements[id].kind, StatementKind::Entry { .. }));
+    has_alias || has_entry || conditional_texts(file).any(|text| contains_word(text, name.as_bytes()))
+}
+
+/// Returns the texts that only some builds compile: those between `#if` and `#endif`, and those after `!$`.
+fn conditional_texts(file: &File) -> impl Iterator<Item = &[u8]> {
+    let source = &file.tree.source;
+    let comments = source.comments.iter().map(|comment| source.texts.bytes(comment.span));
+    source
+        .conditionals
+        .iter()
+        .map(|&span| source.texts.bytes(span))
+        .chain(comments.filter(|text| is_conditional_line(text)))
 }
 
 struct Search<'s> {
@@ -88,7 +100,10 @@ impl Search<'_> {
         self.known.insert(unit.key(), FirstAccess::MayRead);
         let source = &unit.file.tree.source;
         // An inactive branch or a missing file may have a read that the tree lacks.
-        if self.known.len() > MAX_PROCEDURES || !source.conditionals.is_empty() || !source.missing_includes.is_empty() {
+        if self.known.len() > MAX_PROCEDURES
+            || conditional_texts(unit.file).next().is_some()
+            || !source.missing_includes.is_empty()
+        {
             return FirstAccess::MayRead;
         }
 

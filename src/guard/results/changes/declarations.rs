@@ -189,7 +189,7 @@ impl<'m> Canonical<'_, 'm> {
     }
 
     /// Describes the storage before a member of a COMMON block: a number of bytes, and the members of unknown size.
-    pub(super) fn offset_in_common(&self, member: Entity<'m>) -> String {
+    pub(crate) fn offset_in_common(&self, member: Entity<'m>) -> String {
         let members = group_members(member, member.common_block().unwrap_or_default());
         let mut bytes: i64 = 0;
         let mut others = Vec::new();
@@ -202,9 +202,10 @@ impl<'m> Canonical<'_, 'm> {
         format!("{bytes} {others:?}")
     }
 
-    /// Hashes a namelist group. The names of its members appear in the data, so they count even if they have pairs.
+    /// Hashes a namelist group. Its name and those of its members appear in the data, so even paired names count.
     fn namelist(&self, group: Entity<'m>) -> u64 {
         let mut hasher = FxHasher::default();
+        group.name().hash(&mut hasher);
         for member in group_members(group, group.name()) {
             (member.name(), self.entity(member, true), self.contents(member.file, member.symbol().type_))
                 .hash(&mut hasher);
@@ -232,7 +233,7 @@ impl<'m> Canonical<'_, 'm> {
     }
 
     /// Describes the declared or implicit type of an entity.
-    pub(super) fn entity_type(&self, entity: Entity<'m>) -> String {
+    pub(crate) fn entity_type(&self, entity: Entity<'m>) -> String {
         let mut declaration = entity.declaration();
         if declaration.type_spec.is_none()
             && let Some((id, type_spec)) = implicit_type(entity)

@@ -202,11 +202,42 @@ impl<'m> Canonical<'_, 'm> {
                 objects.extend(context.declared_type(reference));
             }
         });
+        if let StatementKind::InputOutput(_) = kind.executed_statement() {
+            walk_expressions(&self.file.tree.names, kind, &mut |expression| {
+                if let ExpressionKind::ArrayConstructor { values, .. } = &expression.kind {
+                    objects.extend(values.iter().filter_map(|value| self.type_of(value)));
+                } else if let ExpressionKind::Parenthesised(value) = &expression.kind {
+                    objects.extend(self.type_of(value));
+                }
+            });
+        }
         for object in objects.into_iter().filter(|object| object.derived().is_some()).map(Some) {
             texts.push(self.contents(self.file, object).to_string());
             texts.extend(DEFINED_TRANSFERS.iter().flat_map(|name| self.specifics(name, &[object])));
         }
         texts
+    }
+
+    /// Returns the sizes of the values whose bytes a statement hands on unchecked: the items of input/output, and the
+    /// arguments of a subroutine without an interface. A size is `None` if it is unknown.
+    pub(crate) fn unchecked_sizes(&self) -> Vec<Option<i64>> {
+        let statement = self.file.tree.statements[self.id].kind.executed_statement();
+        if let StatementKind::InputOutput(transfer) = statement {
+            let length = |item: &Expression| self.type_of(item)?.length;
+            return transfer.items.iter().map(|item| length(item).or_else(|| self.kind_size(item))).collect();
+        }
+        if let StatementKind::Call { procedure } = statement
+            && let Some(id) = self.file.names.symbol_at(self.id, procedure.parts[0].name.name)
+            && let SymbolKind::Subroutine { interface: None } | SymbolKind::ExternalProcedure =
+                self.file.names.symbol(id).kind
+        {
+            return procedure.arguments().map(|argument| self.kind_size(argument.expression()?)).collect();
+        }
+        Vec::new()
+    }
+
+    fn kind_size(&self, value: &Expression) -> Option<i64> {
+        self.type_of(value).and_then(|type_| type_.bytes()).or_else(|| self.context().type_of(value)?.kind.bytes())
     }
 
     /// Describes the procedures that the outermost operators of an expression may call.

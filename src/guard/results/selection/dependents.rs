@@ -15,6 +15,7 @@ use rustc_hash::FxHashSet;
 use crate::record::words::FileWords;
 use crate::results::changes::facts::{Aspect, ChangedFact, changed_facts};
 use crate::results::changes::files::{FilePair, Files};
+use crate::results::changes::statements::statement_words;
 use crate::results::changes::versions::{ProgramPair, Surroundings};
 use crate::results::wording::last_name;
 use crate::side::Side::{self, New, Old};
@@ -222,7 +223,7 @@ impl<'p> DependentSearch<'_, 'p> {
     }
 
     /// Returns the files with a constant that depends on a macro, if only one version of the edited lines names that
-    /// constant. Writing `1000.` for `density` may be right in only one build.
+    /// constant, or one that is computed from it. Writing `1000.` for `density` may be right in only one build.
     fn varying_modules(&self, pair: &FilePair, side: Side) -> Vec<FileView<'p>> {
         let Some(file) = versions_of(self.primary, pair)[side] else { return Vec::new() };
         let [words, other_words] = [side, side.other()].map(|version| {
@@ -230,19 +231,26 @@ impl<'p> DependentSearch<'_, 'p> {
             FxHashSet::from_iter(items.flat_map(|item| item.words()))
         });
 
+        let program = &self.primary[side];
+        let entities = (0..file.names.symbols().count()).map(|index| Entity { file, id: SymbolId::from_usize(index) });
+        let mut pending = Vec::from_iter(
+            entities.filter(|entity| words.contains(entity.name()) && !other_words.contains(entity.name())),
+        );
+        let mut seen = FxHashSet::default();
         let mut paths = BTreeSet::new();
-        for (index, symbol) in file.names.symbols().enumerate() {
-            let name = file.text(symbol.name);
-            // If the edited lines of both versions name the constant, both follow its value in each build.
-            if !matches!(symbol.kind, SymbolKind::Parameter(_)) || !words.contains(name) || other_words.contains(name) {
+        while let Some(entity) = pending.pop() {
+            let is_new = seen.insert((entity.file.id, entity.id));
+            if !is_new || !matches!(entity.symbol().kind, SymbolKind::Parameter(_)) {
                 continue;
             }
-            let constant = self.primary[side].home(Entity { file, id: SymbolId::from_usize(index) });
+            let constant = program.home(entity);
+            let symbol = constant.symbol();
+            let statements = constant.file.declaring_statements(symbol.scope, symbol.name);
+            let names = statement_words(constant.file, statements.iter().copied());
+            pending.extend(names.iter().filter_map(|name| program.entity_named(constant.file, symbol.scope, name)));
+
             let source = &constant.file.tree.source;
-            if constant
-                .symbol()
-                .declaration_span
-                .is_some_and(|span| source.conditionals.iter().any(|lines| lines.encloses(span)))
+            if symbol.declaration_span.is_some_and(|span| source.conditionals.iter().any(|lines| lines.encloses(span)))
             {
                 paths.insert(&source.texts.root().path);
             }

@@ -17,7 +17,8 @@ use crate::results::obstacle::Obstacle;
 use crate::side::Side::{self, New, Old};
 
 /// Returns the obstacle for a statement that treats a whole object differently. If `a = b` loses its defined
-/// assignment, both may share the target of a pointer, and yet all values agree.
+/// assignment, both may share the target of a pointer, and yet all values agree. They also agree if the `n` in
+/// `write (9) n` has another kind.
 pub(super) fn changed_object(variant: &Variant<'_>) -> Option<Obstacle> {
     for new in running_units(variant.units[New]) {
         let Some(old) = variant.counterpart(New, new) else { continue };
@@ -33,6 +34,15 @@ pub(super) fn changed_object(variant: &Variant<'_>) -> Option<Obstacle> {
             if is_same_use && before != after {
                 let reason =
                     "an object or a namelist has other contents, or another procedure assigns, reads or writes it";
+                return Some(Obstacle::new(Cause::ChangedDeclaration, reason).at(New, new.file.site(changed.id)));
+            }
+
+            let [before, after] =
+                [(Old, partner), (New, changed.id)].map(|(side, id)| meanings[side].writer(id).unchecked_sizes());
+            let is_resized =
+                before.into_iter().zip(after).any(|sizes| matches!(sizes, (Some(old), Some(new)) if old != new));
+            if is_resized && old.file.source_text(partner).eq_ignore_ascii_case(new.file.source_text(changed.id)) {
+                let reason = "a value that is read, written or passed without an interface has another kind or length";
                 return Some(Obstacle::new(Cause::ChangedDeclaration, reason).at(New, new.file.site(changed.id)));
             }
         }

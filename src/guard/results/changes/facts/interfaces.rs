@@ -1,14 +1,16 @@
 //! The facts about the headings of procedures, interface bodies and generic interfaces.
 
 use std::collections::BTreeSet;
+use std::hash::BuildHasher;
 
 use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_semantics::names::{ScopeKind, SymbolKind};
 use camfort_syntax::*;
+use rustc_hash::FxBuildHasher;
 
 use super::Aspect;
 use super::collect::Collector;
-use crate::side::Side::Old;
+use crate::side::Side::{New, Old};
 
 /// The way in which an argument or a result is passed.
 #[derive(PartialEq, Hash)]
@@ -34,6 +36,14 @@ impl<'p> Collector<'_, 'p> {
         self.add(Aspect::Attributes, name, id, self.linkage(id, heading)).key = "the heading".to_owned();
         // A module procedure or an internal one has an explicit interface, so the compiler checks its calls.
         if self.file.tree.units[self.unit.id].parent.is_some() {
+            // A result may have the same value in another kind, but `f()/3` then has not.
+            if let Some(result) = self.unit.result()
+                && result.symbol().type_.is_some_and(|type_| type_.bytes().is_some() || type_.is_character())
+            {
+                let statement = result.declaration().statement.unwrap_or(id);
+                self.add(Aspect::Interface, name, statement, self.convention(result).type_).key =
+                    "the result".to_owned();
+            }
             return;
         }
 
@@ -143,11 +153,16 @@ impl<'p> Collector<'_, 'p> {
         let describe =
             |unit| Vec::from_iter(arguments(unit).map(|entity| (self.convention(entity), self.role(entity))));
         let conventions = describe(body);
+        let procedure = writer.program().external(self.file, name);
         let is_true =
-            writer.program().external(self.file, name).is_some_and(|procedure| describe(procedure) == conventions);
+            procedure.is_some_and(|procedure| describe(procedure) == conventions && keeps_inputs(body, procedure));
         let is_implicit = linkage.is_empty() && conventions.iter().all(|(convention, _)| convention.is_implicit());
         // A body that agrees with its procedure is right, whichever declarations the two now have.
-        let fact = self.add(Aspect::Interface, name, id, ((!is_true).then_some(declarations), linkage));
+        let fact = self.add(Aspect::Interface, name, id, ((!is_true).then_some(&declarations), &linkage));
+        if writer.meanings.side == New {
+            // The procedure may have come to agree with an unchanged interface.
+            fact.values.insert(FxBuildHasher.hash_one((Some(&declarations), &linkage)));
+        }
         fact.subject.word = Some(name.to_owned());
         // A new interface for a procedure that agrees with it is right. Without one, the calls pass other things.
         fact.acts_alone = !is_implicit && (!is_true || writer.meanings.side == Old);
@@ -155,14 +170,20 @@ impl<'p> Collector<'_, 'p> {
     }
 
     /// Describes what a caller takes from an interface beside the [`Convention`]: the keyword of an argument and
-    /// its intent, or the bounds of a result.
+    /// whether it is INTENT(OUT), or the bounds of a result.
     fn role(&self, entity: Entity<'p>) -> String {
         let symbol = entity.symbol();
         if symbol.is_dummy {
-            return format!("{} {:?}", entity.name(), symbol.intent);
+            return format!("{} {}", entity.name(), symbol.intent == Some(Intent::Out));
         }
         self.writer(self.file.tree.units[self.unit.id].first).bounds(entity.file, &entity.declaration()).concat()
     }
+}
+
+/// Returns whether a procedure declares INTENT(IN) wherever its interface promises that.
+fn keeps_inputs(interface: ProgramUnit<'_>, procedure: ProgramUnit<'_>) -> bool {
+    let is_input = |argument: Entity<'_>| argument.symbol().intent == Some(Intent::In);
+    arguments(interface).zip(arguments(procedure)).all(|(promised, declared)| !is_input(promised) || is_input(declared))
 }
 
 /// Returns the dummy arguments and the result of a procedure.

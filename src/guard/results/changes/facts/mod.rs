@@ -38,7 +38,7 @@ pub(crate) enum Aspect {
     InitialValue,
     /// The initial value of some storage in a COMMON block.
     CommonValue,
-    /// The place of a variable in a COMMON block that an included file declares.
+    /// The type of a variable in a COMMON block, and its place if an included file declares the block.
     CommonOffset,
     /// The elements of a constant array, of which the runs may read only a few.
     Table,

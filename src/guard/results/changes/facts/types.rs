@@ -32,9 +32,13 @@ impl<'p> Collector<'_, 'p> {
         for component in type_.own_components() {
             self.add_component(id, &component);
         }
-        let implicit_calls = self.add_bindings(type_, id);
-
         let writer = self.writer(header);
+        // A component may move between a type and its parent.
+        for component in writer.program().ancestry(type_).into_iter().flat_map(DerivedType::own_components) {
+            self.add_default(type_, id, &component);
+        }
+        let implicit_calls = (self.add_bindings(type_, id), self.count_finalised_components(id));
+
         let parent =
             names.derived_type(id).and_then(|table| table.parent).map(|parent| writer.type_name(self.file, parent));
         let others = attributes.iter().filter(|attribute| !is_covered(attribute));
@@ -57,7 +61,6 @@ impl<'p> Collector<'_, 'p> {
             return;
         };
         let writer = self.writer(id);
-        let side = self.meanings.side;
         let path = format!("{}%{name}", owner.name());
         self.add(Aspect::Visibility, &path, id, writer.contents(file, component.type_));
         self.add(Aspect::Declaration, &path, id, writer.component(file, table, component)).subject.word =
@@ -70,11 +73,44 @@ impl<'p> Collector<'_, 'p> {
             id,
             (self.other_attributes(name, &[id]), is_pointer, self.may_be_extended(component.type_)),
         );
+    }
+
+    /// Returns the number of components that call a final procedure, even if no statement names them.
+    fn count_finalised_components(&self, id: TypeId) -> usize {
+        let names = &self.file.names;
+        let components = names.ancestors(id).flat_map(|table| &table.components);
+        let types = components
+            .filter(|component| !component.attributes.pointer && !component.is_procedure)
+            .filter_map(|component| component.type_);
+        types
+            .filter(|&type_| {
+                names.contained_types(type_).iter().any(|&inner| !names.final_procedures(inner).is_empty())
+            })
+            .count()
+    }
+
+    /// Adds the default of a component that a type declares or inherits.
+    fn add_default(
+        &mut self,
+        heir: DerivedType<'p>,
+        heir_id: TypeId,
+        &Component { owner, name, ref declaration }: &Component<'p>,
+    ) {
+        let (Some(id), Some(component)) = (declaration.statement, self.file.names.component(heir_id, name)) else {
+            return;
+        };
+        let file = owner.file;
+        let writer = self.writer(heir.header()).inside(file, id);
+        let side = self.meanings.side;
+        let path = format!("{}%{name}", owner.name());
+        let is_pointer = component.attributes.pointer;
 
         let values = writer.initialisers_of(name);
         let type_ = (!is_pointer).then(|| writer.declared_type(file, component.type_, declaration));
         let has_layout = self.meanings.pair.surroundings.layouts.get(side, &path, || Some(file)).is_some();
         let fact = self.add(Aspect::InitialValue, &path, id, (&values, &type_));
+        fact.key = format!("{}%{name}", heir.name());
+        fact.statement = (file, id);
         if !is_pointer {
             fact.initial = Some(Initial { holder: Holder::Type(owner), component: Some(name), has_layout });
         } else if declaration.is_nullified && side == New {

@@ -8,6 +8,8 @@ use camfort_syntax::{Intent, StatementId};
 use super::collect::Collector;
 use super::{Aspect, Fact, Initial};
 use crate::results::changes::declarations::is_in_header;
+use crate::results::changes::meaning::Meanings;
+use crate::snapshot::outline::Lifetime;
 
 impl<'p> Collector<'_, 'p> {
     /// Adds the facts about each entity that the unit declares, explicitly or not.
@@ -45,9 +47,15 @@ impl<'p> Collector<'_, 'p> {
         }
         let attributes = (self.other_attributes(name, statements), self.may_be_extended(symbol.type_));
         self.add(Aspect::Attributes, name, id, attributes);
+        self.add_moved_table(entity, id);
 
         match symbol.kind {
             SymbolKind::Variable if symbol.in_common => self.add_common_member(entity, id),
+            SymbolKind::Variable if self.may_initialise_common(entity) => {
+                let fact = self.add_initial_value(Aspect::CommonValue, entity, id);
+                fact.subject.word = None;
+                fact.acts_alone = true;
+            }
             SymbolKind::Variable | SymbolKind::ProcedurePointer => {
                 self.add_implied_actions(entity, id);
                 // A variable without an initialiser needs the fact too, because the other version may have one.
@@ -62,6 +70,29 @@ impl<'p> Collector<'_, 'p> {
             }
             _ => {}
         }
+    }
+
+    /// Adds the elements of a constant array that was renamed or moved, or is a variable in the other version.
+    fn add_moved_table(&mut self, array: Entity<'p>, id: StatementId) {
+        let Meanings { pair, side, path, .. } = self.meanings;
+        if array.symbol().shape.is_some()
+            && let Some(moved) = pair.surroundings.correspondence.pair(*side, path, &array.qualified_name())
+            && moved.places.iter().any(|place| place.lifetime == Some(Lifetime::Constant))
+            && !self.writer(id).initialisers(array).is_empty()
+        {
+            let fact = self.add_initial_value(Aspect::Table, array, id);
+            fact.key = format!("moved {}", moved.identity);
+            fact.may_move = true;
+        }
+    }
+
+    /// Returns whether a variable has an initial value, and EQUIVALENCE may put it into a COMMON block.
+    fn may_initialise_common(&self, variable: Entity<'_>) -> bool {
+        let symbol = variable.symbol();
+        let mut neighbours = self.file.names.symbols().filter(|other| other.scope == symbol.scope);
+        symbol.is_equivalenced
+            && variable.declaration().is_initialised()
+            && neighbours.any(|other| other.in_common && other.is_equivalenced)
     }
 
     fn has_layout(&self, array: Entity<'_>) -> bool {
@@ -87,8 +118,12 @@ impl<'p> Collector<'_, 'p> {
         // A pointer without an initial target must not be used, and is null in static storage.
         let values = if declaration.is_nullified { Vec::new() } else { writer.initialisers(entity) };
 
+        // With an attribute such as `bind(c, name='g')`, code may read the variable without its name.
+        let statements = self.file.declaring_statements(symbol.scope, symbol.name);
+        let needs_name = declaration.statement.is_some() && self.other_attributes(entity.name(), statements).is_empty();
+
         let fact = self.add(aspect, entity.name(), id, (&values, writer.entity_type(entity), bounds));
-        fact.subject.word = declaration.statement.map(|_| entity.name().to_owned());
+        fact.subject.word = needs_name.then(|| entity.name().to_owned());
         if !symbol.is_pointer || values.is_empty() {
             fact.initial = Some(Initial { holder: Holder::Variable(entity), component: None, has_layout });
         }
@@ -98,6 +133,10 @@ impl<'p> Collector<'_, 'p> {
     fn add_common_member(&mut self, member: Entity<'p>, id: StatementId) {
         let meanings = self.meanings;
         let block = member.common_block().unwrap_or_default();
+        let fact = self.add(Aspect::CommonOffset, member.name(), id, self.writer(id).entity_type(member));
+        fact.key += " type";
+        fact.subject.word = Some(block.to_owned());
+
         let mut place = self.writer(id).offset_in_common(member);
         if is_in_header(member) {
             self.add(Aspect::CommonOffset, member.name(), id, (block, place)).subject.word = Some(block.to_owned());
