@@ -67,6 +67,7 @@ impl Substitution for Canonical<'_, '_> {
         }
 
         let (number, kind) = text.split_once('_').unwrap_or((text, ""));
+        let bytes = bytes.or_else(|| imported_kind(self.context(), kind));
         match bytes {
             // Respelling `6371000.0` as `6.371e6` in a declaration must not change all statements that use it.
             Some(4 | 8)
@@ -85,6 +86,18 @@ impl Substitution for Canonical<'_, '_> {
     fn label(&self, label: u32) -> u32 {
         self.meanings.label(label)
     }
+}
+
+/// Returns the value of the `wp` in `1.0_wp`, if only literals name it. Name resolution then knows nothing of it, and
+/// it must come from a USE without ONLY.
+fn imported_kind(ExpressionContext { tree, resolved, statement }: ExpressionContext<'_>, name: &str) -> Option<i64> {
+    if tree.names.get(name).is_some() {
+        return None;
+    }
+    let modules = resolved.used_modules(resolved.scope_of(statement));
+    let mut values = modules.iter().filter_map(|(module, _)| resolved.constant_in_module(module, name));
+    let value = values.next()?;
+    values.all(|other| other == value).then_some(value)
 }
 
 fn with_hash(text: String, value: impl Hash) -> String {

@@ -226,7 +226,7 @@ impl<'m> Canonical<'_, 'm> {
             let length = |item: &Expression| self.type_of(item)?.length;
             return transfer.items.iter().map(|item| length(item).or_else(|| self.kind_size(item))).collect();
         }
-        if let StatementKind::Call { procedure } = statement
+        if let StatementKind::Call { procedure, .. } = statement
             && let Some(id) = self.file.names.symbol_at(self.id, procedure.parts[0].name.name)
             && let SymbolKind::Subroutine { interface: None } | SymbolKind::ExternalProcedure =
                 self.file.names.symbol(id).kind
