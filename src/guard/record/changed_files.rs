@@ -30,6 +30,7 @@ pub(super) fn file_relevance(
         let changed_files = program.files.iter().filter(|file| !unchanged_names.contains(&file.name));
         Vec::from_iter(changed_files.filter_map(|file| program.read(file)))
     });
+    // A changed file may give new bounds to an array that it does not declare. The users of that array count too.
     let mut changed_words = FileWords::reallocated_arrays(&changed_texts[0], &changed_texts[1]);
     for (texts, scanner) in changed_texts.iter().zip(&scanners) {
         for file_words in driver.map(texts, |text| scanner.words(text)) {

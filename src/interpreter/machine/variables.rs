@@ -79,6 +79,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         match self.statics.get(&entity.key()).copied() {
             Some(Some(known)) => return Ok(known),
             // An initial value may inquire about its own entity, as in `a(2, 2) = reshape([1, 2, 3, 4], shape(a))`.
+            // A copy without the value answers that. Its bounds are evaluated here, so the file must be the same.
             Some(None) if entity.declaration().shape.is_some() && std::ptr::eq(entity.file, self.file) => {
                 let declaration = Declaration { values: &[], ..entity.declaration() };
                 return self.nested(|machine| machine.initialised_variable(entity, &declaration));

@@ -143,6 +143,7 @@ impl<'p> Machine<'p> {
         let mut observation = Observation::default();
         let targets = self.observe_actuals(callee, effects.as_deref(), actuals, result.is_some(), &mut observation)?;
         // Each `call random_number(x)` continues one sequence, so its results depend on its position.
+        // `record_call` counts only the earlier calls with equal arguments, which is not enough here.
         if &*callee.name == "random_number" {
             let position = self.world.calls.next_count(hash_text("random_number"));
             observation.add(
@@ -156,6 +157,7 @@ impl<'p> Machine<'p> {
         // A missing procedure may use any module or COMMON variable, unless it is pure, intrinsic or in a library.
         let is_known = match &effects {
             Some(effects) => !effects.is_incomplete,
+            // `takes_sequences` is false only for an intrinsic, or for a missing name that is taken to be pure.
             None => library_procedure(&callee.name).is_some() || !callee.takes_sequences || callee.is_pure(),
         };
         let context = self.observe_variables(effects.as_deref(), is_known, &mut observation)?;

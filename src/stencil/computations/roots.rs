@@ -139,6 +139,8 @@ impl UnitContext<'_> {
             // After `associate (east => a(i+1))`, a plain name reads a neighbour.
             let is_associated = is_in_association(tree, statement);
             let has_subscripts = |operand| is_associated || has_subscripts(operand);
+            // The flag of `operands` and `lower_operands` includes any action, such as the PRINT in
+            // `if (c) print *, a(i)`. No specification describes that, so it is left out if `c` has subscripts.
             let is_specifiable =
                 has_specifiable_operands(kind) && operands(tree, kind, false).into_iter().any(has_subscripts);
             if !is_specifiable && !operands(tree, kind, true).into_iter().any(has_subscripts) {

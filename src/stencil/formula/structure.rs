@@ -295,6 +295,7 @@ impl Structure {
             if has_difference { samples[element].identity(element) } else { samples[element].field as u64 }
         };
         let values = cached_values[usize::from(has_difference)].get_or_insert_with(|| formula.values(&element, false));
+        // The value of the node includes its coefficient. Adding the terms gives `2*(a + b)` the key of `a + b`.
         let terms = operation.operands().into_iter().map(|term| values[term]);
         PartKey::Sum(terms.reduce(|sum, term| sum + term).map(|sum| sum.fingerprint()))
     }
@@ -325,6 +326,7 @@ impl Structure {
         let text = names.element_text(node, samples);
         let is_unplaced =
             matches!(&node.operation, Operation::Symbol(symbol) if node.is_foreign && names.is_grid(symbol));
+        // An element that `varies` belongs to the array on which the operator acts.
         if is_unplaced || text.as_ref().is_some_and(|text| text.contains('?') || self.roles[id].varies) {
             return obstacle(node, FactorDoubt::UnknownSubscripts);
         }

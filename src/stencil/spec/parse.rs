@@ -357,6 +357,7 @@ impl SpecificationParser {
         let value = |input| expect(sign("="), "'='", input).and_then(|(input, ())| blanks(input));
         match attribute {
             Along => {
+                // Unlike `dim`, this number is encoded with each offset, and the encoding has room for no higher one.
                 let (rest, dimension) = number(value(rest)?.0, MAX_DIMENSION as i64)?;
                 attributes.direction = Direction::Along(usize::try_from(dimension).unwrap_or(MAX_DIMENSION));
                 Ok((rest, ()))

@@ -112,7 +112,7 @@ pub struct Correspondence {
     /// The derived types in which a component now stands before one that it used to follow.
     pub(crate) reordered_types: BTreeSet<String>,
     pub(crate) stale_members: Vec<StaleMember>,
-    /// The COMMON blocks out of which a variable may have moved, and the procedures whose arguments have changed.
+    /// The COMMON blocks out of which a variable may have moved, and the procedures whose arguments were reordered.
     /// Every file that mentions them must be recorded.
     pub(crate) wanted_words: BTreeSet<String>,
     /// The path and the file of each unit of the new version that mentions a procedure whose arguments have changed,
@@ -138,6 +138,7 @@ impl Correspondence {
                 let callers = outlines[New].iter().filter(|unit| unit.callees.contains(name));
                 let callers = callers.map(|unit| (unit.path.clone(), unit.file.clone())).collect();
                 correspondence.callers.insert(name.to_owned(), callers);
+                // The verdict then depends on all callers, because only they show that the calls follow the new order.
                 if pair.has_reordered_arguments {
                     correspondence.wanted_words.insert(name.to_owned());
                 }

@@ -77,6 +77,7 @@ fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrar
     let mut units = Vec::new();
     let specifications = specified_arrays(file.tree);
     let procedures = FileProcedures::new(file.tree, file.resolved);
+    // The lower bounds of allocated arrays stay symbols, which get the same value in both versions.
     let no_bounds = Default::default();
     let summaries = ReadSummaries::new(&procedures, library);
 
@@ -86,6 +87,7 @@ fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrar
         }
         let text: Vec<u8> = statements.iter().flat_map(|&id| file.unmasked_text(id, Vec::new())).collect();
         let flow = comparison_flow(file, unit, statements.clone());
+        // `uses_origins` is false: in `guard`, offsets count only from DO variables and sections.
         let context = UnitContext::new(comparison_context(file, &flow, &no_bounds), &summaries, false);
         let values = UnitValues::new(file, &context.values);
 

@@ -252,7 +252,8 @@ impl<'m> Canonical<'_, 'm> {
                 operations.push((OperatorName::binary(*operator), [left.take(), Some(right)]));
             }
         }
-        // An expression with a known intrinsic type is taken to use only intrinsic operators.
+        // A known type means intrinsic operators on intrinsic types, which a program normally cannot redefine.
+        // The exceptions are not considered: ranks that do not conform, or comparisons such as `==` of logicals.
         if operations.is_empty() || self.context().type_of(expression).is_some() {
             return Vec::new();
         }

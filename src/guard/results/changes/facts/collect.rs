@@ -86,6 +86,7 @@ impl<'c, 'p> Collector<'c, 'p> {
             Kind::AttributeStatement { attribute: Attribute::Bind(_), blocks, .. } if !blocks.is_empty() => {
                 self.add_text(id)
             }
+            // In a procedure, EQUIVALENCE is part of the meaning of each statement that uses one of its variables.
             Kind::Equivalence(_) if !is_procedure(self.unit) => self.add_text(id),
 
             // The facts about each entity and type cover these.
