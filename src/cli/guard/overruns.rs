@@ -134,7 +134,7 @@ impl OverrunSearch<'_> {
         let code = Vec::from_iter(finding.subjects.iter().chain([statement]).map(String::as_str)).join(" ");
         let cause = self.changes.cause(file, unit.as_deref(), &code)?;
         let selects_other_build = is_for_other_build(finding) && self.changes.is_new_size(cause);
-        (!selects_other_build && !is_reported(placed, cause, outcome)).then_some(cause)
+        (!selects_other_build && !is_reported(placed, outcome)).then_some(cause)
     }
 }
 
@@ -149,28 +149,23 @@ fn is_for_other_build(finding: &Finding) -> bool {
 }
 
 /// Returns whether the outcome has the same finding, or an error about the layout in its statement or of its array.
-fn is_reported(
-    PlacedFinding { finding, unit, statement }: &PlacedFinding,
-    cause: &IndexChange,
-    outcome: &GuardOutcome,
-) -> bool {
+fn is_reported(PlacedFinding { finding, unit, statement }: &PlacedFinding, outcome: &GuardOutcome) -> bool {
     if outcome.results.iter().any(|known| known.rule == finding.rule && known.location == finding.location) {
         return true;
     }
+    let mentions = |name: &str| camfort_source::words(statement.as_bytes()).any(|word| word == name.as_bytes());
     outcome.groups.iter().any(|group| {
         let name = unqualified_name(&group.array);
         // `module::procedure::name` has namesakes in other procedures.
         let procedure = group.array.rsplit_once("::").and_then(|(owner, _)| owner.rsplit_once("::"));
         let is_visible = procedure.is_none_or(|(_, owner)| unit.as_deref() == Some(owner));
-        let is_named = finding.subjects.iter().any(|subject| unqualified_name(subject) == name)
-            || camfort_source::words(statement.as_bytes()).any(|word| word == name.as_bytes());
-        // A stale use in a callee may be reported again at the call, where the array is not named.
-        let is_cause = matches!(cause, IndexChange::Storage(array) if array == name);
-        // Wrong bounds of a local array contradict the other statements of its procedure too.
-        let is_local = unit.is_some() && group.array.rsplit("::").nth(1) == unit.as_deref();
+        let is_named = finding.subjects.iter().any(|subject| unqualified_name(subject) == name) || mentions(name);
+        // Wrong bounds of a local array contradict the other statements of its procedure, and the calls of that.
+        let owner = group.array.rsplit("::").nth(1);
+        let is_local = owner.is_some_and(|owner| unit.as_deref() == Some(owner) || mentions(owner));
 
         let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error);
-        errors.any(|error| is_visible && is_named || is_cause || is_local || finding.location.encloses(&error.location))
+        errors.any(|error| is_visible && is_named || is_local || finding.location.encloses(&error.location))
     })
 }
 

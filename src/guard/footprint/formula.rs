@@ -143,8 +143,7 @@ fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<Mess
 pub(super) fn first_new_term<'f>(old: &Footprint, new: &'f Footprint) -> Option<&'f Provenance> {
     let old_formula = old.formula_for_comparison(new)?;
     let new_formula = new.formula_for_comparison(old)?;
-    let [old_values, new_values] =
-        [&old_formula, &new_formula].map(|version| version.fingerprints_of(&version.formula));
+    let [old_values, new_values] = [&old_formula, &new_formula].map(FootprintFormula::fingerprints);
     let old_values = FxHashSet::from_iter(old_values);
     let (id, _) = new_formula.formula.used_nodes().find(|&(id, _)| !old_values.contains(&new_values[id]))?;
     Some(&new.formula.as_ref()?.locations[id])
@@ -160,7 +159,9 @@ fn surplus_labels(nodes: &BTreeMap<String, Vec<NodeId>>, other: &BTreeMap<String
 /// returns the node of the new formula that differs, if there is one.
 fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Option<NodeId>, Message) {
     let old_fingerprint = old.fingerprint();
-    let restores = |formula: &Formula| new.fingerprints_of(formula).last() == Some(&old_fingerprint);
+    let hashes = new.element_hashes();
+    let restores =
+        |formula: &Formula| formula.fingerprints(&|element| hashes[element]).last() == Some(&old_fingerprint);
 
     // Try to undo one sign, as when `a(i+1) - a(i)` became `a(i+1) + a(i)`.
     if let Some(change) = new

@@ -158,13 +158,18 @@ pub(crate) struct FootprintFormula {
 impl FootprintFormula {
     /// Returns a number that is equal for formulas that compute the same function of the same elements.
     pub(crate) fn fingerprint(&self) -> u64 {
-        self.fingerprints_of(&self.formula).last().copied().unwrap_or(0)
+        self.fingerprints().last().copied().unwrap_or(0)
     }
 
-    /// Returns the fingerprint of each node of a formula that has these elements.
-    pub(crate) fn fingerprints_of(&self, formula: &Formula) -> IndexVec<NodeId, u64> {
-        let hashes: IndexVec<ElementId, u64> = self.elements.iter().map(|element| text_hash(&element.text())).collect();
-        formula.fingerprints(&|element| hashes[element])
+    /// Returns the fingerprint of each node.
+    pub(crate) fn fingerprints(&self) -> IndexVec<NodeId, u64> {
+        let hashes = self.element_hashes();
+        self.formula.fingerprints(&|element| hashes[element])
+    }
+
+    /// Returns the number that stands for each element in a fingerprint.
+    pub(crate) fn element_hashes(&self) -> IndexVec<ElementId, u64> {
+        self.elements.iter().map(|element| text_hash(&element.text())).collect()
     }
 
     /// Returns the elements that the value depends on.

@@ -80,7 +80,9 @@ impl TermFinder<'_, '_> {
         let id = values.flow.statements[self.position];
         let kind = &values.statement(self.position).kind;
         let mut skipped_spans = Vec::from_iter(skipped_span);
+        let mut integers = Vec::new();
         walk_references(&file.tree.names, kind, &mut |reference, _| {
+            integers.extend(reference.as_name().filter(|name| self.is_integer(name.name)).map(|name| name.span));
             let parts = reference.parts.iter().zip(file.resolved.classify(file.tree, id, reference));
             let arrays = parts.filter(|(_, class)| matches!(class, PartClass::Array { .. }));
             skipped_spans.extend(arrays.filter_map(|(part, _)| Some(part.lists.first()?.span)));
@@ -91,8 +93,10 @@ impl TermFinder<'_, '_> {
             self.add(Span::new(first.span.start, last.span.end), None, last, Some(first));
         }
 
+        // Most formulas have integers only in their subscripts, and are not worth converting to sums.
+        integers.retain(|&integer| !skipped_spans.iter().any(|span| span.encloses(integer)));
         walk_expressions(&file.tree.names, kind, &mut |expression| match &expression.kind {
-            _ if skipped_spans.iter().any(|span| span.encloses(expression.span)) => {}
+            _ if !integers.iter().any(|&integer| expression.span.encloses(integer)) => {}
             ExpressionKind::Binary(chain) if chain.rest[0].0.is_relational() => {
                 self.add(expression.span, Some(chain.rest[0].0), &chain.first, Some(&chain.rest[0].1));
             }
@@ -146,6 +150,11 @@ impl TermFinder<'_, '_> {
         self.terms.push(CounterTerm { comparison, offset, ..self.term(span, sum) });
     }
 
+    fn is_integer(&self, name: Name) -> bool {
+        let symbol = self.values.symbol(self.position, name).map(|symbol| self.values.file.resolved.symbol(symbol));
+        symbol.is_some_and(|symbol| symbol.type_.is_some_and(|type_| type_.is_integer()))
+    }
+
     fn term(&self, span: Span, sum: TextualSum) -> CounterTerm {
         let file = self.values.file;
         let head = statement_head(&self.values.statement(self.position).kind, &file.tree.names);
@@ -167,9 +176,7 @@ impl TermFinder<'_, '_> {
                 return self.sum(argument);
             }
 
-            let symbol = as_name(operand).and_then(|name| self.values.symbol(self.position, name));
-            let variable = symbol.map(|symbol| file.resolved.symbol(symbol));
-            if !variable.is_some_and(|variable| variable.type_.is_some_and(|type_| type_.is_integer())) {
+            if !as_name(operand).is_some_and(|name| self.is_integer(name)) {
                 return TextualSum::atom(Atom::from_expression(operand, &file.tree.names));
             }
             let value = self.values.evaluate_in_names(self.position, operand);
