@@ -189,7 +189,7 @@ end subroutine
 ";
     let comparison = compare_sources(before, &before.replace("t(4,5)", "t(5,4)").replace("t(1,2)", "t(2,1)"));
     assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [6, 7, 8], "{:?}", reported_uses(&comparison));
-    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [9]);
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [10]);
 }
 
 #[test]
