@@ -86,6 +86,23 @@ impl<'s> Dependents<'s> {
         self.0.entry(source).or_default().push(target);
     }
 
+    /// Adds a definition in a unit that computes its target from some names.
+    fn add_definition(
+        &mut self,
+        unit: &'s UnitSnapshot,
+        definition: &'s IntegerDefinition,
+        names: &[&'s str],
+        target: Variable<'s>,
+    ) {
+        Variable::read_in(unit, names).for_each(|source| self.add(source, target));
+        // An assignment to a dummy argument defines the actual argument.
+        if let Target::Argument(_, _, Some(actual)) = &definition.target
+            && let Some(actual) = Variable::assigned(unit, actual)
+        {
+            self.add(Variable { is_assigned: true, ..target }, actual);
+        }
+    }
+
     /// Adds the dummy arguments of the procedures that a unit passes on or renames. Any unknown call may define them.
     fn add_indirect_calls(&mut self, unit: &UnitSnapshot, calls: &ProceduresByName<'_, 's>) {
         let indirect_procedures = unit.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure);
@@ -204,6 +221,21 @@ impl<'s> DefinitionKey<'s> {
     }
 }
 
+/// Returns the definitions of a unit that may have been edited. A constant that both versions have in some module may
+/// only have moved.
+fn definition_keys<'s>(
+    side: Side,
+    unit: &'s UnitSnapshot,
+    kept_in_modules: &FxHashSet<&IntegerDefinition>,
+    versions: &'s AlignedVersions<'s>,
+    calls: &ProceduresByName<'_, 's>,
+) -> FxHashSet<DefinitionKey<'s>> {
+    let is_kept =
+        |definition: &IntegerDefinition| unit.kind == UnitKind::Module && kept_in_modules.contains(definition);
+    let definitions = unit.definitions.iter().filter(|definition| !is_kept(definition));
+    definitions.map(|definition| DefinitionKey::new(side, unit, definition, versions, calls)).collect()
+}
+
 /// Returns the definitions in the specification parts of modules, for the names that have only one.
 fn module_definitions(program: &Snapshot) -> FxHashSet<&IntegerDefinition> {
     let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
@@ -249,23 +281,13 @@ impl<'s> EditedValues<'s> {
         let sizes = changes.sizes_of_shifted_arrays();
         let mut edits = EditedValues { moved_arrays: moved_arrays.collect(), ..EditedValues::default() };
 
-        // A constant that has moved to another module has not been edited.
         let kept_in_modules = &module_definitions(versions.old) & &module_definitions(versions.new);
-        let keys = |side: Side, unit: &'s UnitSnapshot| {
-            let definitions = unit
-                .definitions
-                .iter()
-                .filter(|definition| unit.kind != UnitKind::Module || !kept_in_modules.contains(definition));
-            FxHashSet::from_iter(
-                definitions.map(|definition| DefinitionKey::new(side, unit, definition, versions, calls)),
-            )
-        };
+        let keys = |side, unit| definition_keys(side, unit, &kept_in_modules, versions, calls);
 
         let mut edited = Vec::new();
         let mut replaced = Vec::new();
         let mut dependents = Dependents::default();
         for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
-            let target_of = |definition| defined_variable(unit, definition, calls);
             let old = pairs.as_ref().map(|(old_unit, _)| keys(Old, old_unit)).unwrap_or_default();
             let new = keys(New, unit);
             for &DefinitionKey { defined, .. } in old.symmetric_difference(&new) {
@@ -289,18 +311,12 @@ impl<'s> EditedValues<'s> {
             edited.extend(pairs.iter().flat_map(|(old_unit, _)| reordered_dummies([old_unit, unit])));
 
             for definition in &unit.definitions {
-                let Some(target) = target_of(definition) else { continue };
+                let Some(target) = defined_variable(unit, definition, calls) else { continue };
                 let names = Vec::from_iter(names_in(&definition.text));
                 if edits.inquired_array(&names).is_some() {
                     edited.push(target);
                 }
-                Variable::read_in(unit, &names).for_each(|source| dependents.add(source, target));
-                // An assignment to a dummy argument defines the actual argument.
-                if let Target::Argument(_, _, Some(actual)) = &definition.target
-                    && let Some(actual) = Variable::assigned(unit, actual)
-                {
-                    dependents.add(Variable { is_assigned: true, ..target }, actual);
-                }
+                dependents.add_definition(unit, definition, &names, target);
             }
             dependents.add_indirect_calls(unit, calls);
         }

@@ -10,7 +10,7 @@ use crate::layout::array_report::{Cause, Doubt, UseClass};
 use crate::layout::calls::Dummy;
 use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::UseVerdict;
-use crate::message::{message, quoted};
+use crate::message::{Message, message, quoted};
 use crate::side::Side::New;
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{
@@ -143,73 +143,32 @@ impl<'s> ComparedStatement<'_, 's> {
         let parties = [self.shapes.party(sites, shape), Party::dummy(dummies, sites, dummy_shape)];
         let meeting = &self.meeting(sites, parties, arrays, context);
 
-        let text = uses[New].text();
-        let procedure = plain_name(&callee.name);
-        let dummy_text = format!("{}{}", unqualified_name(&dummy.array), subscripts_text(Some(&dummy.bounds)));
-        let dummy_text = message!("the dummy argument ", quoted(&dummy_text), " of ", quoted(&procedure));
         // If some caller passes other bounds now, the fault is in this call and not in the declaration.
         let gets_other_bounds = !self.changes.is_changed(&dummy.array) && self.edits.may_change_bounds(callee, dummy);
         let cause = if gets_other_bounds { None } else { self.odd_one_out(arrays) };
-        let mismatch = |message| UseVerdict { cause, ..UseVerdict::new(UseClass::ArgumentMismatch, message) };
-
-        let rank = shape.axes.len();
-        // `call f(a(1), n)` passes the elements after a new halo, and `a(points)` may be passed for `x(nx,ny)`.
         let is_unmatched = self.may_have_other_dimensions(arrays);
-        let starts_sequence =
-            (rank == 0 || is_unmatched && rank != dummy.bounds.len()) && dummy.kind == DeclarationKind::ExplicitShape;
-        if starts_sequence || rank != dummy.bounds.len() && dummy.kind == DeclarationKind::AssumedSize {
-            let message = message!(quoted(&text), " is now passed to ", quoted(&procedure), " by sequence association");
-            return UseVerdict::not_compared(Doubt::Callee, message);
-        } else if rank != dummy.bounds.len() {
-            return mismatch(message!(
-                quoted(&text),
-                " has rank ",
-                rank,
-                ", but ",
-                dummy_text,
-                " has rank ",
-                dummy.bounds.len()
-            ));
-        } else if !shape.old_positions().eq(dummy_shape.old_positions()) {
+        let argument = ArgumentFault::new(uses[New], dummies[New], cause);
+
+        if shape.axes.len() != dummy.bounds.len() {
+            return argument.other_rank(shape.axes.len(), is_unmatched);
+        }
+        if !shape.old_positions().eq(dummy_shape.old_positions()) {
+            if self.has_caught_up(meeting) {
+                return UseVerdict::up_to_date();
+            }
             // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
             let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
-            return if self.has_caught_up(meeting) {
-                UseVerdict::up_to_date()
-            } else if (gets_other_bounds || is_unmatched) && !has_other_extents || self.is_general_helper(dummies[New])
-            {
-                let message = message!(
-                    "The dimensions of ",
-                    quoted(&text),
-                    " have moved, and ",
-                    dummy_text,
-                    " may get other bounds"
-                );
-                UseVerdict::not_compared(Doubt::Shapes, message)
-            } else {
-                mismatch(message!("The dimensions of ", quoted(&text), " no longer match ", dummy_text))
-            };
+            let may_fit = (gets_other_bounds || is_unmatched) && !has_other_extents;
+            return argument.other_order(may_fit || self.is_general_helper(dummies[New]));
         }
 
         let shares_bounds = dummy.has_deferred_shape();
         match if shares_bounds { agreement_by_growth(shape, dummy_shape) } else { self.agreement(meeting, arrays) } {
             Agreement::Broken { dimension, evidence } => {
-                let message =
-                    message!("Dimension ", dimension + 1, " of ", quoted(&text), " no longer matches ", dummy_text);
-                UseVerdict { disagreement: Some(evidence), ..mismatch(message) }
+                UseVerdict { disagreement: Some(evidence), ..argument.other_extent(dimension) }
             }
-            Agreement::Unknown => UseVerdict::not_compared(
-                Doubt::Shapes,
-                message!(quoted(&text), " and ", dummy_text, " were not resized in the same way"),
-            ),
-            Agreement::Kept if shares_bounds && !have_same_shifts(shape, dummy_shape) => {
-                let message = message!(
-                    quoted(&text),
-                    " shares its bounds with ",
-                    dummy_text,
-                    ", but only one of them is shifted"
-                );
-                UseVerdict::not_compared(Doubt::SharedBounds, message)
-            }
+            Agreement::Unknown => argument.unknown_extents(),
+            Agreement::Kept if shares_bounds && !have_same_shifts(shape, dummy_shape) => argument.other_shift(),
             Agreement::Kept => UseVerdict::up_to_date(),
         }
     }
@@ -293,6 +252,65 @@ impl<'s> ComparedStatement<'_, 's> {
         let may_pass_bounds =
             dummy.is_none_or(|dummy| dummy.bounds.is_empty()) && self.changes.has_deferred_shape(&argument.array);
         passes_other_elements || may_pass_bounds && shape.is_shifted()
+    }
+}
+
+/// Writes the verdicts on an actual argument that may not fit its dummy array.
+struct ArgumentFault<'s> {
+    declaration: &'s ArrayDeclaration,
+    procedure: Message,
+    actual: Message,
+    dummy: Message,
+    /// The cause that an error shares with others.
+    cause: Option<Cause>,
+}
+
+impl<'s> ArgumentFault<'s> {
+    fn new(actual: &ArrayUse, (callee, declaration): Dummy<'s>, cause: Option<Cause>) -> Self {
+        let procedure = quoted(plain_name(&callee.name));
+        let dummy = format!("{}{}", unqualified_name(&declaration.array), subscripts_text(Some(&declaration.bounds)));
+        let dummy = message!("the dummy argument ", quoted(&dummy), " of ", procedure);
+        ArgumentFault { declaration, procedure, actual: quoted(&actual.text()), dummy, cause }
+    }
+
+    fn error(&self, message: Message) -> UseVerdict {
+        UseVerdict { cause: self.cause.clone(), ..UseVerdict::new(UseClass::ArgumentMismatch, message) }
+    }
+
+    /// `is_unmatched` says whether a dimension of either array may have been split or joined.
+    fn other_rank(&self, rank: usize, is_unmatched: bool) -> UseVerdict {
+        let ArgumentFault { declaration, procedure, actual, dummy, .. } = self;
+        // `call f(a(1), n)` passes the elements after a new halo, and `a(points)` may be passed for `x(nx,ny)`.
+        let starts_sequence = (rank == 0 || is_unmatched) && declaration.kind == DeclarationKind::ExplicitShape;
+        if starts_sequence || declaration.kind == DeclarationKind::AssumedSize {
+            let message = message!(*actual, " is now passed to ", *procedure, " by sequence association");
+            return UseVerdict::not_compared(Doubt::Callee, message);
+        }
+        self.error(message!(*actual, " has rank ", rank, ", but ", *dummy, " has rank ", declaration.bounds.len()))
+    }
+
+    fn other_order(&self, may_fit: bool) -> UseVerdict {
+        let subject = message!("The dimensions of ", self.actual);
+        if may_fit {
+            let message = message!(subject, " have moved, and ", self.dummy, " may get other bounds");
+            return UseVerdict::not_compared(Doubt::Shapes, message);
+        }
+        self.error(message!(subject, " no longer match ", self.dummy))
+    }
+
+    fn other_extent(&self, dimension: usize) -> UseVerdict {
+        self.error(message!("Dimension ", dimension + 1, " of ", self.actual, " no longer matches ", self.dummy))
+    }
+
+    fn unknown_extents(&self) -> UseVerdict {
+        let message = message!(self.actual, " and ", self.dummy, " were not resized in the same way");
+        UseVerdict::not_compared(Doubt::Shapes, message)
+    }
+
+    fn other_shift(&self) -> UseVerdict {
+        let message =
+            message!(self.actual, " shares its bounds with ", self.dummy, ", but only one of them is shifted");
+        UseVerdict::not_compared(Doubt::SharedBounds, message)
     }
 }
 
