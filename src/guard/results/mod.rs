@@ -24,11 +24,13 @@ mod account;
 mod cause;
 mod changes;
 mod coverage;
+mod equality;
 mod evidence;
 mod obstacle;
 mod runs;
 mod search;
 mod selection;
+mod term;
 mod verdict;
 mod wording;
 

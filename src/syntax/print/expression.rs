@@ -10,6 +10,9 @@ impl Writer<'_> {
 
     /// Prints R1022 expr.
     pub(super) fn expression(&mut self, expression: &Expression) {
+        if let Some(text) = self.substitution.and_then(|substitution| substitution.expression(expression)) {
+            return self.put(&text);
+        }
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(literal),
             ExpressionKind::Complex(parts) => {
@@ -70,9 +73,6 @@ impl Writer<'_> {
     }
 
     fn literal(&mut self, literal: &Literal) {
-        if let Some(substitution) = self.substitution {
-            return self.put(&substitution.literal(literal));
-        }
         if self.style == Style::Bracketed {
             self.put(match literal.kind {
                 LiteralKind::Integer(Some(_)) | LiteralKind::Character => "",

@@ -29,7 +29,7 @@ pub use tree::{form_name, tree_text};
 
 use oxc_index::index_vec;
 
-use super::ast::expression::{Argument, Expression, Literal, Reference};
+use super::ast::expression::{Argument, Expression, Reference};
 use super::ast::names::{Identifier, Name, NameTable};
 use super::ast::statement::{Statement, StatementKind};
 use super::ast::tree::{StatementId, Tree};
@@ -98,8 +98,8 @@ pub fn statement_text(kind: &StatementKind, names: &NameTable, style: Style) -> 
     writer.into_text()
 }
 
-/// Other texts for the references, literals and labels in code. With these, code that means the same can be given the
-/// same text. The label in a DO statement is omitted, because it only marks the end of the loop.
+/// Other texts for the references, expressions and labels in code. With these, code that means the same can be given
+/// the same text. The label in a DO statement is omitted, because it only marks the end of the loop.
 pub trait Substitution {
     /// Returns the names of the code.
     fn names(&self) -> &NameTable;
@@ -107,9 +107,9 @@ pub trait Substitution {
     /// Returns the text for a whole reference, with its subscripts or arguments.
     fn reference(&self, reference: &Reference) -> String;
 
-    /// Returns the text for a literal.
-    fn literal(&self, literal: &Literal) -> String {
-        self.names().text(literal.text).to_owned()
+    /// Returns the text for a whole expression, or `None` to have its parts printed.
+    fn expression(&self, _: &Expression) -> Option<String> {
+        None
     }
 
     /// Returns the number for a label to which the code jumps.

@@ -10,21 +10,21 @@ use camfort_interpreter::program::{Declaration, Entity, File, ProgramUnit};
 use camfort_interpreter::{Holder, initial_values};
 use camfort_semantics::names::{BaseType, ScopeKind, SymbolKind, SymbolType};
 use camfort_source::limits;
-use camfort_syntax::print::Substitution;
 use camfort_syntax::*;
 use rustc_hash::{FxBuildHasher, FxHasher};
 
-use super::canonical::Canonical;
 use super::layouts::ChangedLayout;
 use super::meaning::Declared;
+use super::normaliser::Normaliser;
 use super::versions::is_procedure;
+use crate::results::term::Term;
 
 /// The depth to which the names in a declaration are followed. A longer chain counts as changed.
-const MAX_DECLARATION_DEPTH: usize = 100;
+pub(super) const MAX_DECLARATION_DEPTH: usize = 100;
 /// The size up to which the initial values of a local variable are evaluated. `work(10**7) = 0` is compared as text.
-const MAX_EVALUATED_BYTES: i64 = 1 << 16;
+pub(crate) const MAX_EVALUATED_BYTES: i64 = 1 << 16;
 
-impl<'m> Canonical<'_, 'm> {
+impl<'m> Normaliser<'_, 'm> {
     /// Hashes the declaration of an entity. `with_shape` includes the bounds of an array.
     pub(crate) fn entity(&self, entity: Entity<'m>, with_shape: bool) -> u64 {
         self.cached(Declared::Entity(entity.file.id, entity.id, with_shape), || match entity.symbol().kind {
@@ -72,20 +72,21 @@ impl<'m> Canonical<'_, 'm> {
     }
 
     /// Returns the writer for a declaring statement.
-    pub(super) fn inside(&self, file: &'m File, id: StatementId) -> Self {
-        Canonical { file, id, depth: self.depth + 1, ..*self }
+    pub(crate) fn inside(&self, file: &'m File, id: StatementId) -> Self {
+        Normaliser { file, id, depth: self.depth + 1, ..*self }
     }
 
-    /// Returns the canonical text of the writer's statement.
-    pub(super) fn statement(&self) -> String {
-        <dyn Substitution>::statement_text(self, &self.file.tree.statements[self.id].kind)
+    /// Returns the term for the writer's statement, which is not executable.
+    pub(super) fn statement(&self) -> Term {
+        self.form((), |holes| holes.statement_text(&self.file.tree.statements[self.id].kind))
     }
 
     /// Hashes a constant, which means the same in whichever module it is.
     fn constant(&self, constant: Entity<'m>, with_shape: bool) -> u64 {
         let declaration = constant.declaration();
         let value = match constant.symbol().kind {
-            SymbolKind::Parameter(Some(value)) => vec![value.to_string()],
+            SymbolKind::Parameter(Some(value)) => vec![Term::integer(value)],
+            _ if let Some(value) = self.constant_value(constant) => vec![value],
             // An enumerator without a value takes it from the enumerators before it.
             _ if declaration.values.is_empty() => {
                 self.statements_around(constant, |kind| matches!(kind, StatementKind::Enumerator(_)))
@@ -102,7 +103,14 @@ impl<'m> Canonical<'_, 'm> {
         let mut hasher = FxHasher::default();
         self.entity_type(variable).hash(&mut hasher);
         if with_shape {
-            (symbol.shape.as_ref().map(|shape| shape.rank), self.bounds(variable.file, &declaration)).hash(&mut hasher);
+            let mut bounds = self.bounds(variable.file, &declaration);
+            if let Some(last) = bounds.last_mut()
+                && last == "1:1"
+                && stands_for_assumed_size(variable)
+            {
+                *last = "1:*".to_owned();
+            }
+            (symbol.shape.as_ref().map(|shape| shape.rank), bounds).hash(&mut hasher);
         }
         (symbol.is_pointer, symbol.is_allocatable, symbol.is_value, symbol.is_result).hash(&mut hasher);
         (symbol.intent == Some(Intent::Out)).hash(&mut hasher);
@@ -151,15 +159,15 @@ impl<'m> Canonical<'_, 'm> {
         }
     }
 
-    /// Returns the texts of the initialiser and the DATA statements of a variable, or of the value of a constant.
-    pub(super) fn initialisers(&self, entity: Entity<'m>) -> Vec<String> {
+    /// Returns the terms for the initialiser and the DATA statements of a variable, or of the value of a constant.
+    pub(super) fn initialisers(&self, entity: Entity<'m>) -> Vec<Term> {
         let Entity { file, .. } = entity;
         let statements = file.declaring_statements(entity.symbol().scope, entity.symbol().name);
         statements.iter().flat_map(|&id| self.inside(file, id).initialisers_of(entity.name())).collect()
     }
 
-    /// Returns the texts of the values that the writer's statement gives a name.
-    pub(super) fn initialisers_of(&self, name: &str) -> Vec<String> {
+    /// Returns the terms for the values that the writer's statement gives a name.
+    pub(super) fn initialisers_of(&self, name: &str) -> Vec<Term> {
         let kind = &self.file.tree.statements[self.id].kind;
         if let StatementKind::Data(_) = kind {
             return vec![self.statement()];
@@ -181,8 +189,8 @@ impl<'m> Canonical<'_, 'm> {
         values.into_iter().map(|value| self.expression(value)).collect()
     }
 
-    /// Returns the texts of all statements of one kind in the unit that declares an entity.
-    fn statements_around(&self, entity: Entity<'m>, is_wanted: fn(&StatementKind) -> bool) -> Vec<String> {
+    /// Returns the terms for all statements of one kind in the unit that declares an entity.
+    fn statements_around(&self, entity: Entity<'m>, is_wanted: fn(&StatementKind) -> bool) -> Vec<Term> {
         let ids = entity.owner().map_or(&[][..], ProgramUnit::statements).iter();
         let wanted = ids.filter(|&&id| is_wanted(&entity.file.tree.statements[id].kind));
         wanted.map(|&id| self.inside(entity.file, id).statement()).collect()
@@ -234,13 +242,7 @@ impl<'m> Canonical<'_, 'm> {
 
     /// Describes the declared or implicit type of an entity.
     pub(crate) fn entity_type(&self, entity: Entity<'m>) -> String {
-        let mut declaration = entity.declaration();
-        if declaration.type_spec.is_none()
-            && let Some((id, type_spec)) = implicit_type(entity)
-        {
-            declaration.statement = Some(id);
-            declaration.type_spec = Some(type_spec);
-        }
+        let declaration = typed_declaration(entity);
         // A name from a missing module means the same with IMPLICIT NONE, which leaves it without any type.
         let default =
             if entity.name().starts_with(['i', 'j', 'k', 'l', 'm', 'n']) { BaseType::Integer } else { BaseType::Real };
@@ -258,7 +260,7 @@ impl<'m> Canonical<'_, 'm> {
     }
 
     /// Describes a type with its kind and length, or with the version if the order of its components has changed.
-    pub(super) fn type_text(&self, file: &File, type_: Option<SymbolType>) -> String {
+    pub(crate) fn type_text(&self, file: &File, type_: Option<SymbolType>) -> String {
         let Some(type_) = type_ else { return String::new() };
         if let BaseType::Derived(id) | BaseType::Class(id) = type_.base {
             let is_reordered = self.meanings.pair.surroundings.has_reordered_type(file, type_);
@@ -268,7 +270,7 @@ impl<'m> Canonical<'_, 'm> {
         format!("{:?} {:?} {length:?}", type_.intrinsic().map(|intrinsic| intrinsic.category), type_.bytes())
     }
 
-    /// Returns the text of all parts of a declared type that [`Canonical::type_text`] lacks.
+    /// Returns the text of all parts of a declared type that [`Normaliser::type_text`] lacks.
     fn type_parameters(&self, file: &'m File, declaration: &Declaration<'_>) -> String {
         let (Some(id), Some(type_spec)) = (declaration.statement, declaration.type_spec) else { return String::new() };
         let writer = self.inside(file, id);
@@ -278,12 +280,12 @@ impl<'m> Canonical<'_, 'm> {
         }
         let TypeSpecKind::Intrinsic { kind, length, .. } = &type_spec.kind else {
             let alone = TypeDeclaration { type_spec: type_spec.clone(), attributes: Vec::new(), entities: Vec::new() };
-            return <dyn Substitution>::statement_text(&writer, &StatementKind::TypeDeclaration(Box::new(alone)));
+            return writer.declaration_text(alone);
         };
 
         // In `character(8) :: a*4`, the length after the name wins. Constant lengths are already in `type_text`.
         let mut text = match declaration.length.or(length.as_ref()) {
-            Some(Length::Expression(length)) if is_unknown(length) => writer.expression(length),
+            Some(Length::Expression(length)) if is_unknown(length) => format!("{:?}", writer.expression(length)),
             Some(Length::Assumed) => "*".to_owned(),
             Some(Length::Deferred) => ":".to_owned(),
             Some(Length::Expression(_)) | None => String::new(),
@@ -291,9 +293,15 @@ impl<'m> Canonical<'_, 'm> {
         if let Some(KindSelector::Kind(kind)) = kind
             && is_unknown(kind)
         {
-            text += &format!(" kind={}", writer.expression(kind));
+            text += &format!(" kind={:?}", writer.expression(kind));
         }
         text
+    }
+
+    /// Describes a declaration that was put together from parts of the writer's statement.
+    pub(super) fn declaration_text(&self, declaration: TypeDeclaration) -> String {
+        let kind = StatementKind::TypeDeclaration(Box::new(declaration));
+        format!("{:?}", self.form((), |holes| holes.statement_text(&kind)))
     }
 
     /// Returns the text of each dimension in a declaration.
@@ -313,7 +321,9 @@ impl<'m> Canonical<'_, 'm> {
     }
 
     fn bound(&self, bound: &Expression) -> String {
-        self.context().integer_constant(bound).map_or_else(|| self.expression(bound), |value| value.to_string())
+        self.context()
+            .integer_constant(bound)
+            .map_or_else(|| format!("{:?}", self.expression(bound)), |value| value.to_string())
     }
 
     /// Hashes the type, the bounds and the attributes of the steps of a reference that have moved, wherever they are
@@ -388,6 +398,12 @@ pub(super) fn declared_entities(kind: &StatementKind) -> (&[Attribute], &[camfor
     }
 }
 
+/// Returns whether a dummy argument has the `x(1)` that FORTRAN 66 wrote for `x(*)`. Code that compiles with `*` cannot
+/// depend on that bound.
+fn stands_for_assumed_size(array: Entity<'_>) -> bool {
+    array.symbol().is_dummy && array.symbol().shape.as_ref().is_some_and(|shape| shape.has_placeholder_bound)
+}
+
 /// Returns whether an included file puts a variable into COMMON.
 pub(super) fn is_in_header(member: Entity<'_>) -> bool {
     let tree = &member.file.tree;
@@ -411,6 +427,18 @@ fn group_members<'p>(entity: Entity<'p>, name: &str) -> Vec<Entity<'p>> {
         members.extend(symbols.map(|id| Entity { file, id }));
     }
     members
+}
+
+/// Returns the declaration of an entity, with the type from an IMPLICIT statement if it has no other.
+pub(super) fn typed_declaration(entity: Entity<'_>) -> Declaration<'_> {
+    let mut declaration = entity.declaration();
+    if declaration.type_spec.is_none()
+        && let Some((id, type_spec)) = implicit_type(entity)
+    {
+        declaration.statement = Some(id);
+        declaration.type_spec = Some(type_spec);
+    }
+    declaration
 }
 
 /// Returns the IMPLICIT statement and the type for the first letter of an entity's name, if there is one.

@@ -1,21 +1,20 @@
 //! Hashes of the meanings of statements and expressions, by which the two versions are compared.
 //!
 //! Equal text has another meaning if a name in it has another declaration, or resolves to something else. Other text
-//! has the same meaning if only names, labels or layouts have changed. The hashes are those of the
-//! [canonical text](super::canonical).
+//! has the same meaning if it has the same [normal form](Term), given the changes of names, labels and layouts.
 
 use std::cell::{Cell, RefCell};
-use std::hash::{BuildHasher, Hash, Hasher};
+use std::hash::{Hash, Hasher};
 
 use camfort_interpreter::program::{Entity, FileId, ProgramUnit};
 use camfort_semantics::flow::{Jumps, may_jump};
 use camfort_semantics::names::{SymbolId, TypeId};
-use camfort_syntax::print::Substitution;
 use camfort_syntax::*;
-use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet, FxHasher};
+use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 
-use super::canonical::Canonical;
+use super::normaliser::Normaliser;
 use super::versions::ProgramPair;
+use crate::results::term::Term;
 use crate::side::Side;
 
 /// Something whose declaration has a hash.
@@ -35,12 +34,14 @@ pub(crate) struct Meanings<'m> {
     pub(crate) path: String,
     pub(crate) side: Side,
     pub(crate) pair: &'m ProgramPair<'m>,
-    /// The unit's FORMAT statements with their labels.
-    formats: Vec<(Option<u32>, &'m str)>,
     /// The labels to which the unit may jump, in their order, each with its number in the old version.
     labels: Vec<[u32; 2]>,
     /// The hashes of the declarations that the statements have needed so far.
     pub(super) declarations: RefCell<FxHashMap<Declared, u64>>,
+    /// The values of the named constants so far.
+    pub(super) constants: RefCell<FxHashMap<(FileId, SymbolId), Option<Term>>>,
+    /// Whether each of the variables and components so far is declared without a kind.
+    pub(super) has_default_kind: RefCell<FxHashMap<Declared, bool>>,
     /// Whether a statement has referred to something that was renamed or moved, or whose layout has changed.
     pub(crate) has_moves: Cell<bool>,
     /// The number of references so far to several elements of an array whose layout has changed.
@@ -49,14 +50,18 @@ pub(crate) struct Meanings<'m> {
 
 impl<'m> Meanings<'m> {
     pub(crate) fn new(unit: ProgramUnit<'m>, side: Side, pair: &'m ProgramPair<'m>) -> Self {
-        let (file, tree) = (unit.file, &unit.file.tree);
-        let formats = Vec::from_iter(unit.statements().iter().filter_map(|&id| match tree.statements[id].kind {
-            StatementKind::Format(text) => Some((tree.statements[id].label, file.text(text))),
-            _ => None,
-        }));
-        let labels = jump_labels(unit).into_iter().map(|label| [label; 2]).collect();
-        let (declarations, has_moves, reordered_values) = Default::default();
-        Meanings { unit, path: unit.path(), side, pair, formats, labels, declarations, has_moves, reordered_values }
+        Meanings {
+            unit,
+            path: unit.path(),
+            side,
+            pair,
+            labels: jump_labels(unit).into_iter().map(|label| [label; 2]).collect(),
+            declarations: RefCell::default(),
+            constants: RefCell::default(),
+            has_default_kind: RefCell::default(),
+            has_moves: Cell::default(),
+            reordered_values: Cell::default(),
+        }
     }
 
     /// Gives the labels the numbers that they have in the old version, if the two have equally many. Those in
@@ -75,14 +80,13 @@ impl<'m> Meanings<'m> {
         self.labels.iter().find(|numbers| numbers[0] == label).map_or(label, |numbers| numbers[1])
     }
 
-    pub(crate) fn writer(&self, id: StatementId) -> Canonical<'_, 'm> {
-        Canonical { meanings: self, file: self.unit.file, id, depth: 0 }
+    pub(crate) fn writer(&self, id: StatementId) -> Normaliser<'_, 'm> {
+        Normaliser { meanings: self, file: self.unit.file, id, depth: 0 }
     }
 
     pub(crate) fn statement(&self, id: StatementId) -> u64 {
         let mut hasher = self.hasher_with_labels(id);
         self.add_kind(id, &self.unit.file.tree.statements[id].kind, &mut hasher);
-        self.writer(id).implied(&self.unit.file.tree.statements[id].kind).hash(&mut hasher);
         hasher.finish()
     }
 
@@ -94,7 +98,7 @@ impl<'m> Meanings<'m> {
     }
 
     pub(crate) fn expression(&self, id: StatementId, expression: &Expression) -> u64 {
-        FxBuildHasher.hash_one(self.writer(id).expression(expression))
+        self.writer(id).expression(expression).fingerprint()
     }
 
     /// Returns the last name of each reference in a statement, with a hash of the declarations on the way to it.
@@ -142,12 +146,9 @@ impl<'m> Meanings<'m> {
 
     fn add_kind(&self, id: StatementId, kind: &StatementKind, hasher: &mut FxHasher) {
         if let StatementKind::Unparsed(_) = kind {
-            self.unit.file.source_text(id).hash(hasher);
+            (self.unit.file.source_text(id), self.writer(id).implied(kind)).hash(hasher);
         } else if !matches!(kind, StatementKind::End { .. } | StatementKind::Continue) {
-            <dyn Substitution>::statement_text(&self.writer(id), kind).hash(hasher);
-        }
-        if let StatementKind::InputOutput(_) = kind.executed_statement() {
-            self.formats.hash(hasher);
+            self.writer(id).action(kind).hash(hasher);
         }
     }
 }

@@ -5,19 +5,22 @@
 //!
 //! `files` pairs the files, and `text` compares them line by line, with their preprocessor `conditions`. `versions`
 //! pairs the units. `signature`, `moves` and `layouts` pair the arguments, variables and elements.
-//! `statements` aligns the executable statements by their `meaning`, and finds their changed `operands`. A meaning is a
-//! `canonical` text with the `declarations`, `types` and `resolution` of its names. `facts` compares all other
-//! statements. `liveness` knows which statements cannot affect a result.
+//! `statements` aligns the executable statements by their `meaning`, and finds their changed `operands`. A meaning is
+//! the term that the `normaliser` builds from `constants`, `moved` entities, and the `declarations`, `types` and
+//! `resolution` of names. `facts` compares all other statements.
+//! `liveness` knows which statements cannot affect a result.
 
-mod canonical;
 mod conditions;
+mod constants;
 pub(super) mod declarations;
 pub(super) mod facts;
 pub(super) mod files;
 pub(crate) mod layouts;
 pub(super) mod liveness;
 pub(super) mod meaning;
+mod moved;
 pub(super) mod moves;
+pub(super) mod normaliser;
 pub(super) mod operands;
 pub(super) mod resolution;
 pub(super) mod signature;

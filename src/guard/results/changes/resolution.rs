@@ -11,7 +11,7 @@ use camfort_semantics::names::{
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
 use camfort_syntax::*;
 
-use super::canonical::Canonical;
+use super::normaliser::Normaliser;
 use super::statements::statement_words;
 use crate::side::Side::New;
 
@@ -40,7 +40,7 @@ impl Dispatch {
     }
 }
 
-impl<'m> Canonical<'_, 'm> {
+impl<'m> Normaliser<'_, 'm> {
     /// Returns the path of a specific procedure in this version.
     fn path_of(file: &File, procedure: &SpecificProcedure<'_>) -> String {
         match procedure.name {
@@ -153,12 +153,11 @@ impl<'m> Canonical<'_, 'm> {
         Dispatch { declared, overriders, passed_object }
     }
 
-    /// Describes all that a statement depends on without a reference to it: the interfaces for its operators, its
-    /// assignment and its input/output, and the types and objects that it uses as a whole.
+    /// Describes all that a statement depends on without a reference to it: the interfaces for its assignment
+    /// and its input/output, and the types and objects that it uses as a whole.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement names things only in its references")]
     pub(super) fn implied(&self, kind: &StatementKind) -> Vec<String> {
         let mut texts = self.whole_objects(kind);
-        walk_expressions(&self.file.tree.names, kind, &mut |expression| texts.extend(self.operators(expression)));
         match kind.executed_statement() {
             StatementKind::Allocate { type_spec: Some(_), .. } | StatementKind::TypeGuard(..) => {
                 for word in BTreeSet::from_iter(statement_words(self.file, [self.id])) {
@@ -240,30 +239,11 @@ impl<'m> Canonical<'_, 'm> {
         self.type_of(value).and_then(|type_| type_.bytes()).or_else(|| self.context().type_of(value)?.kind.bytes())
     }
 
-    /// Describes the procedures that the outermost operators of an expression may call.
-    fn operators(&self, expression: &Expression) -> Vec<String> {
-        let mut operations = Vec::new();
-        if let ExpressionKind::Unary(operator, operand) = &expression.kind {
-            operations.push((OperatorName::unary(*operator), [Some(&**operand), None]));
-        } else if let ExpressionKind::Binary(chain) = &expression.kind {
-            // In `a + b + c`, the type of `a + b` is unknown.
-            let mut left = Some(&chain.first);
-            for (operator, right) in &chain.rest {
-                operations.push((OperatorName::binary(*operator), [left.take(), Some(right)]));
-            }
-        }
-        // A known type means intrinsic operators on intrinsic types, which a program normally cannot redefine.
-        // The exceptions are not considered: ranks that do not conform, or comparisons such as `==` of logicals.
-        if operations.is_empty() || self.context().type_of(expression).is_some() {
-            return Vec::new();
-        }
-
-        let mut texts = Vec::new();
-        for (operator, operands) in operations {
-            let types = operands.map(|operand| self.type_of(operand?));
-            texts
-                .extend(operator.spellings(&self.file.tree.names).iter().flat_map(|name| self.specifics(name, &types)));
-        }
-        texts
+    /// Describes an operator that may not be intrinsic, with the procedures that it may call for some operands.
+    pub(super) fn defined_operator(&self, operator: OperatorName, operands: [Option<&Expression>; 2]) -> Vec<String> {
+        let types = operands.map(|operand| self.type_of(operand?));
+        let spellings = operator.spellings(&self.file.tree.names);
+        let procedures = Vec::from_iter(spellings.iter().flat_map(|name| self.specifics(name, &types)));
+        [spellings, procedures].concat()
     }
 }

@@ -7,10 +7,10 @@ use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeComponent, Type
 use camfort_syntax::Reference;
 use rustc_hash::{FxBuildHasher, FxHasher};
 
-use super::canonical::Canonical;
 use super::meaning::Declared;
+use super::normaliser::Normaliser;
 
-impl<'m> Canonical<'_, 'm> {
+impl<'m> Normaliser<'_, 'm> {
     /// Returns the name of a type, with its module if both versions have the type there. A type may move, but a USE
     /// statement must not choose a namesake.
     pub(super) fn type_name(&self, file: &File, id: TypeId) -> String {
@@ -19,7 +19,7 @@ impl<'m> Canonical<'_, 'm> {
         if has_moved { name.clone() } else { format!("{module:?} {name}") }
     }
 
-    fn definition(&self, file: &'m File, table: &DerivedTypeTable) -> Option<DerivedType<'m>> {
+    pub(super) fn definition(&self, file: &'m File, table: &DerivedTypeTable) -> Option<DerivedType<'m>> {
         let program = self.program();
         match table.module.as_ref().and_then(|module| program.module(file, module)) {
             Some(module) => program.derived_type(module.file, module.scope(), &table.name),

@@ -28,6 +28,7 @@ use super::changes::signature::Fate;
 use super::changes::statements::{called_names, callees_at, running_units};
 use super::changes::variant::Variant;
 use super::changes::versions::{ProgramPair, is_procedure, units};
+use super::equality::{Equality, prove};
 use super::obstacle::Obstacle;
 use super::wording::location;
 use crate::side::Side::{New, Old};
@@ -42,7 +43,10 @@ pub(crate) struct ChangedProcedure<'p> {
     pub(crate) untestable_change: Option<Obstacle>,
     /// Whether it, or something that it refers to, has another name, place or layout.
     pub(crate) has_moves: bool,
+    /// Whether it has changed statements that need runs.
     pub(crate) has_changed_statements: bool,
+    /// The proofs for the configurations in which its changed statements need none.
+    pub(crate) proofs: Vec<Equality>,
     /// Whether the procedure only counts as changed, to test the comparison itself.
     pub(crate) is_unchanged: bool,
     pub(crate) has_changed_directives: bool,
@@ -95,6 +99,7 @@ pub(crate) fn changed_procedures<'p>(
     }
     procedures.retain(|procedure| {
         procedure.is_edited()
+            || !procedure.proofs.is_empty()
             || procedure.has_moves
             || procedure.has_changed_directives
             || !procedure.edited_callees.is_empty()
@@ -130,7 +135,7 @@ fn is_module(unit: ProgramUnit<'_>) -> bool {
 
 /// Finds out in which ways one procedure has changed. `directives` is a cache.
 fn find_changes<'p>(
-    mut variants: Vec<Variant<'p>>,
+    variants: Vec<Variant<'p>>,
     directives: &mut FxHashMap<*const File, Directives>,
     takes_all: bool,
 ) -> ChangedProcedure<'p> {
@@ -158,15 +163,19 @@ fn find_changes<'p>(
     let has_moves = variants.iter().any(has_moves);
 
     let is_changed = |variant: &Variant<'p>| variant.changed_ids(Old).chain(variant.changed_ids(New)).next().is_some();
-    let has_changed_statements = variants.iter().any(is_changed);
-    // A configuration without changed statements has no edit for the runs to test.
-    if has_changed_statements {
-        variants.retain(is_changed)
-    } else {
-        variants.truncate(1)
+    // A configuration that is unchanged or proved equal has no edit for the runs to test.
+    let mut proofs = Vec::new();
+    let mut unproved = Vec::new();
+    for variant in variants.iter().filter(|variant| is_changed(variant)) {
+        match if has_new_arguments { None } else { prove(variant) } {
+            Some(proof) => proofs.push(proof),
+            None => unproved.push(*variant),
+        }
     }
+    let has_changed_statements = !unproved.is_empty();
     ChangedProcedure {
-        variants,
+        variants: if has_changed_statements { unproved } else { vec![variants[0]] },
+        proofs,
         has_new_arguments,
         has_moves,
         untestable_change,

@@ -34,7 +34,7 @@ use super::obstacle::Obstacle;
 use super::selection::ChangedProcedure;
 use super::wording::{heading, listed, location, spelling};
 use crate::rules;
-use crate::side::Side::{self, New};
+use crate::side::Side::{self, New, Old};
 
 /// The outcomes of comparing a procedure, the best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
@@ -124,8 +124,11 @@ impl ProcedureResult {
         let Variant { pair, units: units @ [old, new] } = procedure.variants[0];
         let names = pair.surroundings.correspondence.unit(New, &new.path(), &new.file.tree.source.texts.root().path);
         let names = names.into_iter().flat_map(|unit_pair| unit_pair.new_names.clone());
+        let inlined = |side: Side| procedure.proofs.iter().flat_map(move |proof| proof.inlined[side].iter().cloned());
         ProcedureResult {
             has_changed_directives: procedure.has_changed_directives,
+            reached: [Old, New].map(|side| inlined(side).collect()),
+            tested_callees: inlined(New).map(|path| (path, Vec::new())).collect(),
             new_names: names.chain([(old.name().to_owned(), new.name().to_owned())]).collect(),
             ..ProcedureResult::for_units(units, verdict, reason)
         }
@@ -176,13 +179,15 @@ impl ProcedureResult {
         }
     }
 
-    /// Returns the result for a procedure whose statements did not change, if none of its changed callees differs.
+    /// Returns the result for a procedure that is unchanged or proved equal, if none of its changed callees differs.
     /// [`inherit_from_callees`] withdraws it if one is not compared.
     pub(crate) fn without_runs(procedure: &ChangedProcedure<'_>) -> Self {
         if let Some(obstacle) = &procedure.untestable_change {
             return ProcedureResult::untested(procedure, obstacle.clone());
         }
-        let reason = if procedure.has_changed_directives {
+        let reason = if !procedure.proofs.is_empty() {
+            "both versions have the same normal form"
+        } else if procedure.has_changed_directives {
             "only its directives changed"
         } else if procedure.has_moves {
             "its statements are the same, given the assumed pairs and the new layouts"

@@ -3,15 +3,14 @@
 use std::hash::{BuildHasher, Hash};
 
 use camfort_interpreter::program::{DerivedType, File, ProgramUnit};
-use camfort_syntax::print::Substitution;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
 use super::exports::Accessibility;
 use super::{Aspect, Fact, Subject};
-use crate::results::changes::canonical::Canonical;
 use crate::results::changes::declarations::declared_entities;
 use crate::results::changes::meaning::Meanings;
+use crate::results::changes::normaliser::Normaliser;
 use crate::results::changes::versions::{ProgramPair, is_procedure};
 use crate::side::Side;
 
@@ -62,7 +61,7 @@ impl<'c, 'p> Collector<'c, 'p> {
         })
     }
 
-    pub(super) fn writer(&self, id: StatementId) -> Canonical<'c, 'p> {
+    pub(super) fn writer(&self, id: StatementId) -> Normaliser<'c, 'p> {
         self.meanings.writer(id).inside(self.file, id)
     }
 
@@ -139,7 +138,7 @@ impl<'c, 'p> Collector<'c, 'p> {
     pub(super) fn attribute_text(&self, id: StatementId, attribute: Attribute) -> String {
         let type_spec = TypeSpec { kind: TypeSpecKind::TypeStar, span: self.file.tree.statements[id].span };
         let alone = TypeDeclaration { type_spec, attributes: vec![attribute], entities: Vec::new() };
-        <dyn Substitution>::statement_text(&self.writer(id), &StatementKind::TypeDeclaration(Box::new(alone)))
+        self.writer(id).declaration_text(alone)
     }
 }
 

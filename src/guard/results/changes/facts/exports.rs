@@ -14,14 +14,14 @@ use crate::results::changes::declarations::declared_entities;
 use crate::results::changes::statements::statement_words;
 
 /// The PUBLIC and PRIVATE statements and attributes of a module.
-pub(super) struct Accessibility<'p> {
+pub(crate) struct Accessibility<'p> {
     is_public_by_default: bool,
     is_public_by_name: BTreeMap<&'p str, bool>,
 }
 
 impl<'p> Accessibility<'p> {
     /// Returns `None` unless the unit is a module or a submodule.
-    pub(super) fn new(unit: ProgramUnit<'p>) -> Option<Self> {
+    pub(crate) fn new(unit: ProgramUnit<'p>) -> Option<Self> {
         let file = unit.file;
         let unit_kind = file.tree.units[unit.id].kind;
         if !matches!(unit_kind, UnitKind::Module | UnitKind::Submodule) {
@@ -52,7 +52,7 @@ impl<'p> Accessibility<'p> {
         Some(access)
     }
 
-    pub(super) fn is_public(&self, name: &str) -> bool {
+    pub(crate) fn is_public(&self, name: &str) -> bool {
         self.is_public_by_name.get(name).copied().unwrap_or(self.is_public_by_default)
     }
 }
@@ -69,7 +69,7 @@ impl<'p> Collector<'_, 'p> {
         for &id in self.unit.statements() {
             let kind = &file.tree.statements[id].kind;
             if let StatementKind::Use { .. } | StatementKind::Implicit(_) = kind {
-                inherited.insert(self.writer(id).statement());
+                inherited.insert(self.writer(id).statement().fingerprint());
             }
             if let StatementKind::Use { module, has_only, items, .. } = kind {
                 let listed = items.iter().flat_map(|item| item.remote.iter().chain([&item.local]));

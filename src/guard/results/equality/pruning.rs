@@ -1,0 +1,122 @@
+//! Removes dead code from a graph, and marks the points where paths join.
+
+use fixedbitset::FixedBitSet;
+use oxc_index::{IndexVec, index_vec};
+
+use super::graph::{Action, Graph, Step, StepId, Storage, Variables};
+use crate::results::term::{Operator, Term};
+
+/// Returns a graph without unused assignments, constant or empty branches, and empty DO loops.
+pub(super) fn prune(mut graph: Graph, variables: &Variables) -> Graph {
+    loop {
+        let order = reachable_steps(&mut graph);
+        let live = live_variables(&graph, &order, variables);
+        let mut has_changed = false;
+        for &id in &order {
+            if let Some(successor) = bypass(&graph, id, &live, variables) {
+                graph.steps[id].action = Action::Skip;
+                graph.steps[id].successors = vec![successor];
+                has_changed = true;
+            }
+        }
+        if !has_changed {
+            add_joins(&mut graph, &order);
+            return graph;
+        }
+    }
+}
+
+/// Redirects all edges past the steps that do nothing, and returns the reachable steps in postorder.
+fn reachable_steps(graph: &mut Graph) -> Vec<StepId> {
+    let mut order = Vec::new();
+    let mut is_visited = FixedBitSet::with_capacity(graph.steps.len());
+    let mut path = vec![(Graph::ENTRY, 0)];
+    while let Some((id, edge)) = path.pop() {
+        let Some(&successor) = graph.steps[id].successors.get(edge) else {
+            order.push(id);
+            continue;
+        };
+        let successor = after_skips(graph, successor);
+        graph.steps[id].successors[edge] = successor;
+        path.push((id, edge + 1));
+        if !is_visited.put(successor.index()) {
+            path.push((successor, 0));
+        }
+    }
+    order
+}
+
+fn after_skips(graph: &Graph, mut id: StepId) -> StepId {
+    // `10 go to 10` is a cycle of skips.
+    for _ in 0..graph.steps.len() {
+        let Action::Skip = graph.steps[id].action else { break };
+        id = graph.steps[id].successors[0];
+    }
+    id
+}
+
+/// Returns the variables whose values before each step may matter. An assignment to a dead variable uses nothing, so a
+/// counter that only `n = n + 1` reads is dead.
+fn live_variables(graph: &Graph, order: &[StepId], variables: &Variables) -> IndexVec<StepId, FixedBitSet> {
+    let is_visible = |&index: &usize| variables.all[index].storage != Storage::Local;
+    let mut visible = FixedBitSet::with_capacity(variables.all.len());
+    visible.extend((0..variables.all.len()).filter(is_visible));
+
+    let mut live = index_vec![FixedBitSet::new(); graph.steps.len()];
+    let mut has_grown = true;
+    while std::mem::take(&mut has_grown) {
+        for &id in order {
+            let Step { action, successors, .. } = &graph.steps[id];
+            let mut before = visible.clone();
+            for &successor in successors {
+                before.union_with(&live[successor]);
+            }
+            let used: Option<&Term> = match action {
+                Action::Assign { variable, value } if before.contains(variables.index(*variable)) => {
+                    before.set(variables.index(*variable), variables.storage(*variable) != Storage::Local);
+                    Some(value)
+                }
+                Action::Branch(condition) => Some(condition),
+                Action::Effect(effect) => Some(&effect.term),
+                Action::Assign { .. } | Action::Skip | Action::Join | Action::Return | Action::Unknown => None,
+            };
+            if let Some(term) = used {
+                term.walk_variables(&mut |key| before.insert(variables.index(key)));
+            }
+            has_grown |= before != live[id];
+            live[id] = before;
+        }
+    }
+    live
+}
+
+/// Returns the step to which control can go at once, if a step makes no difference.
+fn bypass(graph: &Graph, id: StepId, live: &IndexVec<StepId, FixedBitSet>, variables: &Variables) -> Option<StepId> {
+    let is_dead = |key, step: StepId| !live[step].contains(variables.index(key));
+    match (&graph.steps[id].action, &graph.steps[id].successors[..]) {
+        (&Action::Assign { variable, .. }, &[next]) => is_dead(variable, next).then_some(next),
+        (Action::Branch(condition), &[yes, no]) if let Some(holds) = condition.truth() => {
+            Some(if holds { yes } else { no })
+        }
+        // Only a counted loop is certain to end. If it is empty, its test leads straight to its increment.
+        (Action::Branch(test), &[body, exit]) if *test.operator() == Operator::InRange && body != exit => {
+            let Action::Assign { variable, .. } = graph.steps[body].action else { return None };
+            (graph.steps[body].successors == [id] && is_dead(variable, exit)).then_some(exit)
+        }
+        (Action::Branch(_), &[yes, no]) => (yes == no).then_some(yes),
+        _ => None,
+    }
+}
+
+/// Puts a join before each step with several predecessors. Every cycle then has one.
+fn add_joins(graph: &mut Graph, reachable: &[StepId]) {
+    let mut predecessor_counts: IndexVec<StepId, usize> = index_vec![0; graph.steps.len()];
+    for &successor in reachable.iter().flat_map(|&id| &graph.steps[id].successors) {
+        predecessor_counts[successor] += 1;
+    }
+    for &id in reachable.iter().filter(|&&id| predecessor_counts[id] > 1) {
+        let join = Step { action: Action::Join, successors: vec![graph.steps.next_idx()], line: graph.steps[id].line };
+        let step = std::mem::replace(&mut graph.steps[id], join);
+        graph.steps.push(step);
+    }
+}
