@@ -34,6 +34,12 @@ fn has_its_verdict(case: &Path) {
     assert_eq!(verdict(&document).replace('-', " "), expected, "{document:#}");
     assert_eq!(result.status, i32::from(!matches!(expected, "same" | "unchanged")), "{document:#}");
 
+    // These pairs test the runs, which a proof must not keep from being tested.
+    if expected == "same" && result.output.contains("normal form") {
+        let result = guard(&versions(&old, &new), &["--same-results", "--debug-without-proofs"]);
+        assert_eq!(result.status, 0, "{}", result.output);
+    }
+
     if let Some(index) = new.lines().position(|line| line.ends_with("! guilty")) {
         let findings = document["findings"].as_array().unwrap().iter();
         let mut differences = findings.filter(|finding| finding["difference"].is_object());

@@ -35,7 +35,7 @@ fn gate(folder: &Folder, arguments: &[&str], status: i32) -> Ran {
 
 #[test]
 fn each_changed_line_has_a_class_and_a_reason() {
-    let edits = [("0.9*heat", "heat*0.9"), ("end\n", "end\nsubroutine spare\nend subroutine\n")];
+    let edits = [("0.9*heat", "(-heat)*(-0.9)"), ("end\n", "end\nsubroutine spare\nend subroutine\n")];
     let folder = edited(&[("a.f90", COOL), ("Makefile", ""), ("io.c", "")], &edits);
     ["Makefile", "io.c"].iter().for_each(|name| fs::write(folder.path(name), "\n").unwrap());
 

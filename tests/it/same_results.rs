@@ -102,8 +102,8 @@ fn a_caller_is_not_the_same_unless_its_changed_callees_are() {
         let document = document(&versions(&program("c*a", "2*x"), &program(product, value)));
         document["results"][0]["verdict"].as_str().unwrap().to_owned()
     };
-    for product in ["c*a", "a*c"] {
-        assert_eq!([caller(product, "x*2"), caller(product, "3*x")], ["same", "not-compared"]);
+    for product in ["c*a", "a*c", "(-a)*(-c)"] {
+        assert_eq!([caller(product, "x + x"), caller(product, "3*x")], ["same", "not-compared"]);
     }
 }
 
@@ -198,7 +198,7 @@ fn a_variable_that_is_set_between_two_calls_is_observed_alike() {
             kernel(&body).replacen('\n', "\nuse notes\n", 1)
         )
     };
-    assert_eq!(verdict(&document(&versions(&program("c*a"), &program("a*c")))), "same");
+    assert_eq!(verdict(&document(&versions(&program("c*a"), &program("(-a)*(-c)")))), "same");
 }
 
 #[test]
@@ -208,7 +208,7 @@ fn a_shortcut_is_reported() {
             "subroutine step(a, c)\ninteger, parameter :: nx = 900000\nreal :: a(nx)\na = {product}\nc = fraction(c)\nend\n"
         )
     };
-    let folder = versions(&program("c*a"), &program("a*c"));
+    let folder = versions(&program("c*a"), &program("(-a)*(-c)"));
     assert_eq!(
         document(&folder)["results"][0]["reason"],
         "named sizes were reduced and unchanged code was skipped in line 5"
@@ -318,7 +318,7 @@ fn modules_and_constants_come_from_files_that_are_not_named() {
         ("old/c.f90", &constants("9.81d0")),
         ("old/u.f90", &user("b = g*a")),
         ("new/c.f90", &constants("9.81d0")),
-        ("new/u.f90", &user("b = a*g")),
+        ("new/u.f90", &user("b = (-a)*(-g)")),
         ("new/camfort.toml", ""),
     ]);
     assert!(guard(&folder, &["--same-results", "u.f90"]).notes.contains("1 gave the same results, bit for bit"));

@@ -15,7 +15,7 @@ use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::{Contents, Finding};
 use camfort_guard::base;
-use camfort_guard::results::{self, ComparedResults, ResultComparer, ResultProgress, Verdict};
+use camfort_guard::results::{self, ComparedResults, ResultComparer, ResultProgress, RunPolicy, Verdict};
 use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
 use camfort_project::workspace::discovery::{self, Exclusions};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
@@ -79,6 +79,9 @@ pub(super) struct GuardArguments {
     /// Also run the unchanged procedures of the edited files, to test the comparison itself
     #[arg(long, requires = "same_results", hide = true)]
     debug_unchanged: bool,
+    /// Also run the changed procedures that could be proved equal, to test the runs
+    #[arg(long, requires = "same_results", hide = true)]
+    debug_without_proofs: bool,
     /// Apply fixes; by default, only update specification comments to the new layouts
     #[arg(long, group = "mode")]
     pub fix: bool,
@@ -323,7 +326,11 @@ impl GuardRun<'_> {
             projects: &|| &projects,
             comparison: &outcome.comparison,
             assumptions: &self.settings.assumptions()?,
-            runs_unchanged: self.arguments.debug_unchanged,
+            policy: match (self.arguments.debug_unchanged, self.arguments.debug_without_proofs) {
+                (true, _) => RunPolicy::All,
+                (false, true) => RunPolicy::Changed,
+                (false, false) => RunPolicy::Unproved,
+            },
         };
         let mut compared = run_procedures(&comparer, self.arguments.output_options.quiet)?;
 

@@ -1,21 +1,23 @@
 //! `--same-results`: runs the old and the new version of each changed procedure on the same invented inputs.
 //!
-//! This is a test with a witness, and not a proof. A procedure counts as the same only if all outputs agree in every
-//! run, and a slip in each of its changes would have shown.
+//! Versions with the same normal form need no run. For all others, this is a test with a witness, and not a proof: a
+//! procedure counts as the same only if all outputs agree in every run, and a slip in each change would have shown.
 //!
 //! Entry point: [`ResultComparer::compare`]; result: [`ComparedResults`].
 //!
 //! Each step is a folder, and imports only the steps before it in this list:
 //!
-//! 1. `changes` pairs the two versions of a unit, and finds its changed statements and operands.
-//! 2. `selection` lists the procedures that need a verdict.
-//! 3. `coverage` states what the runs must show for each changed statement.
-//! 4. `runs` executes both versions in one scenario, and compares their outputs.
-//! 5. `evidence` decides whether a difference is credible, and blames an edit.
-//! 6. `search` chooses scenarios until the changes are tested or the versions differ.
-//! 7. `verdict` sums up.
-//! 8. `acceptance` applies the `allow` comments.
-//! 9. `account` checks that these steps have dealt with every changed line.
+//! 1. `term` is the normal form of expressions and statements.
+//! 2. `changes` pairs the two versions of a unit, and finds its changed statements and operands.
+//! 3. `equality` tries to prove that the changed statements together make no difference.
+//! 4. `selection` lists the procedures that need a verdict.
+//! 5. `coverage` states what the runs must show for each changed statement.
+//! 6. `runs` executes both versions in one scenario, and compares their outputs.
+//! 7. `evidence` decides whether a difference is credible, and blames an edit.
+//! 8. `search` chooses scenarios until the changes are tested or the versions differ.
+//! 9. `verdict` sums up.
+//! 10. `acceptance` applies the `allow` comments.
+//! 11. `account` checks that these steps have dealt with every changed line.
 //!
 //! The steps share the `obstacle` that keeps a procedure from being compared, its `cause`, and some `wording`.
 
@@ -58,6 +60,7 @@ use self::changes::versions::{ProgramPair, Surroundings};
 #[cfg(feature = "schema")]
 pub(crate) use self::evidence::witness::DifferenceRecord;
 use self::selection::ChangedProcedure;
+pub use self::selection::RunPolicy;
 use self::selection::dependents::{DependentSearch, Dependents};
 use self::selection::paths::PathSelection;
 use self::verdict::judgement::judge;
@@ -134,8 +137,8 @@ pub struct ResultComparer<'c> {
     pub comparison: &'c ProgramComparison,
     /// The relations between inputs that the user has stated.
     pub assumptions: &'c [Assumption],
-    /// Whether the unchanged procedures of the edited files are run too, which tests the comparison itself.
-    pub runs_unchanged: bool,
+    /// The procedures to run.
+    pub policy: RunPolicy,
 }
 
 impl ResultComparer<'_> {
@@ -214,12 +217,12 @@ impl ResultComparer<'_> {
         pairs: &'p [ProgramPair<'p>],
         selection: &PathSelection,
     ) -> Vec<ChangedProcedure<'p>> {
-        let runs_unchanged = self.runs_unchanged;
-        let pairs = if runs_unchanged { &pairs[..1] } else { pairs };
+        let policy = self.policy;
+        let pairs = if policy == RunPolicy::All { &pairs[..1] } else { pairs };
         let lists = self.driver.map(&Vec::from_iter(dependents.files()), |&index| {
             let builds = pairs.iter().zip(&dependents.builds).filter(|(_, build)| build.files.contains(&index));
             let pairs = Vec::from_iter(builds.map(|(pair, _)| pair));
-            let mut procedures = selection::changed_procedures(&files.pairs[index], &pairs, runs_unchanged);
+            let mut procedures = selection::changed_procedures(&files.pairs[index], &pairs, policy);
             procedures.retain(|procedure| selection.has_name(index, procedure.unit().name()));
             procedures
         });

@@ -17,6 +17,7 @@ mod observe;
 mod opaque;
 mod probing;
 mod relations;
+mod rounded;
 mod skipping;
 mod source;
 #[cfg(test)]
@@ -60,6 +61,8 @@ pub trait Environment {
     fn is_one_sided(&self, name: &str) -> bool;
     /// Returns the number of characters that either version may append to a string. Invented strings leave that room.
     fn appended_length(&self) -> u32;
+    /// Returns the positive literals that one version has where the other may compute a constant, such as π.
+    fn rounded_literals(&self) -> &[f64];
     /// Returns the other version.
     fn other_program(&self) -> &Program<'_>;
     /// Returns the role of the tested procedure's dummy argument at a position.

@@ -21,6 +21,10 @@ struct Unchanged<'p> {
 }
 
 impl Environment for Unchanged<'_> {
+    fn rounded_literals(&self) -> &[f64] {
+        &[]
+    }
+
     fn appended_length(&self) -> u32 {
         0
     }

@@ -236,7 +236,8 @@ impl<'p> World<'p> for Invention<'p> {
         is_scalar
     }
 
-    fn evaluated(machine: &mut Machine<'p>, expression: &Expression, operand: Operand) -> Result<Operand> {
+    fn evaluated(machine: &mut Machine<'p>, expression: &Expression, mut operand: Operand) -> Result<Operand> {
+        machine.identify_with_literal(&mut operand);
         machine.probe_value(expression, operand)
     }
 

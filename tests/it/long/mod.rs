@@ -5,6 +5,7 @@ mod constants_oracle;
 mod data_random;
 mod definitions_oracle;
 mod dimensions_oracle;
+mod equality_oracle;
 mod fixes_oracle;
 mod guard_agreement;
 mod guard_refactorings;

@@ -22,7 +22,7 @@ use crate::results::changes::meaning::Meanings;
 use crate::results::changes::statements::{ChangedStatement, running_units};
 use crate::results::changes::variant::Variant;
 use crate::results::changes::versions::ProgramPair;
-use crate::results::selection::{ChangedProcedure, changed_procedures};
+use crate::results::selection::{ChangedProcedure, RunPolicy, changed_procedures};
 use crate::results::verdict::judgement::judge;
 use crate::results::verdict::{OTHER_TEST, ProcedureResult, Verdict};
 use crate::results::wording::location;
@@ -152,7 +152,7 @@ impl Retrial<'_> {
             let mut changed = changed_procedures(
                 &FilePair { paths, words: FileWords::default(), texts: Vec::new() },
                 &[&pair],
-                false,
+                RunPolicy::Unproved,
             );
             changed.retain(|other| other.has_changed_statements && other.unit().path() == units[New].path());
             for procedure in changed {

@@ -84,6 +84,8 @@ pub(crate) struct UnitChanges {
     pub(crate) has_other_arguments: bool,
     /// Whether the unit, or something that it refers to, has another name, place or layout.
     pub(crate) has_moves: bool,
+    /// Whether a statement with the same meaning is written differently, as `b*a` is for `a*b`.
+    pub(crate) is_respelled: bool,
 }
 
 impl UnitChanges {
@@ -116,6 +118,7 @@ impl UnitChanges {
         let has_other_name = meanings[Old].path != meanings[New].path;
         UnitChanges {
             statements: statements.map(Arc::from),
+            is_respelled: diff.matches.iter().any(|&ids| is_respelled(units, ids)),
             matches: diff.matches,
             has_new_arguments: signature.mismatch().is_some(),
             has_other_arguments,
@@ -340,6 +343,17 @@ impl StatementDiff {
 /// Returns the other version of a statement of `side`, given the pairs of unchanged statements in their order.
 fn twin(matches: &[[StatementId; 2]], side: Side, id: StatementId) -> Option<StatementId> {
     Some(matches[matches.binary_search_by_key(&id, |ids| ids[side]).ok()?][side.other()])
+}
+
+/// Returns whether two versions of an executable statement differ in more than their layout.
+fn is_respelled(units: [ProgramUnit<'_>; 2], ids: [StatementId; 2]) -> bool {
+    let files = units.map(|unit| unit.file);
+    let printed = |side: Side| {
+        statement_text(&files[side].tree.statements[ids[side]].kind, &files[side].tree.names, Style::Fortran)
+    };
+    files[New].is_executable(ids[New])
+        && files[Old].source_text(ids[Old]) != files[New].source_text(ids[New])
+        && printed(Old) != printed(New)
 }
 
 /// Returns whether two statements are in different branches of one construct.

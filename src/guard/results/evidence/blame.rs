@@ -13,8 +13,10 @@ use camfort_syntax::{ConstructKind, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 
 use crate::results::changes::declarations::declaration_of;
+use crate::results::changes::meaning::Meanings;
 use crate::results::changes::statements::{ChangedStatement, most_similar, running_units, statement_words};
 use crate::results::changes::variant::Variant;
+use crate::results::changes::versions::ProgramPair;
 use crate::results::wording::location;
 use crate::side::Side::{self, New, Old};
 
@@ -37,8 +39,7 @@ pub(crate) struct Edit<'v> {
     operand: Option<Span>,
     /// Whether the two statements mean the same, and only have other places.
     is_move: bool,
-    /// The old and the new program.
-    programs: &'v [Program<'v>; 2],
+    pair: &'v ProgramPair<'v>,
 }
 
 /// An edit as a finding shows it.
@@ -56,7 +57,7 @@ impl<'v> Edit<'v> {
     pub(crate) fn at(variant: &'v Variant<'_>, side: Side, site: Site) -> Option<Self> {
         let unit = variant.unit_at(side, site)?;
         let statements = variant.changed_statements(side, unit);
-        let programs = variant.pair.programs;
+        let pair = variant.pair;
         let changed = statements.iter().find(|changed| changed.id == site.statement)?;
         let is_move = changed.has_copy;
         let other = |id: Option<StatementId>| Some((variant.counterpart(side, unit)?.file, id?));
@@ -72,7 +73,7 @@ impl<'v> Edit<'v> {
                 is_removal: false,
                 operand,
                 is_move,
-                programs,
+                pair,
             });
         }
 
@@ -80,7 +81,7 @@ impl<'v> Edit<'v> {
         let new = other(changed.partner.or(changed.place))?;
         let old = Some((unit.file, changed.id));
         let operand = changed.partner.and_then(|_| Edit::at(variant, New, new.0.site(new.1))?.operand);
-        Some(Edit { new, old, similar: None, is_removal: changed.partner.is_none(), operand, is_move, programs })
+        Some(Edit { new, old, similar: None, is_removal: changed.partner.is_none(), operand, is_move, pair })
     }
 
     /// Returns the first edit in a procedure. If there is a `name`, the edit must contain it.
@@ -94,15 +95,7 @@ impl<'v> Edit<'v> {
 
     /// Returns the edit of a declaration, given its statements in the old and the new version.
     pub(crate) fn of_declaration(variant: &'v Variant<'_>, old: Option<Statement<'v>>, new: Statement<'v>) -> Self {
-        Edit {
-            new,
-            old,
-            similar: None,
-            is_removal: false,
-            operand: None,
-            is_move: false,
-            programs: variant.pair.programs,
-        }
+        Edit { new, old, similar: None, is_removal: false, operand: None, is_move: false, pair: variant.pair }
     }
 
     /// Returns the edit with an expression in its new statement as the part to mark.
@@ -225,14 +218,23 @@ impl<'v> Edit<'v> {
             let mut names = Vec::new();
             walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
                 let entity = file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id });
-                names.extend(entity.map(|entity| (entity.name(), describe(&self.programs[side], entity, id))));
+                names.extend(entity.map(|entity| (entity.name(), describe(&self.pair.programs[side], entity, id))));
             });
             names
         });
 
+        // An implicit type that is made explicit has another text, but the same meaning.
+        let [old_meanings, new_meanings] = [Old, New].map(|side| {
+            let (file, id) = statements[side];
+            Some(Meanings::new(ProgramUnit { file, id: file.tree.unit_of[id]? }, side, self.pair).names(id))
+        });
+        let kept_meanings = &old_meanings? & &new_meanings?;
+        let is_kept = |name: &str| kept_meanings.iter().any(|&(kept, _)| kept == name);
+
         // Another declaration is reported in preference to the same declaration in another place.
         let pairs = Vec::from_iter(old.into_iter().zip(new).filter(|(old, new)| old.1 != new.1));
-        let ((name, old), (_, new)) = pairs.into_iter().min_by_key(|(old, new)| old.1[0] == new.1[0])?;
+        let ((name, old), (_, new)) =
+            pairs.into_iter().min_by_key(|(old, new)| (is_kept(old.0), old.1[0] == new.1[0]))?;
         let part = usize::from(old[0] == new[0]);
         Some((name.to_owned(), [old[part].clone(), new[part].clone()]))
     }

@@ -11,6 +11,7 @@ use camfort_syntax::print::{Style, expression_text, statement_text};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::constants::one_sided_literals;
 use super::copies::CopiedIntegers;
 use super::shortcuts::Shortcuts;
 use crate::results::changes::moves::Moves;
@@ -49,6 +50,7 @@ pub(crate) struct OtherVersion<'p> {
     pub(crate) one_sided_words: FxHashSet<String>,
     copied_integers: CopiedIntegers<'p>,
     appended_length: u32,
+    rounded_literals: Vec<f64>,
     pub(crate) shortcuts: Shortcuts,
     roles: Vec<DummyRole<'p>>,
     moves: Moves,
@@ -97,6 +99,7 @@ impl<'p> OtherVersion<'p> {
             one_sided_words: &old_words ^ &new_words,
             copied_integers: CopiedIntegers::new(&variant),
             appended_length: appended_length(variant.units[Old]).max(appended_length(variant.units[New])),
+            rounded_literals: one_sided_literals(&variant),
             shortcuts: Shortcuts::default(),
             skippable: RefCell::default(),
             opaque: FxHashMap::default(),
@@ -279,6 +282,10 @@ impl Environment for OtherVersion<'_> {
 
     fn appended_length(&self) -> u32 {
         self.appended_length
+    }
+
+    fn rounded_literals(&self) -> &[f64] {
+        &self.rounded_literals
     }
 
     fn other_program(&self) -> &Program<'_> {

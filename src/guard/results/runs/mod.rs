@@ -3,6 +3,7 @@
 //! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences` compares. `environment` decides
 //! which callees are executed. If a run halts, `remedies` chooses a measure, such as one of the `shortcuts`.
 
+mod constants;
 mod copies;
 pub(super) mod differences;
 mod environment;

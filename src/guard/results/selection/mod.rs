@@ -33,6 +33,17 @@ use super::obstacle::Obstacle;
 use super::wording::location;
 use crate::side::Side::{New, Old};
 
+/// The procedures that are run. All policies but the first serve to test the runs themselves.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RunPolicy {
+    /// The procedures with changed statements that are not proved equal.
+    Unproved,
+    /// All procedures with changed statements.
+    Changed,
+    /// All procedures of the edited files.
+    All,
+}
+
 /// A procedure that both versions have, and that changed itself or calls one in its file that did.
 pub(crate) struct ChangedProcedure<'p> {
     /// The procedure in each configuration in which it has changed statements. If there is none, the first in which it
@@ -43,6 +54,8 @@ pub(crate) struct ChangedProcedure<'p> {
     pub(crate) untestable_change: Option<Obstacle>,
     /// Whether it, or something that it refers to, has another name, place or layout.
     pub(crate) has_moves: bool,
+    /// Whether a statement has another text, but the same normal form.
+    pub(crate) is_respelled: bool,
     /// Whether it has changed statements that need runs.
     pub(crate) has_changed_statements: bool,
     /// The proofs for the configurations in which its changed statements need none.
@@ -73,15 +86,14 @@ impl ChangedProcedure<'_> {
     }
 }
 
-/// Returns the changed procedures of a file of the new version, given its configurations. With `takes_all`, every
-/// procedure counts as changed.
+/// Returns the changed procedures of a file of the new version, given its configurations.
 pub(crate) fn changed_procedures<'p>(
     source: &FilePair,
     pairs: &[&'p ProgramPair<'p>],
-    takes_all: bool,
+    policy: RunPolicy,
 ) -> Vec<ChangedProcedure<'p>> {
     let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
-    let describe = |variants| find_changes(variants, &mut directives, takes_all);
+    let describe = |variants| find_changes(variants, &mut directives, policy);
     let mut procedures = Vec::from_iter(variants_by_procedure(source, pairs).into_iter().map(describe));
 
     let edited_units = Vec::from_iter(
@@ -94,12 +106,15 @@ pub(crate) fn changed_procedures<'p>(
         }
         let names = called_names(unit);
         let is_called = |callee: &&ProgramUnit<'_>| callee.file.id == unit.file.id && names.contains(callee.name());
-        let callees = edited_units.iter().filter(is_called);
+        let is_inlined =
+            |callee: &&ProgramUnit<'_>| caller.proofs.iter().any(|proof| proof.inlined[New].contains(&callee.path()));
+        let callees = edited_units.iter().filter(|callee| is_called(callee) && !is_inlined(callee));
         caller.edited_callees = callees.copied().collect();
     }
     procedures.retain(|procedure| {
         procedure.is_edited()
             || !procedure.proofs.is_empty()
+            || procedure.is_respelled
             || procedure.has_moves
             || procedure.has_changed_directives
             || !procedure.edited_callees.is_empty()
@@ -137,7 +152,7 @@ fn is_module(unit: ProgramUnit<'_>) -> bool {
 fn find_changes<'p>(
     variants: Vec<Variant<'p>>,
     directives: &mut FxHashMap<*const File, Directives>,
-    takes_all: bool,
+    policy: RunPolicy,
 ) -> ChangedProcedure<'p> {
     let mut parallel_code = |unit: ProgramUnit<'_>| {
         ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
@@ -155,19 +170,17 @@ fn find_changes<'p>(
     }
 
     let has_new_arguments = variants.iter().any(|variant| variant.pair.changes(variant.units).has_new_arguments);
-    let has_moves = |variant: &Variant<'p>| {
-        running_units(variant.units[New])
-            .into_iter()
-            .any(|unit| variant.changes(New, unit).is_some_and(|changes| changes.has_moves))
-    };
-    let has_moves = variants.iter().any(has_moves);
+    let changes = Vec::from_iter(variants.iter().flat_map(|variant| {
+        running_units(variant.units[New]).into_iter().filter_map(|unit| variant.changes(New, unit))
+    }));
 
     let is_changed = |variant: &Variant<'p>| variant.changed_ids(Old).chain(variant.changed_ids(New)).next().is_some();
     // A configuration that is unchanged or proved equal has no edit for the runs to test.
     let mut proofs = Vec::new();
     let mut unproved = Vec::new();
     for variant in variants.iter().filter(|variant| is_changed(variant)) {
-        match if has_new_arguments { None } else { prove(variant) } {
+        let may_prove = policy == RunPolicy::Unproved && !has_new_arguments;
+        match may_prove.then(|| prove(variant)).flatten() {
             Some(proof) => proofs.push(proof),
             None => unproved.push(*variant),
         }
@@ -177,10 +190,11 @@ fn find_changes<'p>(
         variants: if has_changed_statements { unproved } else { vec![variants[0]] },
         proofs,
         has_new_arguments,
-        has_moves,
+        has_moves: changes.iter().any(|changes| changes.has_moves),
+        is_respelled: changes.iter().any(|changes| changes.is_respelled),
         untestable_change,
-        has_changed_statements: has_changed_statements || takes_all,
-        is_unchanged: takes_all && !has_changed_statements,
+        has_changed_statements: has_changed_statements || policy == RunPolicy::All,
+        is_unchanged: policy == RunPolicy::All && !has_changed_statements,
         has_changed_directives,
         edited_callees: Vec::new(),
     }

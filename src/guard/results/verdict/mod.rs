@@ -36,12 +36,16 @@ use super::wording::{heading, listed, location, spelling};
 use crate::rules;
 use crate::side::Side::{self, New, Old};
 
+/// The reason why an edited procedure needs no run.
+const NORMAL_FORM: &str = "both versions have the same normal form";
+
 /// The outcomes of comparing a procedure, the best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Verdict {
-    /// All outputs had the same bits in every run, and a slip in any change would have shown.
+    /// All outputs had the same bits in every run, and a slip in any change would have shown; or else both versions
+    /// have the same normal form.
     Same,
     /// The same holds in exact arithmetic, but some bits differ.
     SameUpToRounding,
@@ -186,11 +190,13 @@ impl ProcedureResult {
             return ProcedureResult::untested(procedure, obstacle.clone());
         }
         let reason = if !procedure.proofs.is_empty() {
-            "both versions have the same normal form"
+            NORMAL_FORM
         } else if procedure.has_changed_directives {
             "only its directives changed"
         } else if procedure.has_moves {
             "its statements are the same, given the assumed pairs and the new layouts"
+        } else if procedure.is_respelled {
+            NORMAL_FORM
         } else {
             "only its callees changed, and they are the same"
         };

@@ -20,7 +20,7 @@ pub(super) struct Mention<'u> {
 
 pub(super) struct Usage<'u> {
     unit: ProgramUnit<'u>,
-    /// Whether the unit has one entry, and its statements show all its jumps and uses of variables.
+    /// Whether the unit runs on the host, has one entry, and its statements show all its jumps and uses of variables.
     pub(super) is_modelled: bool,
     mentions: FxHashMap<SymbolId, Vec<Mention<'u>>>,
     /// The statements that may change each variable.
@@ -39,7 +39,8 @@ impl<'u> Usage<'u> {
         let ids = Vec::from_iter((first.index()..=last.index()).map(StatementId::new));
         let mut usage = Usage {
             unit,
-            is_modelled: ids.iter().all(|&id| is_modelled(tree, id)),
+            is_modelled: ids.iter().all(|&id| is_modelled(tree, id))
+                && tree.units_using_device().all(|id| id != unit.id),
             mentions: FxHashMap::default(),
             changes: FxHashMap::default(),
             exposed: FxHashSet::default(),
