@@ -42,19 +42,23 @@ fn has_the_expected_output(case: &Path) {
     assert_eq!(folder.run(&COMMAND).output, folder.text("expected.txt").split_once('\n').unwrap().1);
 }
 
-/// Returns a test for each case of a table, named after its title.
 fn table(name: &str, test: fn(&str)) -> Vec<Trial> {
+    table_in("changes", name, test)
+}
+
+/// Returns a test for each case of a table in a folder of fixtures, named after its title.
+pub fn table_in(folder: &str, name: &str, test: fn(&str)) -> Vec<Trial> {
     let mut trials = Vec::new();
-    for case in fs::read_to_string(fixture("changes").join(name)).unwrap().split("\n# ") {
+    for case in fs::read_to_string(fixture(folder).join(name)).unwrap().split("\n# ") {
         let (title, lines) = case.trim_start_matches("# ").split_once('\n').unwrap();
         let lines = lines.to_owned();
-        trials.push(trial(format!("changes/{name}: {title}"), move || test(&lines)));
+        trials.push(trial(format!("{folder}/{name}: {title}"), move || test(&lines)));
     }
     trials
 }
 
 /// Returns the lines of a case that start with one of some signs, without that sign.
-fn lines_with(case: &str, signs: &[char]) -> String {
+pub fn lines_with(case: &str, signs: &[char]) -> String {
     case.lines().filter_map(|line| line.strip_prefix(signs)).flat_map(|line| [line, "\n"]).collect()
 }
 

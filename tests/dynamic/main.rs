@@ -6,6 +6,7 @@
 mod common;
 
 mod changes;
+mod equality;
 mod infer_fixtures;
 mod inputs;
 mod marked;
@@ -25,6 +26,7 @@ use libtest_mimic::{Arguments, Trial};
 fn main() -> ExitCode {
     let groups = [
         changes::trials(),
+        equality::trials(),
         infer_fixtures::trials(),
         inputs::trials(),
         marked::trials(),

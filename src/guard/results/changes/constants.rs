@@ -18,7 +18,10 @@ impl<'m> Normaliser<'_, 'm> {
         let (LiteralKind::Integer(_) | LiteralKind::Real | LiteralKind::Logical(_), Some(known)) =
             (&literal.kind, &mut type_)
         else {
-            return Term::leaf(Operator::Literal(fingerprint(text)), type_);
+            // The choice of quotation marks does not matter.
+            let is_plain = literal.kind == LiteralKind::Character && text.starts_with(['\'', '"']);
+            let contents = if is_plain { string_contents(text) } else { None };
+            return Term::leaf(Operator::Literal(fingerprint(contents.ok_or(text))), type_);
         };
 
         let (number, kind) = text.split_once('_').unwrap_or((text, ""));

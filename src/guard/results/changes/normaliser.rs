@@ -139,7 +139,8 @@ impl<'m> Normaliser<'_, 'm> {
 
         let may_allocate = self.is_allocatable(target);
         let target = self.reference(target);
-        let term = self.expression(value);
+        // An array that is allocated takes the bounds of `w`, whereas those of `(w)` start at 1.
+        let term = if may_allocate { self.operand_of_call(value) } else { self.expression(value) };
         let categories = target.category().zip(term.category());
         if categories.is_some_and(|(left, right)| left == right || left.is_numeric() && right.is_numeric())
             && implied.is_empty()
@@ -226,9 +227,11 @@ impl<'m> Normaliser<'_, 'm> {
     }
 
     fn binary(&self, operator: BinaryOperator, terms: [Term; 2], operands: [Option<&Expression>; 2]) -> Term {
-        Term::binary(operator, &terms[0], &terms[1]).unwrap_or_else(|| {
-            Term::call(self.defined_operator(OperatorName::binary(operator), operands), terms.into())
-        })
+        let name = OperatorName::binary(operator);
+        match Term::binary(operator, &terms[0], &terms[1]) {
+            Some(term) if !self.may_be_defined_for_ranks(name, operands) => term,
+            _ => Term::call(self.defined_operator(name, operands), terms.into()),
+        }
     }
 
     pub(crate) fn reference(&self, reference: &Reference) -> Term {

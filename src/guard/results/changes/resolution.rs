@@ -239,6 +239,23 @@ impl<'m> Normaliser<'_, 'm> {
         self.type_of(value).and_then(|type_| type_.bytes()).or_else(|| self.context().type_of(value)?.kind.bytes())
     }
 
+    /// Returns whether an operation on intrinsic types may be a defined one, as `matrix*vector` is.
+    pub(super) fn may_be_defined_for_ranks(&self, operator: OperatorName, operands: [Option<&Expression>; 2]) -> bool {
+        if operands.into_iter().flatten().any(|operand| self.context().is_scalar(operand)) {
+            return false;
+        }
+        let File { tree, names, .. } = self.file;
+        let spellings = operator.spellings(&tree.names);
+        let procedures =
+            spellings.iter().flat_map(|name| names.specifics(tree, names.scope_of(self.id), name).procedures);
+        procedures.filter_map(|procedure| procedure.interface).any(|interface| {
+            interface
+                .dummies
+                .iter()
+                .all(|dummy| dummy.shape.is_some() && dummy.type_.and_then(SymbolType::intrinsic).is_some())
+        })
+    }
+
     /// Describes an operator that may not be intrinsic, with the procedures that it may call for some operands.
     pub(super) fn defined_operator(&self, operator: OperatorName, operands: [Option<&Expression>; 2]) -> Vec<String> {
         let types = operands.map(|operand| self.type_of(operand?));

@@ -24,6 +24,8 @@ impl Graph {
 pub(super) struct Step {
     pub(super) action: Action,
     pub(super) successors: Vec<StepId>,
+    /// Whether the step stays even if it is dead, because it is new and may fail.
+    pub(super) is_kept: bool,
     /// The line of the statement, for the log.
     pub(super) line: u32,
 }
@@ -62,7 +64,7 @@ pub(super) struct Effect {
 pub(super) enum Storage {
     /// Only by the statements that name it. Its last value does not matter.
     Local,
-    /// It never changes.
+    /// It has a value on entry, and no effect changes it without naming it.
     Input,
     /// Also by any effect, and by the caller.
     Shared,

@@ -6,10 +6,13 @@ use oxc_index::{IndexVec, index_vec};
 use super::graph::{Action, Graph, Step, StepId, Storage, Variables};
 use crate::results::term::{Operator, Term};
 
+/// The limit on the rounds of pruning. Each removes one level of nested dead constructs.
+const MAX_ROUNDS: usize = 20;
+
 /// Returns a graph without unused assignments, constant or empty branches, and empty DO loops.
 pub(super) fn prune(mut graph: Graph, variables: &Variables) -> Graph {
-    loop {
-        let order = reachable_steps(&mut graph);
+    let mut order = reachable_steps(&mut graph);
+    for _ in 0..MAX_ROUNDS {
         let live = live_variables(&graph, &order, variables);
         let mut has_changed = false;
         for &id in &order {
@@ -20,10 +23,12 @@ pub(super) fn prune(mut graph: Graph, variables: &Variables) -> Graph {
             }
         }
         if !has_changed {
-            add_joins(&mut graph, &order);
-            return graph;
+            break;
         }
+        order = reachable_steps(&mut graph);
     }
+    add_joins(&mut graph, &order);
+    graph
 }
 
 /// Redirects all edges past the steps that do nothing, and returns the reachable steps in postorder.
@@ -66,13 +71,13 @@ fn live_variables(graph: &Graph, order: &[StepId], variables: &Variables) -> Ind
     let mut has_grown = true;
     while std::mem::take(&mut has_grown) {
         for &id in order {
-            let Step { action, successors, .. } = &graph.steps[id];
+            let Step { action, successors, is_kept, .. } = &graph.steps[id];
             let mut before = visible.clone();
             for &successor in successors {
                 before.union_with(&live[successor]);
             }
             let used: Option<&Term> = match action {
-                Action::Assign { variable, value } if before.contains(variables.index(*variable)) => {
+                Action::Assign { variable, value } if *is_kept || before.contains(variables.index(*variable)) => {
                     before.set(variables.index(*variable), variables.storage(*variable) != Storage::Local);
                     Some(value)
                 }
@@ -94,7 +99,9 @@ fn live_variables(graph: &Graph, order: &[StepId], variables: &Variables) -> Ind
 fn bypass(graph: &Graph, id: StepId, live: &IndexVec<StepId, FixedBitSet>, variables: &Variables) -> Option<StepId> {
     let is_dead = |key, step: StepId| !live[step].contains(variables.index(key));
     match (&graph.steps[id].action, &graph.steps[id].successors[..]) {
-        (&Action::Assign { variable, .. }, &[next]) => is_dead(variable, next).then_some(next),
+        (&Action::Assign { variable, .. }, &[next]) if !graph.steps[id].is_kept => {
+            is_dead(variable, next).then_some(next)
+        }
         (Action::Branch(condition), &[yes, no]) if let Some(holds) = condition.truth() => {
             Some(if holds { yes } else { no })
         }
@@ -115,7 +122,7 @@ fn add_joins(graph: &mut Graph, reachable: &[StepId]) {
         predecessor_counts[successor] += 1;
     }
     for &id in reachable.iter().filter(|&&id| predecessor_counts[id] > 1) {
-        let join = Step { action: Action::Join, successors: vec![graph.steps.next_idx()], line: graph.steps[id].line };
+        let join = Step { action: Action::Join, successors: vec![graph.steps.next_idx()], ..graph.steps[id] };
         let step = std::mem::replace(&mut graph.steps[id], join);
         graph.steps.push(step);
     }

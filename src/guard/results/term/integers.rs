@@ -10,7 +10,10 @@ use camfort_syntax::intrinsics::largest_integer;
 use super::rules::not;
 use super::{LOGICAL, Operator, Term};
 
-/// A constant plus multiples of terms that are not sums.
+/// The length from which a sum counts as one term. Many lines like `k = k + m(3)` would take quadratic time otherwise.
+const MAX_TERMS: usize = 32;
+
+/// A constant plus multiples of terms.
 struct Linear {
     constant: i64,
     /// The terms and their factors, by fingerprint. A factor of 0 stays, because `a - a` has the shape of `a`.
@@ -35,7 +38,7 @@ impl Linear {
         }
         match operand.operator() {
             Operator::Integer(value) => self.constant = self.constant.checked_add(value.checked_mul(factor)?)?,
-            Operator::Sum { constant, factors } => {
+            Operator::Sum { constant, factors } if factors.len() < MAX_TERMS => {
                 self.constant = self.constant.checked_add(constant.checked_mul(factor)?)?;
                 for (inner, term) in factors.iter().zip(operand.operands()) {
                     self.add(inner.checked_mul(factor)?, term)?;
@@ -47,6 +50,15 @@ impl Linear {
             }
         }
         Some(())
+    }
+
+    /// If this is `i - j` and the other side of a comparison is a constant, moves `j` there.
+    fn move_subtrahend_to(&mut self, other: &mut Linear) {
+        let factors = Vec::from_iter(self.terms.values().map(|&(_, factor)| factor));
+        if other.terms.is_empty() && matches!(factors[..], [1, -1] | [-1, 1]) {
+            let subtrahend = self.terms.extract_if(.., |_, (_, factor)| *factor < 0);
+            other.terms.extend(subtrahend.map(|(fingerprint, (term, _))| (fingerprint, (term, 1))));
+        }
     }
 
     fn into_term(self) -> Option<Term> {
@@ -91,33 +103,29 @@ pub(super) fn binary(operator: BinaryOperator, left: &Term, right: &Term) -> Opt
         (Equal, ..) => is_zero(&sum(0, &[1, -1], &operands)?),
         (LessEqual, ..) => Term::binary(Less, right, left).as_ref().map(not),
         (Less, Some(left), Some(right)) => Some(Term::logical(left < right)),
-        (Less, ..) => {
-            let difference = Linear::new(0, &[1, -1], &operands)?;
-            // `i + 1 <= n` equals `i < n`, but `i > huge(i) - n` guards against the overflow that `i + n` would have.
-            // So terms change sides only if twice the constant fits into the kind.
-            constant(difference.constant.checked_mul(2)?, type_)?;
-            is_negative(&difference.into_term()?)
-        }
+        (Less, ..) => less(Linear::new(0, &[1], &operands[..1])?, Linear::new(0, &[1], &operands[1..])?),
         _ => None,
     }
 }
 
-/// Returns whether the first factor of a sum is negative. Of `d` and `-d`, a comparison uses the other one.
-fn starts_with_minus(term: &Term) -> bool {
-    matches!(term.operator(), Operator::Sum { factors, .. } if factors[0] < 0)
-}
+/// Returns the normal form of `left < right`, in which `i + 1 <= n` equals `i < n`. Only a constant changes sides,
+/// because `m > limit - n` guards against the overflow that `m + n > limit` has.
+fn less(mut left: Linear, mut right: Linear) -> Option<Term> {
+    let offset = std::mem::take(&mut left.constant).checked_sub(std::mem::take(&mut right.constant))?;
+    // The same holds for a constant that is close to the largest integer.
+    constant(offset.checked_mul(2)?, left.type_)?;
+    // The exception is `if (i - j) 10, 20, 30`, which means to compare `i` with `j`.
+    left.move_subtrahend_to(&mut right);
+    right.move_subtrahend_to(&mut left);
 
-/// Returns the normal form of `difference < 0`.
-pub(super) fn is_negative(difference: &Term) -> Option<Term> {
-    if let Some(value) = value(difference) {
-        return Some(Term::logical(value < 0));
+    let compare = |left: Linear, right: Linear| {
+        Some(Term::verbatim(Operator::Binary(Less), vec![left.into_term()?, right.into_term()?], Some(LOGICAL)))
+    };
+    if left.terms.keys().ge(right.terms.keys()) {
+        return compare(Linear { constant: offset, ..left }, right);
     }
-    if starts_with_minus(difference) {
-        // `d < 0` holds exactly if `-d - 1 < 0` does not.
-        let opposite = sum(-1, &[-1], std::slice::from_ref(difference))?;
-        return Some(not(&Term::verbatim(Operator::IsNegative, vec![opposite], Some(LOGICAL))));
-    }
-    Some(Term::verbatim(Operator::IsNegative, vec![difference.clone()], Some(LOGICAL)))
+    // `l + c < r` holds exactly if `r - c - 1 < l` does not.
+    compare(Linear { constant: -offset - 1, ..right }, left).as_ref().map(not)
 }
 
 /// Returns the normal form of `difference == 0`.
@@ -125,7 +133,8 @@ pub(super) fn is_zero(difference: &Term) -> Option<Term> {
     if let Some(value) = value(difference) {
         return Some(Term::logical(value == 0));
     }
-    let sign = if starts_with_minus(difference) { -1 } else { 1 };
+    // Of `d` and `-d`, the one with a positive first factor is used.
+    let sign = if matches!(difference.operator(), Operator::Sum { factors, .. } if factors[0] < 0) { -1 } else { 1 };
     let difference = sum(0, &[sign], std::slice::from_ref(difference))?;
     Some(Term::verbatim(Operator::IsZero, vec![difference], Some(LOGICAL)))
 }

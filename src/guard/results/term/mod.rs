@@ -1,6 +1,6 @@
 //! The normal form of expressions and statements: typed trees that are equal if they give the same bits.
 //!
-//! A [`Term`] can be built only through [`Term::new`], which applies the rewrite `rules`, so every term is normal. The
+//! The constructors of a [`Term`] apply the rewrite `rules` wherever one could match, so every term is normal. The
 //! rules keep all bits: sums of `integers` are reordered freely, but those of `reals` are never reassociated. A term
 //! knows nothing of files or versions. Names have become hashes, on which the two versions agree.
 
@@ -67,7 +67,6 @@ pub(crate) enum Operator {
         constant: i64,
         factors: Vec<i64>,
     },
-    IsNegative,
     IsZero,
     /// An intrinsic operation.
     Binary(BinaryOperator),
@@ -82,7 +81,7 @@ pub(crate) enum Operator {
     /// Any other intrinsic function without side effects.
     Transformational(u64),
 
-    /// An intrinsic assignment. As a value, it is the whole variable after the assignment.
+    /// An intrinsic assignment. As a value, it is the whole variable or memory after the assignment.
     Assignment {
         may_allocate: bool,
     },
@@ -254,7 +253,8 @@ impl Term {
             return self.clone();
         }
         // `call f(i + k)` must not become `call f(i)` if `k` turns out to be 0.
-        if let Operator::Call(_) | Operator::Inquiry(..) = self.operator() {
+        if let Operator::Call(_) | Operator::Inquiry(..) | Operator::Assignment { may_allocate: true } = self.operator()
+        {
             for (new, _) in operands.iter_mut().zip(self.operands()).filter(|(_, old)| !old.is_designator()) {
                 *new = new.clone().copied();
             }
@@ -265,6 +265,20 @@ impl Term {
     /// Replaces each operand.
     pub(crate) fn map(&self, replace: impl FnMut(&Term) -> Term) -> Term {
         self.with_operands(self.operands().iter().map(replace).collect())
+    }
+
+    /// Returns whether the outermost operation may end a program: by a subscript out of bounds, an absent or
+    /// unallocated variable, a division by zero, or a trapped argument outside the domain of a function.
+    pub(crate) fn may_fail(&self) -> bool {
+        use Operator::*;
+        match self.operator() {
+            Index | Component(_) | Load(_) | Inquiry(..) | Transformational(_) | Assignment { .. } => true,
+            Elemental("acos" | "asin" | "exp" | "log" | "log10" | "sqrt", _) => true,
+            Binary(BinaryOperator::Divide) | Elemental("mod" | "modulo", _) => {
+                !matches!(self.operands().last().map(Term::operator), Some(Integer(1..) | Real(1..)))
+            }
+            _ => false,
+        }
     }
 
     /// Calls `visit` with each occurrence of a variable.

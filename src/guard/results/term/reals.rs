@@ -1,7 +1,8 @@
 //! The rules for reals of 4 and 8 bytes, which mostly fold constants.
 //!
-//! Many models are compiled with an option that gives default reals 8 bytes. A constant of 4 bytes therefore keeps all
-//! the digits of its literal, and is folded only if the result is exact in either kind.
+//! As in the runs, a default real is the same type as `real(4)`. But many models are compiled with an option that
+//! gives it 8 bytes. So a constant of 4 bytes keeps all the digits of its literal, and is folded only if the result is
+//! exact in either kind.
 
 use std::f64::consts::{FRAC_PI_4, PI};
 
@@ -19,6 +20,11 @@ fn is_exact(value: f64) -> bool {
     f64::from(value as f32) == value
 }
 
+/// Returns whether the reciprocal of a number is exact.
+fn is_power_of_two(value: f64) -> bool {
+    value.is_normal() && value.to_bits().trailing_zeros() >= f64::MANTISSA_DIGITS - 1
+}
+
 /// Returns the constant that an operation on some `operands` has given, unless its bits could depend on the compiler.
 fn folded(result: f64, operands: &[f64], type_: ExpressionType) -> Option<Term> {
     let is_certain = match type_.kind {
@@ -34,9 +40,14 @@ fn folded(result: f64, operands: &[f64], type_: ExpressionType) -> Option<Term> 
 /// Rewrites an operation on pure operands.
 pub(super) fn binary(operator: BinaryOperator, left: &Term, right: &Term) -> Option<Term> {
     let type_ = left.type_().filter(|type_| type_.category == TypeCategory::Real)?;
-    // Higher powers can be multiplied out in several orders.
-    if operator == Power && *right == Term::integer(2) {
-        return Term::binary(Multiply, left, left);
+    match (operator, value(left), value(right)) {
+        // Higher powers can be multiplied out in several orders.
+        (Multiply, None, None) if left == right => return Term::binary(Power, left, &Term::integer(2)),
+        (Power, Some(_), _) if *right == Term::integer(2) => return Term::binary(Multiply, left, left),
+        (Divide, None, Some(divisor)) if is_power_of_two(divisor) => {
+            return Term::binary(Multiply, left, &folded(1.0 / divisor, &[divisor], right.type_()?)?);
+        }
+        _ => {}
     }
 
     let operands @ [left, right] = [value(left)?, value(right)?];

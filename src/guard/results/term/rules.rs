@@ -13,7 +13,6 @@ pub(super) fn rewrite(operator: &Operator, operands: &[Term], type_: Option<Expr
     match (operator, operands) {
         (&Operator::Binary(operator), [left, right]) => binary(operator, left, right),
         (Operator::Sum { constant, factors }, _) => integers::sum(*constant, factors, operands),
-        (Operator::IsNegative, [operand]) => integers::is_negative(operand),
         (Operator::IsZero, [operand]) => integers::is_zero(operand),
         (Operator::Negate, [operand]) => Some(negate(operand)),
         (Operator::Not, [operand]) => Some(not(operand)),

@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use camfort_interpreter::program::{Entity, File};
+use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 
@@ -12,11 +13,24 @@ use super::variables::Binding;
 use crate::results::changes::statements::callees_at;
 use crate::results::term::{Operator, Term};
 
-/// Returns whether a designator goes through a pointer.
+/// Returns whether a designator goes through a pointer, or through a target that MOVE_ALLOC may take away.
 pub(super) fn has_pointer(file: &File, id: StatementId, designator: &Reference) -> bool {
-    let symbol = file.names.symbol_at(id, designator.parts[0].name.name);
-    symbol.is_none_or(|symbol| file.names.symbol(symbol).is_pointer)
+    let Some(symbol) = file.names.symbol_at(id, designator.parts[0].name.name) else { return true };
+    let root = file.names.symbol(symbol);
+    // The selector of an associate name may be either.
+    matches!(root.kind, SymbolKind::AssociateName { .. })
+        || root.is_pointer
+        || root.is_target && (root.is_allocatable || designator.parts.len() > 1)
         || file.names.has_pointer_component(&file.tree, id, designator)
+}
+
+/// Returns whether a statement may change a pointer or an allocation that it does not name: by a call, or by assigning
+/// a whole object.
+pub(super) fn may_move_targets(file: &File, id: StatementId) -> bool {
+    let kind = file.tree.statements[id].kind.executed_statement();
+    let assigns_object = matches!(kind, StatementKind::Assignment { target, .. }
+        if file.names.type_of(&file.tree, id, target).and_then(SymbolType::intrinsic).is_none());
+    assigns_object || matches!(kind, StatementKind::Call { .. }) || !callees_at(file, id).is_empty()
 }
 
 /// Returns whether a mention of a pointer may change its association. A callee may declare its argument as a pointer.
@@ -103,6 +117,12 @@ impl<'l> Lowering<'_, 'l> {
             return None;
         }
 
+        // A pointer of a parent type denotes only a part of its target.
+        let target_type = self.normaliser().context().declared_type(forms::as_reference(target)?)?;
+        if symbol.type_?.intrinsic().is_none() && symbol.type_?.base != target_type.base {
+            return None;
+        }
+
         // The assignment is executed before the rest of its block, unless a jump passes it.
         let end_of_unit = tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last);
         let rest = id + 1..=tree.constructs_around(id).next().map_or(end_of_unit, |outer| outer.branch_end(id) - 1);
@@ -125,7 +145,12 @@ impl<'l> Lowering<'_, 'l> {
             return false;
         }
         match &target.kind {
-            ExpressionKind::Reference(designator) if term.is_designator() => !self.may_move(designator, block),
+            ExpressionKind::Reference(designator) if term.is_designator() => {
+                // With a vector subscript, the name denotes a copy.
+                let arguments = designator.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
+                arguments.filter_map(Argument::expression).all(|subscript| normaliser.context().is_scalar(subscript))
+                    && !self.may_move(designator, block)
+            }
             _ => normaliser.context().is_scalar(target),
         }
     }
@@ -149,13 +174,12 @@ impl<'l> Lowering<'_, 'l> {
 
         let mut may_move = false;
         for &id in unit.statements().iter().filter(|&id| block.contains(id)) {
-            // Any callee may reach a pointer. It must not deallocate anything else while that has another name.
-            may_move |= has_pointer && !callees_at(file, id).is_empty();
+            // A callee must not deallocate a variable that has an associate name, but it may redirect a pointer.
+            may_move |= has_pointer && may_move_targets(file, id);
             walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
                 let last = &reference.parts[reference.parts.len() - 1];
                 let position = designator.parts.iter().position(|part| part.name.name == last.name.name);
                 let is_moving = match access {
-                    Access::Called => has_pointer,
                     Access::Read | Access::Output => false,
                     // An element of the last part can be assigned without moving anything.
                     Access::Assigned => {

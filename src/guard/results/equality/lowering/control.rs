@@ -116,13 +116,29 @@ impl<'l> Lowering<'_, 'l> {
 
         let start = self.step_at(Point::Statement(id));
         self.open_step = start;
+        self.directives_before(id);
         let kind = &self.tree().statements[id].kind;
         let acts = self.frame().unit.file.is_executable(id) || matches!(kind, StatementKind::End { .. });
         if acts && self.action(kind).is_none() {
             self.open_step = start;
             self.finish(Action::Unknown, Vec::new());
         } else {
+            // The next statement may be an ELSE, which this path does not reach.
+            self.directives_before(id + 1);
             self.go_to(self.next_point());
+        }
+    }
+
+    /// Appends an effect for each directive before a statement, so that no read or write can cross a barrier.
+    fn directives_before(&mut self, id: StatementId) {
+        let Unit { first, last, .. } = self.tree().units[self.frame().unit.id];
+        let source = &self.tree().source;
+        if id == first && self.tree().opening(self.frame().unit.id).is_some() || id > last {
+            return;
+        }
+        for directive in source.directives.iter().filter(|directive| directive.statements_before == id.raw()) {
+            let text = source.texts.bytes(directive.span).to_ascii_lowercase();
+            self.append(self.effect(Term::call(Vec::from_iter(camfort_source::words(&text)), Vec::new()), None), &[]);
         }
     }
 
@@ -200,7 +216,14 @@ impl<'l> Lowering<'_, 'l> {
         for selector in kind.selectors() {
             self.mark_aliased(selector)?;
         }
-        let term = self.resolve(&self.normaliser().action(kind))?;
+        let mut term = self.resolve(&self.normaliser().action(kind))?;
+        if let StatementKind::Call { .. } = kind {
+            term = term.map(|call| self.with_early_operands(call.clone()));
+        } else if let StatementKind::InputOutput(transfer) = kind
+            && matches!(transfer.operation, IoOperation::Print | IoOperation::Write)
+        {
+            term = self.with_early_operands(term);
+        }
         let targets = Vec::from_iter(points.iter().map(|&point| self.step_at(point)));
         self.append(self.effect(term, None), &targets);
         Some(())

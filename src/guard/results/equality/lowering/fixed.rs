@@ -100,7 +100,7 @@ impl<'l> Lowering<'_, 'l> {
         let Some(variable) = self.origin_of(designator.root()) else { return false };
         let symbol = variable.symbol();
         let is_plain = !symbol.may_have_aliases() && symbol.type_.is_some_and(|type_| type_.intrinsic().is_some());
-        if !is_plain || !symbol.use_associated && !symbol.is_saved {
+        if !is_plain || !variable.is_global() && !symbol.is_saved {
             return false;
         }
         let Some(owner) = variable.owner() else { return false };

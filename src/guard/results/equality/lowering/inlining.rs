@@ -5,10 +5,10 @@ use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
 
-use super::aliases::has_pointer;
+use super::aliases::{has_pointer, may_move_targets};
 use super::variables::Binding;
 use super::{Frame, Lowering};
-use crate::results::changes::statements::{called_names, callees_at, running_units};
+use crate::results::changes::statements::{called_names, running_units};
 use crate::results::changes::variant::Variant;
 use crate::results::term::{Operator, Term};
 use crate::side::Side;
@@ -180,8 +180,7 @@ impl<'l> Lowering<'_, 'l> {
             }
 
             let term = self.resolve(&term).filter(Term::is_pure)?;
-            let is_copy = dummy.symbol().is_value;
-            let term = self.frozen(&if is_copy { term.copied() } else { term });
+            let term = if dummy.symbol().is_value { self.temporary(term) } else { self.frozen(&term) };
             arguments.push(Passed { dummy, expression, term });
         }
         Some(arguments)
@@ -201,10 +200,12 @@ impl<'l> Lowering<'_, 'l> {
         let reference = forms::as_reference(expression);
         if let Some(actual) = reference {
             let has_pointer = has_pointer(normaliser.file, normaliser.id, actual);
-            // An unallocated actual argument is not present. A callee of the helper may redirect a pointer.
+            // An unallocated actual argument is not present. The helper may redirect a pointer that it can see.
             let may_be_absent = symbol.is_optional && (has_pointer || normaliser.is_allocatable(actual));
-            let has_callees = helper.statements().iter().any(|&id| !callees_at(helper.file, id).is_empty());
-            if may_be_absent || has_pointer && has_callees && self.entity(actual.parts[0].name)?.is_global() {
+            let is_visible = helper.host_procedure().is_some() || self.entity(actual.parts[0].name)?.is_global();
+            if may_be_absent
+                || has_pointer && is_visible && helper.statements().iter().any(|&id| may_move_targets(helper.file, id))
+            {
                 return Some(false);
             }
         }

@@ -48,6 +48,7 @@ pub(super) fn lower<'l>(
         variables,
         inlined,
         kept_callees: inlining::kept_callees(variant, side.other()),
+        new_statements: if side == Side::New { variant.changed_ids(side).collect() } else { FxHashSet::default() },
         usages: FxHashMap::default(),
         steps: IndexVec::new(),
         open_step: Graph::ENTRY,
@@ -56,9 +57,14 @@ pub(super) fn lower<'l>(
     lowering.reserve();
     let mut frame = Frame::new(units[side]);
     lowering.bind_fixed_arguments(&mut frame, units);
-    lowering.body(frame)?;
+    let frame = lowering.body(frame)?;
+    lowering.frames.push(frame);
     lowering.finish(Action::Return, Vec::new());
     Some(Graph { steps: lowering.steps })
+}
+
+fn may_fail(term: &Term) -> bool {
+    term.has_variables() && (term.may_fail() || term.operands().iter().any(may_fail))
 }
 
 struct Lowering<'a, 'l> {
@@ -68,6 +74,8 @@ struct Lowering<'a, 'l> {
     inlined: &'a mut Vec<String>,
     /// The paths of the procedures that the other version calls too, and that are therefore not inlined.
     kept_callees: FxHashSet<String>,
+    /// The changed statements of the procedure, if this is the new version.
+    new_statements: FxHashSet<StatementId>,
     usages: FxHashMap<(FileId, UnitId), Rc<Usage<'l>>>,
     steps: IndexVec<StepId, Step>,
     /// The reserved step that gets the next action.
@@ -165,7 +173,7 @@ impl<'a, 'l> Lowering<'a, 'l> {
     }
 
     fn reserve(&mut self) -> StepId {
-        let step = Step { action: Action::Unknown, successors: Vec::new(), line: self.line() };
+        let step = Step { action: Action::Unknown, successors: Vec::new(), is_kept: false, line: self.line() };
         self.steps.push(step)
     }
 
@@ -186,7 +194,13 @@ impl<'a, 'l> Lowering<'a, 'l> {
                 _ => matches!(action, Action::Effect(_)),
             };
         }
-        self.steps[self.open_step] = Step { action, successors, line: self.line() };
+        let is_kept = matches!(&action, Action::Assign { value, .. } if self.is_in_new_statement() && may_fail(value));
+        self.steps[self.open_step] = Step { action, successors, is_kept, line: self.line() };
+    }
+
+    fn is_in_new_statement(&self) -> bool {
+        self.frames.len() > 1 && self.meanings.side == Side::New
+            || self.new_statements.contains(&self.frame().statement)
     }
 
     /// Appends an action, whose first successor is the next one to be appended.
@@ -202,15 +216,27 @@ impl<'a, 'l> Lowering<'a, 'l> {
 
     /// Returns a variable that keeps the present value of a term, or else a constant.
     fn snapshot(&mut self, term: Term) -> Term {
-        if term.is_pure() && !term.has_variables() {
-            return term;
-        }
+        if term.is_pure() && !term.has_variables() { term } else { self.temporary(term) }
+    }
+
+    /// Returns a new variable with the value of a term.
+    fn temporary(&mut self, term: Term) -> Term {
         let type_ = term.type_();
         let variable = self.new_variable(type_);
         let action =
             if term.is_pure() { Action::Assign { variable, value: term } } else { self.effect(term, Some(variable)) };
         self.append(action, &[]);
         Term::variable(variable, type_, None)
+    }
+
+    /// Evaluates the operands of a call or an output statement before it, so that `call f(2*dt)` agrees with
+    /// `t = 2*dt; call f(t)`. That is safe if no other call in the statement can change them.
+    fn with_early_operands(&mut self, term: Term) -> Term {
+        if !term.operands().iter().all(Term::is_pure) {
+            return term;
+        }
+        let operands = term.operands().iter().map(|operand| self.frozen(operand)).collect();
+        Term::new(term.operator().clone(), operands, term.type_())
     }
 
     /// Returns a pure term with the value of an expression, after appending its effects.

@@ -4,7 +4,6 @@ use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::procedures::{HiddenText, effects};
-use camfort_syntax::directives::Directives;
 use camfort_syntax::intrinsics::{IntrinsicClass, MPI_PREFIXES};
 use camfort_syntax::visit::{self, Access, StatementVisitor, Visitor};
 use camfort_syntax::*;
@@ -20,7 +19,7 @@ pub(super) struct Mention<'u> {
 
 pub(super) struct Usage<'u> {
     unit: ProgramUnit<'u>,
-    /// Whether the unit runs on the host, has one entry, and its statements show all its jumps and uses of variables.
+    /// Whether the unit runs on the host, and has no statement with a meaning that a graph cannot show.
     pub(super) is_modelled: bool,
     mentions: FxHashMap<SymbolId, Vec<Mention<'u>>>,
     /// The statements that may change each variable.
@@ -54,11 +53,10 @@ impl<'u> Usage<'u> {
             visit::walk_statement(&mut Collector { usage: &mut usage, file: unit.file, id }, &tree.statements[id].kind);
         }
 
-        // A clause such as `num_threads(n)` reads a variable.
-        let directives = Directives::parse(tree);
-        let clauses = directives.all.iter().flat_map(|directive| &directive.clauses);
-        for clause in clauses.filter(|clause| !clause.lists_variables) {
-            let words = camfort_source::words(tree.source.texts.bytes(clause.span));
+        // `num_threads(n)` reads a variable, and `private(t)` replaces one.
+        let is_inside = |position: u32| (first.raw()..=last.raw()).contains(&position);
+        for directive in tree.source.directives.iter().filter(|directive| is_inside(directive.statements_before)) {
+            let words = camfort_source::words(tree.source.texts.bytes(directive.span));
             usage
                 .exposed
                 .extend(words.filter_map(|word| tree.names.get(&String::from_utf8_lossy(word).to_lowercase())));
@@ -104,6 +102,8 @@ fn is_modelled(tree: &Tree, id: StatementId) -> bool {
     use StatementKind::*;
     match tree.statements[id].kind.executed_statement() {
         Entry { .. } | Assign(..) | AssignedGoTo(..) | CrayPointer(_) | MacroStatement(_) | Unparsed(_) => false,
+        // The rounding mode and the exception flags make every operation an effect.
+        Call { procedure, .. } if tree.names.text(procedure.parts[0].name.name).starts_with("ieee_") => false,
         // `format (<n>f8.2)` reads a variable.
         Format(text) => !tree.names.text(*text).contains('<'),
         _ => !tree.is_fypp_generated(id),

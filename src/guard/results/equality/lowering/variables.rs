@@ -7,6 +7,8 @@ use camfort_syntax::*;
 
 use super::Lowering;
 use super::usage::Mention;
+use crate::results::changes::statements::called_names;
+use crate::results::changes::versions::with_internal_procedures;
 use crate::results::equality::graph::{Action, Storage};
 use crate::results::term::{Key, Operator, Origin, Term, fingerprint};
 
@@ -93,7 +95,7 @@ impl<'l> Lowering<'_, 'l> {
             None => self.declare(entity, name)?,
         };
         let Some(key) = term.root().key() else { return Some(term) };
-        // `z%re` is another name for a part of `z`, with another type.
+        // A name has no type if a component follows it. That includes `z%re`, which is an alias for a part of `z`.
         if name.type_().is_none() && matches!(entity.symbol().kind, SymbolKind::Variable) {
             self.variables.declare(key, Storage::Aliased, None);
         }
@@ -183,7 +185,9 @@ impl<'l> Lowering<'_, 'l> {
         let file = unit.file;
         let Some(id) = file.tree.unit_of[mention.statement] else { return false };
         // A statement function, or a bound in a BLOCK, reads variables elsewhere than at its statement.
-        if !file.is_executable(mention.statement) || id != unit.id && !self.must_inline(ProgramUnit { file, id }) {
+        if !file.is_executable(mention.statement)
+            || id != unit.id && !self.is_always_inlined(unit, ProgramUnit { file, id })
+        {
             return false;
         }
         // A wrapper of MPI_IRECV may keep the address of an array.
@@ -194,6 +198,17 @@ impl<'l> Lowering<'_, 'l> {
             }
             _ => true,
         }
+    }
+
+    /// Returns whether the graph of a host has all executions of an internal procedure. It has not if an internal
+    /// procedure that stays a call may reach that one.
+    fn is_always_inlined(&self, host: ProgramUnit<'l>, procedure: ProgramUnit<'l>) -> bool {
+        if !self.must_inline(procedure) {
+            return false;
+        }
+        let (helpers, kept): (Vec<_>, Vec<_>) =
+            with_internal_procedures(host).skip(1).partition(|&inner| self.must_inline(inner));
+        kept.into_iter().flat_map(called_names).all(|name| helpers.iter().all(|helper| helper.name() != name))
     }
 
     /// Puts the variable of a selector into memory, because an associate name will denote it too.

@@ -1,7 +1,6 @@
 //! The symbolic values of the variables of one version.
 
-use camfort_semantics::names::{ExpressionType, TypeCategory};
-use camfort_syntax::BinaryOperator;
+use camfort_semantics::names::ExpressionType;
 use rustc_hash::FxHashSet;
 
 use crate::results::equality::graph::{Effect, Storage, Variables};
@@ -25,7 +24,7 @@ pub(super) struct Values<'v> {
     variables: &'v Variables,
     /// The value of each variable. No value mentions a variable.
     pub(super) terms: Vec<Term>,
-    /// The operations since the last meeting that [may fail](may_fail).
+    /// The operations since the last meeting that [may fail](Term::may_fail).
     risks: Vec<Term>,
 }
 
@@ -54,7 +53,7 @@ impl<'v> Values<'v> {
         if let Operator::Inquiry(..) = value.operator() {
             self.risks.truncate(risk_count);
         }
-        if may_fail(&value) {
+        if value.may_fail() {
             self.risks.push(value.clone());
         }
         value
@@ -142,19 +141,5 @@ impl<'v> Values<'v> {
             }
         }
         false
-    }
-}
-
-/// Returns whether the outermost operation of a value may end a program: by a subscript out of bounds, an absent or
-/// unallocated variable, or an integer division by zero.
-fn may_fail(value: &Term) -> bool {
-    use Operator::*;
-    match value.operator() {
-        Index | Component(_) | Load(_) | Inquiry(..) | Transformational(_) | Assignment { .. } => true,
-        Binary(BinaryOperator::Divide) | Elemental("mod" | "modulo", _) => {
-            let is_safe = matches!(value.operands().last().map(Term::operator), Some(Integer(1..)));
-            value.category() == Some(TypeCategory::Integer) && !is_safe
-        }
-        _ => false,
     }
 }
