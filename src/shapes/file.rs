@@ -13,11 +13,11 @@ use camfort_project::program::{CallChanges, DeclaredArrays, InitialValues, Progr
 use camfort_project::workspace::{FileView, SummaryLookup};
 use camfort_semantics::flow::{canonical_symbol, unit_flow};
 use camfort_semantics::names::{Resolved, SymbolId};
-use camfort_semantics::procedures::ProcedureLocation;
+use camfort_semantics::procedures::{ProcedureLocation, dummy_symbols};
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
-use camfort_syntax::{DummyArgument, Expression, StatementId, Tree, UnitId};
+use camfort_syntax::{Expression, StatementId, Tree, UnitId};
 use serde::{Deserialize, Serialize};
 
 use super::collect::ObligationCollector;
@@ -359,16 +359,14 @@ impl<'v> UnitAnalysis<'v> {
         let (tree, resolved) = (self.context.tree, self.context.resolved);
         let procedures = &self.context.calls.procedures;
         let statements = procedures.statements(unit).to_vec();
-        let &last = statements.last().ok_or(NotAnalysed::Empty)?;
+        if statements.is_empty() {
+            return Err(NotAnalysed::Empty);
+        }
         let effects = procedures.effects(unit);
         let flow = unit_flow(tree, resolved, unit, statements, effects);
         let regions = regions(tree, &flow)?;
-        let symbol = |dummy: &DummyArgument| match dummy {
-            DummyArgument::Name(name) => Some(canonical_symbol(resolved, resolved.symbol_at(last, name.name)?)),
-            DummyArgument::Star => None,
-        };
-        let dummies =
-            procedures.subprogram(unit).iter().flat_map(|subprogram| &subprogram.dummies).map(symbol).collect();
+        let dummies = dummy_symbols(tree, resolved, unit).into_iter();
+        let dummies = dummies.map(|symbol| Some(canonical_symbol(resolved, symbol?))).collect();
         let callees = FileCallees {
             file: &self.context,
             effects: self.request.facts.effects,

@@ -6,10 +6,9 @@ use std::sync::Arc;
 
 use camfort_math::symbolic::Term;
 use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::ProcedureHeading;
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{
-    DummyArgument as SyntaxDummy, Intent, StatementId, StatementKind, Subprogram, UnitId, UnitKind, declarative,
-};
+use camfort_syntax::{Intent, StatementId, StatementKind, UnitId, UnitKind, declarative};
 
 use super::file::UnitAnalysis;
 use super::text;
@@ -26,15 +25,14 @@ impl UnitAnalysis<'_> {
         statements: &[CheckedStatement],
         mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
-        let subprogram = self.context.calls.procedures.subprogram(id)?;
-        let last = *unit.code.flow.statements.last()?;
+        let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
         let mut summary = ProcedureSummary {
-            result_extents: result_extents(unit, last, subprogram),
+            result_extents: result_extents(unit, heading),
             shared_changes: shared_changes(unit),
             may_stop: may_stop(unit),
             has_stop: !unit.code.stopping_calls.is_empty()
                 || unit.code.flow.statements.iter().any(|&id| unit.code.ends_program(id)),
-            ..self.declared_summary(unit, subprogram, is_changed)
+            ..self.declared_summary(unit, heading, is_changed)
         };
         for (dummy, symbol) in summary.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
@@ -71,8 +69,8 @@ impl UnitAnalysis<'_> {
     /// Returns the initial summary of a procedure in a recursive cycle, built from its declarations. The summary omits
     /// changes to non-local variables.
     fn initial_summary(&self, id: UnitId) -> Option<ProcedureSummary> {
-        let subprogram = self.context.calls.procedures.subprogram(id)?;
-        let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, subprogram, may_be_changed)).ok()?;
+        let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
+        let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, heading, may_be_changed)).ok()?;
         for dummy in &mut summary.dummies {
             (dummy.has_explicit_shape, dummy.dimensions) = (false, None);
         }
@@ -84,13 +82,13 @@ impl UnitAnalysis<'_> {
     fn declared_summary(
         &self,
         unit: &mut SymbolicUnit<'_>,
-        subprogram: &Subprogram,
+        heading: &ProcedureHeading<'_>,
         is_changed: impl Fn(&SymbolicUnit<'_>, SymbolId) -> bool,
     ) -> ProcedureSummary {
         ProcedureSummary {
-            name: self.context.tree.names.text(subprogram.name.name).to_owned(),
+            name: heading.name.to_owned(),
             file: self.path.to_path_buf(),
-            dummies: self.dummies(unit, subprogram, is_changed),
+            dummies: self.dummies(unit, heading, is_changed),
             result_extents: None,
             shared_changes: SharedChanges::default(),
             may_stop: true,
@@ -106,13 +104,13 @@ impl UnitAnalysis<'_> {
     fn dummies(
         &self,
         unit: &mut SymbolicUnit<'_>,
-        subprogram: &Subprogram,
+        heading: &ProcedureHeading<'_>,
         is_changed: impl Fn(&SymbolicUnit<'_>, SymbolId) -> bool,
     ) -> Vec<DummySummary> {
-        let (resolved, names) = (self.context.resolved, &self.context.tree.names);
+        let resolved = self.context.resolved;
         let mut dummies = Vec::new();
-        for (dummy, symbol) in subprogram.dummies.iter().zip(unit.code.dummies.clone()) {
-            let SyntaxDummy::Name(name) = dummy else {
+        for (dummy, symbol) in heading.dummies.iter().zip(unit.code.dummies.clone()) {
+            if dummy.name == "*" {
                 dummies.push(DummySummary {
                     name: "*".to_owned(),
                     is_changed: true,
@@ -123,7 +121,7 @@ impl UnitAnalysis<'_> {
                     footprint: Footprint::default(),
                 });
                 continue;
-            };
+            }
             let variable = symbol.map(|symbol| resolved.symbol(symbol));
             let key = symbol.map(|symbol| ArrayKey::new(symbol, &[]));
             let has_shape = variable.is_some_and(|variable| variable.shape.is_some());
@@ -133,7 +131,7 @@ impl UnitAnalysis<'_> {
             let type_ = variable.and_then(|variable| variable.type_);
             let is_structure = type_.is_some_and(|type_| type_.derived().is_some());
             dummies.push(DummySummary {
-                name: names.text(name.name).to_owned(),
+                name: dummy.name.to_owned(),
                 is_changed,
                 is_deferred: variable.is_none_or(|variable| variable.is_allocatable || variable.is_pointer),
                 type_: type_.filter(|_| !is_structure),
@@ -147,9 +145,8 @@ impl UnitAnalysis<'_> {
 }
 
 /// Returns the extents of a function's result. The list is empty for a scalar.
-fn result_extents(unit: &mut SymbolicUnit<'_>, last: StatementId, subprogram: &Subprogram) -> Option<Vec<Term>> {
-    let name = subprogram.suffix.result.unwrap_or(subprogram.name);
-    let symbol = unit.code.resolved.symbol_at(last, name.name)?;
+fn result_extents(unit: &mut SymbolicUnit<'_>, heading: &ProcedureHeading<'_>) -> Option<Vec<Term>> {
+    let symbol = heading.result?.symbol?;
     let result = unit.code.resolved.symbol(symbol);
     if !result.is_result {
         return None;

@@ -35,11 +35,12 @@ impl Inliner<'_> {
         }
     }
 
-    /// Returns whether the callee is a module procedure that a submodule defines.
-    pub(super) fn is_separate(&self, callee: &Callee) -> bool {
+    /// Returns whether the callee is a separate module procedure that has no body in the project, or several.
+    pub(super) fn lacks_separate_body(&self, callee: &Callee) -> bool {
         let (Some(module), Some(name)) = (&callee.module, callee.name()) else { return false };
         let is_match = |(host, procedure): &(String, String)| host == module && procedure == name;
         self.defining_files(callee).iter().any(|code| code.separate_procedures.iter().any(is_match))
+            && self.targets(callee).is_empty()
     }
 
     fn is_passed(&self, target: &CallTarget) -> bool {
@@ -185,7 +186,7 @@ impl Inliner<'_> {
                     let targets = self.targets(&call.callee);
                     match call.kind {
                         CallKind::Indirect => effects.has_indirect_calls = true,
-                        _ if self.is_separate(&call.callee) => effects.reads = true,
+                        _ if self.lacks_separate_body(&call.callee) => effects.reads = true,
                         CallKind::Call | CallKind::Reference => effects.has_unknown_calls |= targets.is_empty(),
                         CallKind::Passed => {
                             let new: Vec<_> =

@@ -428,7 +428,7 @@ impl Inliner<'_> {
         let result =
             call.result.map(|result| self.add_node(site, NodeKind::Forget(vec![variable_map[result.index()]], next)));
         let not_inlined = NonInlinedCall { site, changed_variables, next: result.unwrap_or(next) };
-        if self.is_separate(&call.callee) {
+        if self.lacks_separate_body(&call.callee) {
             return NodeKind::Unmodelled;
         }
         let target = match (call.kind, targets.as_slice()) {

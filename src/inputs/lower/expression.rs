@@ -3,7 +3,7 @@
 use camfort_project::program::InitialValues;
 use camfort_semantics::names::{
     BaseType, Bounds, ExpressionContext, PartClass, Resolved, ScopeId, ScopeKind, Shape, Symbol, SymbolId, SymbolKind,
-    SymbolType, TypeId,
+    SymbolType, TypeId, module_identifier,
 };
 use camfort_source::{SourceNote, Span, limits};
 use camfort_syntax::{
@@ -128,7 +128,7 @@ impl<'t> ExpressionLowerer<'t> {
         let ScopeKind::Unit(unit) = self.resolved.scope_kind(symbol.scope) else {
             return None;
         };
-        Some(self.text(self.tree.module_name(unit)?).to_owned())
+        module_identifier(self.tree, unit)
     }
 
     /// Returns the variable that represents a symbol or one of its components, such as `grid%nx`.

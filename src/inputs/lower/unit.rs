@@ -9,12 +9,9 @@ use camfort_project::program::calls::{FileCalls, ProgramCalls};
 use camfort_project::program::{FailureOptions, InitialValues};
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::{Effects, FlowPosition};
-use camfort_semantics::names::{Resolved, ScopeId, SymbolId};
-use camfort_semantics::procedures::{FileProcedures, KnownProcedures};
-use camfort_syntax::{
-    DummyArgument, Intent, Name, Prefix, Statement, StatementId, StatementKind, Tree, Unit, UnitId, UnitKind,
-    declarative,
-};
+use camfort_semantics::names::{Resolved, ScopeId, SymbolId, module_identifier};
+use camfort_semantics::procedures::{FileProcedures, KnownProcedures, ProcedureHeading, dummy_symbols};
+use camfort_syntax::{Intent, Name, Statement, StatementId, StatementKind, Tree, UnitId, UnitKind, declarative};
 use rustc_hash::FxHashMap;
 
 use super::blocks::CommonBlocks;
@@ -34,14 +31,14 @@ pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: 
     let mut code = FileCode { path, separate_procedures: separate_procedures(tree), ..FileCode::default() };
     let file_data = (&initial_values, &blocks, &entries);
     for (unit, program_unit) in tree.units.iter_enumerated() {
-        if matches!(program_unit.kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) {
+        if program_unit.kind == UnitKind::MainProgram || program_unit.kind.is_subprogram() {
             let effects = calls.procedures.effects_with_known_callees(unit, &known_procedures);
             let mut lower = UnitLowerer::new(&calls, file_data, failures, unit, effects, view);
             lower.lower_body();
             code.procedures.push(lower.into_procedure(unit, Arc::clone(&paths)));
-        } else if program_unit.kind == UnitKind::Module {
+        } else if let Some(module) = module_identifier(tree, unit) {
             let lower = UnitLowerer::new(&calls, file_data, failures, unit, Effects::default(), view);
-            code.modules.insert(tree.unit_path(unit), lower.into_module());
+            code.modules.insert(module, lower.into_module());
         }
     }
     code
@@ -67,12 +64,9 @@ pub(super) fn unit_scope(procedures: &FileProcedures<'_>, unit: UnitId) -> Scope
 /// Returns the separate module procedures of a file, which interface bodies declare with the MODULE prefix.
 fn separate_procedures(tree: &Tree) -> Vec<(String, String)> {
     let text = |name| tree.names.text(name).to_owned();
-    let as_separate = |(id, unit): (UnitId, &Unit)| {
-        let body = tree.subprogram(id).filter(|body| body.prefixes.contains(&Prefix::Module))?;
-        let module = tree.module_name(unit.parent?).filter(|_| unit.kind == UnitKind::InterfaceBody)?;
-        Some((text(module), text(body.name.name)))
-    };
-    tree.units.iter_enumerated().filter_map(as_separate).collect()
+    let units = tree.units.iter_enumerated();
+    let interfaces = units.filter(|&(id, unit)| unit.kind == UnitKind::InterfaceBody && tree.is_separate_procedure(id));
+    interfaces.filter_map(|(id, unit)| Some((text(tree.unit_name(unit.parent?)?), text(tree.unit_name(id)?)))).collect()
 }
 
 /// A construct that CYCLE and EXIT may name.
@@ -131,16 +125,8 @@ impl<'t> UnitLowerer<'t> {
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let statements = procedures.statements(unit);
         let scope = unit_scope(procedures, unit);
-        let mut dummies = FxHashMap::default();
-        if let (Some(subprogram), Some(&last)) = (procedures.subprogram(unit), statements.last()) {
-            for (position, dummy) in subprogram.dummies.iter().enumerate() {
-                if let DummyArgument::Name(name) = dummy
-                    && let Some(symbol) = resolved.symbol_at(last, name.name)
-                {
-                    dummies.insert(symbol, position);
-                }
-            }
-        }
+        let dummies = dummy_symbols(tree, resolved, unit).into_iter().enumerate();
+        let dummies = dummies.filter_map(|(position, symbol)| Some((symbol?, position))).collect();
         let mut expressions =
             ExpressionLowerer::new(tree, resolved, scope, dummies, (initial_values, blocks.for_unit(unit)));
         statements.iter().for_each(|&id| expressions.record_statement(id));
@@ -249,15 +235,14 @@ impl<'t> UnitLowerer<'t> {
         targets.collect::<Vec<_>>().into_iter().for_each(|dummy| self.expressions.create_variables(dummy));
         self.unshare_saved_locals(unit);
         let tree = self.tree();
-        let subprogram = self.procedures.subprogram(unit);
-        let module = tree.units[unit].parent.and_then(|host| Some(self.text(tree.module_name(host)?).to_owned()));
+        let heading = ProcedureHeading::new(tree, self.resolved(), unit);
+        let module = tree.owning_module(unit).map(|module| self.text(module).to_owned());
         let entry_name = |id: &StatementId| match &tree.statements[*id].kind {
             StatementKind::Entry { name, .. } => Some(tree.names.text(name.name).to_owned()),
             _ => None,
         };
-        let result = self.procedures.function(unit).and_then(|function| {
-            let name = function.suffix.result.unwrap_or(function.name).name;
-            let symbol = self.resolved().symbol_at(*self.statements.last()?, name)?;
+        let result = heading.as_ref().and_then(|heading| {
+            let symbol = heading.result?.symbol?;
             self.expressions.variables_of(symbol).into_iter().find(|id| {
                 let variable = &self.expressions.variables[id.index()].variable;
                 variable.bounds.is_empty() && variable.data_type.is_some()
@@ -266,7 +251,7 @@ impl<'t> UnitLowerer<'t> {
         let blocks = self.expressions.common_blocks;
         ProcedureCode {
             result,
-            name: subprogram.map_or(String::new(), |subprogram| self.text(subprogram.name.name).to_owned()),
+            name: heading.as_ref().map_or(String::new(), |heading| heading.name.to_owned()),
             module,
             scope: self.expressions.scope,
             is_main: tree.units[unit].kind == UnitKind::MainProgram,
@@ -274,7 +259,7 @@ impl<'t> UnitLowerer<'t> {
             path: self.path,
             paths,
             variables: self.expressions.variables,
-            dummy_count: subprogram.map_or(0, |subprogram| subprogram.dummies.len()),
+            dummy_count: heading.map_or(0, |heading| heading.dummies.len()),
             entries: self.statements.iter().filter_map(entry_name).collect(),
             common_blocks: blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
             messages: self.messages,

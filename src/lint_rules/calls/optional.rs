@@ -6,6 +6,7 @@
 use camfort_diagnostics::{Finding, Location};
 use camfort_math::symbolic::{Condition, SymbolicVariable, constant};
 use camfort_semantics::names::SymbolKind;
+use camfort_semantics::procedures::dummy_symbols;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, ValueOrigin};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::ConditionSolver;
@@ -13,8 +14,8 @@ use camfort_source::limits;
 use camfort_syntax::forms::{as_name, as_reference, unparenthesised};
 use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::{
-    BinaryOperator, DummyArgument, Expression, ExpressionKind, Identifier, Name, Reference, StatementId, StatementKind,
-    Tree, UnaryOperator, declarative, intrinsics,
+    BinaryOperator, Expression, ExpressionKind, Identifier, Name, Reference, StatementId, StatementKind, Tree,
+    UnaryOperator, declarative, intrinsics,
 };
 use serde::{Deserialize, Serialize};
 
@@ -136,9 +137,8 @@ impl<'f, 't> OptionalUsage<'f, 't> {
             OptionalUsage { procedure, tree, references: Vec::new(), presence_tests: Vec::new(), uses: Vec::new() };
         let is_optional =
             |id, name| resolved.symbol_at(id, name).is_some_and(|symbol| resolved.symbol(symbol).is_optional);
-        let mut dummies = tree.subprogram(procedure.id).into_iter().flat_map(|subprogram| &subprogram.dummies);
-        let last = tree.units[procedure.id].last;
-        if !dummies.any(|dummy| matches!(dummy, DummyArgument::Name(name) if is_optional(last, name.name))) {
+        let mut dummies = dummy_symbols(tree, resolved, procedure.id).into_iter().flatten();
+        if !dummies.any(|dummy| resolved.symbol(dummy).is_optional) {
             return body;
         }
         for &id in procedure.statements().iter().filter(|&&id| !matches!(tree.statements[id].kind, declarative!())) {

@@ -1,7 +1,7 @@
 //! The part of a procedure's contract that follows from its declarations and its side effects.
 
 use camfort_semantics::names::SymbolId;
-use camfort_syntax::{DimensionSpec, DummyArgument, Intent};
+use camfort_syntax::{DimensionSpec, Intent};
 use rustc_hash::FxHashSet;
 
 use super::formula::{Formula, Type, VariableRoot};
@@ -10,14 +10,14 @@ use super::unit::BackwardUnit;
 
 /// Returns a contract with the dummy arguments of a unit and the variables that it may change.
 pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
-    let Some(subprogram) = unit.tree.subprogram(unit.flow.unit) else { return ProcedureContract::default() };
+    let Some(heading) = unit.heading() else { return ProcedureContract::default() };
     let positions = || unit.flow.statements.indices();
     let changed_symbols: FxHashSet<SymbolId> =
         positions().flat_map(|position| unit.changes.changed_at(position)).copied().collect();
-    let dummies = subprogram.dummies.iter().zip(&unit.variables.dummies);
+    let dummies = heading.dummies.iter().zip(&unit.variables.dummies);
     let mut procedure = ProcedureContract {
-        name: unit.tree.names.text(subprogram.name.name).to_owned(),
-        dummies: dummies.map(|(dummy, &symbol)| describe_dummy(unit, dummy, symbol, &changed_symbols)).collect(),
+        name: heading.name.to_owned(),
+        dummies: dummies.map(|(dummy, &symbol)| describe_dummy(unit, dummy.name, symbol, &changed_symbols)).collect(),
         may_change_anything: unit.flow.effects.has_implicit_call(),
         ..ProcedureContract::default()
     };
@@ -47,11 +47,10 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
 /// Describes a dummy argument. `changed_symbols` lists the variables that the statements of the unit may change.
 fn describe_dummy(
     unit: &BackwardUnit<'_>,
-    dummy: &DummyArgument,
+    name: &str,
     symbol: Option<SymbolId>,
     changed_symbols: &FxHashSet<SymbolId>,
 ) -> CalleeDummy {
-    let name = if let DummyArgument::Name(name) = dummy { Some(unit.tree.names.text(name.name)) } else { None };
     let variable = symbol.map(|symbol| unit.resolved.symbol(symbol));
     let value = symbol.map(|symbol| unit.variables.value(symbol));
     let intent = variable.and_then(|variable| variable.intent);
@@ -63,16 +62,17 @@ fn describe_dummy(
     };
     let is_changeable =
         variable.is_none_or(|variable| !variable.is_value && (intent != Some(Intent::In) || variable.is_pointer));
+    // The declaration of an array is not at hand in a body that begins with MODULE PROCEDURE, so it may be explicit.
     let first_dimension = symbol.and_then(|symbol| unit.variables.declared_arrays.spec(symbol)?.1.dimensions.first());
     let bounds = variable.and_then(|variable| variable.shape.as_ref()).map(|shape| &shape.bounds);
     CalleeDummy {
-        name: name.unwrap_or("*").to_owned(),
+        name: name.to_owned(),
         type_: value.as_ref().map_or(Type::Other, Formula::type_),
         rank: value.as_ref().map_or(0, Formula::rank),
         intent,
         is_optional: variable.is_some_and(|variable| variable.is_optional),
-        is_changed: name.is_some() && is_changeable && symbol.is_none_or(is_written),
-        has_own_shape: matches!(first_dimension, Some(DimensionSpec::Explicit(..) | DimensionSpec::Star(_))),
+        is_changed: name != "*" && is_changeable && symbol.is_none_or(is_written),
+        has_own_shape: bounds.is_some() && !matches!(first_dimension, Some(DimensionSpec::Colon(_))),
         begins_at_one: bounds.is_none_or(|dimensions| {
             !dimensions.is_empty() && dimensions.iter().all(|dimension| dimension.lower == Some(1))
         }),

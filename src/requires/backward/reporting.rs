@@ -1,7 +1,7 @@
 //! Recognises procedures whose purpose is to check, report and stop. A STOP in such a procedure is intended.
 
 use camfort_semantics::flow::{BlockId, FlowPosition, ends_program};
-use camfort_syntax::{Intent, StatementId, StatementKind, UnitKind};
+use camfort_syntax::{Intent, StatementId, StatementKind};
 
 use super::build;
 use super::designator::root_variable;
@@ -19,7 +19,7 @@ pub(super) fn only_reports(unit: &BackwardUnit<'_>, procedure: &ProcedureContrac
     if procedure.only_stops {
         return true;
     }
-    if unit.tree.units[unit.flow.unit].kind != UnitKind::Subroutine {
+    if unit.heading().is_none_or(|heading| heading.result.is_some()) {
         return false;
     }
     if procedure.changed_variables.is_empty() && procedure.dummies.iter().all(|dummy| !dummy.is_changed) {
@@ -43,7 +43,7 @@ pub(super) fn takes_message(procedure: &ProcedureContract) -> bool {
 /// Returns whether a unit is a procedure that stops the program on every path, without computing a result first.
 pub(super) fn only_stops(unit: &BackwardUnit<'_>, failures: &Failures) -> bool {
     let control = &unit.flow.control;
-    if failures.all.is_empty() || unit.tree.subprogram(unit.flow.unit).is_none() {
+    if failures.all.is_empty() || unit.heading().is_none() {
         return false;
     }
     let mut is_visited = vec![false; control.blocks.len()];
@@ -77,9 +77,8 @@ fn computes_result(unit: &BackwardUnit<'_>, id: StatementId) -> bool {
     let StatementKind::Assignment { target, value } = unit.tree.statements[id].kind.executed_statement() else {
         return false;
     };
-    let Some(subprogram) = unit.tree.subprogram(unit.flow.unit) else { return false };
-    let result = subprogram.suffix.result.unwrap_or(subprogram.name).name;
-    let is_result = target.parts.first().is_some_and(|part| part.name.name == result)
+    let Some(heading) = unit.heading() else { return false };
+    let is_result = heading.result.is_some_and(|result| result.name == unit.tree.names.text(target.parts[0].name.name))
         || matches!(unit.lowering.reference(id, target).as_ref().and_then(root_variable), Some(VariableRoot::Dummy(_)));
     is_result && !build::is_constant(&unit.lowering.expression(id, value))
 }

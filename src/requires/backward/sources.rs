@@ -80,7 +80,7 @@ fn is_conditional_or_reporting(unit: &BackwardUnit<'_>, failures: &Failures, pos
 
 /// Returns whether a subprogram contains only output and STOP statements.
 fn only_prints_and_stops(unit: &BackwardUnit<'_>) -> bool {
-    let is_subprogram = matches!(unit.tree.units[unit.flow.unit].kind, UnitKind::Subroutine | UnitKind::Function);
+    let is_subprogram = unit.tree.units[unit.flow.unit].kind.is_subprogram();
     let is_reporting = |id: &StatementId| {
         let kind = &unit.tree.statements[*id].kind;
         match kind {

@@ -285,7 +285,7 @@ fn unit_termination(unit: &BackwardUnit<'_>, analysis: &BackwardAnalysis<'_>, fa
 /// Computes the values that a procedure returns to its callers, and stores them in its contract.
 fn set_returned_values(unit: &BackwardUnit<'_>, analysis: &BackwardAnalysis<'_>, procedure: &mut ProcedureContract) {
     let is_small = !limits::exceeds!(unit.flow.control.blocks.len(), MAX_BLOCKS);
-    if !is_small || unit.tree.subprogram(unit.flow.unit).is_none() || procedure.always_fails {
+    if !is_small || unit.heading().is_none() || procedure.always_fails {
         return;
     }
     let Some(&first) = unit.flow.statements.first() else { return };
@@ -307,12 +307,7 @@ fn set_returned_values(unit: &BackwardUnit<'_>, analysis: &BackwardAnalysis<'_>,
 }
 
 fn function_result(unit: &BackwardUnit<'_>) -> Option<Formula> {
-    let subprogram = unit.tree.subprogram(unit.flow.unit)?;
-    if unit.tree.units[unit.flow.unit].kind != UnitKind::Function {
-        return None;
-    }
-    let name = subprogram.suffix.result.unwrap_or(subprogram.name);
-    let symbol = unit.resolved.symbol_at(*unit.flow.statements.last()?, name.name)?;
+    let symbol = unit.heading()?.result?.symbol?;
     let result = unit.variables.value(symbol);
     (result.rank() == 0 && result.type_() != Type::Other).then_some(result)
 }

@@ -68,7 +68,7 @@ pub use operators::OperatorName;
 pub use resolve::missing_modules;
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
-pub use summary::fingerprint;
+pub use summary::{fingerprint, module_identifier};
 pub use symbol::*;
 pub use typing::{ExpressionType, ReferenceTypes, TypeCategory, TypeKind};
 

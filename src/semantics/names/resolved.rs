@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_source::Span;
-use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, Tree};
+use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, Tree, UnitId};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -349,6 +349,11 @@ impl Resolved {
     pub fn origin<'a>(&'a self, tree: &'a Tree, symbol: SymbolId) -> Option<ImportOrigin<'a>> {
         let &Symbol { scope, name, .. } = self.symbol(symbol);
         self.import_in_scope(tree, scope, name)
+    }
+
+    /// Returns the scope of a program unit.
+    pub fn scope_of_unit(&self, unit: UnitId) -> ScopeId {
+        Scopes::for_unit(unit)
     }
 
     /// Returns the origin of a name that the USE statements of one scope import. The name need not have a symbol.

@@ -92,6 +92,11 @@ pub(super) fn summary_name(tree: &Tree, opening: Option<StatementId>) -> Option<
     Some((format!("{ancestor}:{}", text(name.name)), Some(host)))
 }
 
+/// Returns the name that identifies a module or submodule in the whole program: `module` or `ancestor:submodule`.
+pub fn module_identifier(tree: &Tree, unit: UnitId) -> Option<String> {
+    summary_name(tree, tree.units[unit].opening).map(|(name, _)| name)
+}
+
 fn summarise_scope(
     tree: &Tree,
     declarations: &Declarations,

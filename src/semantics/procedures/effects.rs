@@ -5,10 +5,11 @@ use camfort_syntax::visit::{
     walk_subexpressions,
 };
 use camfort_syntax::{
-    ArgumentValue, DummyArgument, Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NameTable, Part,
-    Reference, Statement, StatementId, StatementKind, Tree, declarative,
+    ArgumentValue, Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NameTable, Part, Reference,
+    Statement, StatementId, StatementKind, Tree, declarative,
 };
 
+use super::heading::ProcedureHeading;
 use super::known::KnownProcedures;
 use super::namelist::{namelist_symbols, transferred_namelist};
 use crate::flow::{
@@ -64,32 +65,26 @@ fn result_variables(tree: &Tree, resolved: &Resolved, statements: &[StatementId]
     let Some(&last) = statements.last() else { return Vec::new() };
     let mut results = Vec::new();
     for &id in statements {
-        let kind = &tree.statements[id].kind;
-        let (name, suffix) = if let StatementKind::Function(subprogram) = kind {
-            (subprogram.name, &subprogram.suffix)
-        } else if let StatementKind::Entry { name, suffix, .. } = kind {
-            (*name, suffix)
-        } else {
-            if let StatementKind::Subroutine(subprogram) = kind {
-                let dummies = subprogram.dummies.iter().filter_map(|dummy| match dummy {
-                    DummyArgument::Name(name) => resolved.symbol_at(last, name.name),
-                    DummyArgument::Star => None,
-                });
-                let is_output = |&symbol: &SymbolId| {
-                    let dummy = resolved.symbol(symbol);
-                    let is_structure = dummy.type_.as_ref().is_some_and(|type_| type_.derived().is_some());
-                    dummy.shape.is_none() && dummy.intent != Some(Intent::In) && !is_structure
-                };
-                results.extend(dummies.filter(is_output));
+        if let StatementKind::Entry { name, suffix, .. } = &tree.statements[id].kind {
+            let symbol = resolved.symbol_at(last, suffix.result.unwrap_or(*name).name);
+            results.extend(symbol.filter(|&symbol| resolved.symbol(symbol).is_result));
+        } else if let Some(unit) = tree.unit_of[id].filter(|&unit| tree.units[unit].opening == Some(id))
+            && let Some(heading) = ProcedureHeading::new(tree, resolved, unit)
+        {
+            let dummies = heading.dummies.iter().filter_map(|dummy| dummy.symbol);
+            match heading.result {
+                Some(result) => results.extend(result.symbol.filter(|&symbol| resolved.symbol(symbol).is_result)),
+                None => results.extend(dummies.filter(|&dummy| is_scalar_output(resolved, dummy))),
             }
-            continue;
-        };
-        let name = suffix.result.unwrap_or(name);
-        // The FUNCTION statement itself belongs to the enclosing scope.
-        let symbol = resolved.symbol_at(last, name.name);
-        results.extend(symbol.filter(|&symbol| resolved.symbol(symbol).is_result));
+        }
     }
     results
+}
+
+fn is_scalar_output(resolved: &Resolved, dummy: SymbolId) -> bool {
+    let dummy = resolved.symbol(dummy);
+    let is_structure = dummy.type_.as_ref().is_some_and(|type_| type_.derived().is_some());
+    dummy.shape.is_none() && dummy.intent != Some(Intent::In) && !is_structure
 }
 
 /// A collector of effects. CALL statements are handled in [`super::called`].

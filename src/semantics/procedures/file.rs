@@ -51,6 +51,8 @@ pub struct FileProcedures<'t> {
     by_symbol: FxHashMap<SymbolId, UnitId>,
     /// The external and module procedures, keyed by module and name. `None` if the file has several of that name.
     by_name: FxHashMap<(Option<Name>, Name), Option<UnitId>>,
+    /// The separate module procedures whose interfaces this file declares, each with its module.
+    separate_interfaces: FxHashMap<SymbolId, Name>,
     /// A cache of whether each function is free of side effects, judged from this file alone.
     pub(super) purity: Summaries<UnitId, bool>,
     /// A cache of the non-local scalars that each unit names.
@@ -73,6 +75,7 @@ impl<'t> FileProcedures<'t> {
             statements_by_unit: own_statements(tree),
             by_symbol: FxHashMap::default(),
             by_name: FxHashMap::default(),
+            separate_interfaces: FxHashMap::default(),
             purity: Summaries::default(),
             nonlocal_scalars: tree.units.iter().map(|_| OnceCell::new()).collect(),
             nonlocal_arrays: tree.units.iter().map(|_| OnceCell::new()).collect(),
@@ -80,16 +83,23 @@ impl<'t> FileProcedures<'t> {
             implicit_effects: OnceCell::new(),
         };
         for (id, unit) in tree.units.iter_enumerated() {
-            let Some(subprogram) = procedures.subprogram(id) else { continue };
-            let module = unit.parent.and_then(|host| tree.module_name(host));
+            let Some(name) = tree.unit_name(id) else { continue };
+            let module = tree.owning_module(id);
+            if unit.kind == UnitKind::InterfaceBody && tree.is_separate_procedure(id) {
+                let symbol = unit.parent.and_then(|host| resolved.find(resolved.scope_of_unit(host), name));
+                procedures.separate_interfaces.extend(symbol.zip(module));
+            }
+            if !unit.kind.is_subprogram() {
+                continue;
+            }
             if unit.parent.is_none() || module.is_some() {
-                let entry = procedures.by_name.entry((module, subprogram.name.name));
+                let entry = procedures.by_name.entry((module, name));
                 entry.and_modify(|ambiguous_unit| *ambiguous_unit = None).or_insert(Some(id));
             }
             let last = procedures.statements_by_unit[id].last();
             let host_scope = last.and_then(|&last| resolved.parent_scope(resolved.scope_of(last)));
             if unit.parent.is_some()
-                && let Some(symbol) = host_scope.and_then(|host_scope| resolved.find(host_scope, subprogram.name.name))
+                && let Some(symbol) = host_scope.and_then(|host_scope| resolved.find(host_scope, name))
             {
                 procedures.by_symbol.entry(symbol).or_insert(id);
             }
@@ -220,6 +230,14 @@ impl<'t> FileProcedures<'t> {
             return unit.map(ProcedureLocation::ThisFile);
         }
         Some(ProcedureLocation::OtherFile { file: file?, module: Some(module), name })
+    }
+
+    /// Returns the location of a separate module procedure, given the symbol that its interface in this file declares.
+    /// If the body is not in this file, the location names the file of the interface, as it does after a USE.
+    pub fn separate_procedure_location(&self, symbol: SymbolId) -> Option<ProcedureLocation<'t>> {
+        let module = self.tree.names.text(*self.separate_interfaces.get(&symbol)?);
+        let name = self.tree.names.text(self.resolved.symbol(symbol).name);
+        self.module_procedure_location(module, Some(&self.tree.source.texts.root().path), name)
     }
 
     /// Returns the location of a type-bound procedure, if the procedure is known.

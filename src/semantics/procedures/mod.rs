@@ -13,6 +13,7 @@
 mod called;
 mod effects;
 mod file;
+mod heading;
 mod hidden;
 mod implicit;
 mod known;
@@ -28,6 +29,7 @@ mod tests;
 
 pub use effects::{effects, effects_with_known_callees};
 pub use file::{FileProcedures, ProcedureLocation};
+pub use heading::{HeadingVariable, ProcedureHeading, dummy_symbols};
 pub use hidden::{HiddenText, may_lack_code, parse_fragment};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
 pub use namelist::{namelist_members, namelist_symbols, transferred_namelist};

@@ -151,7 +151,7 @@ impl Tree {
     pub fn executable_units(&self) -> Vec<UnitId> {
         let is_executable = |unit: &UnitId| {
             let kind = self.units[*unit].kind;
-            matches!(kind, UnitKind::MainProgram | UnitKind::Subroutine | UnitKind::Function) && !self.is_generic(*unit)
+            (kind == UnitKind::MainProgram || kind.is_subprogram()) && !self.is_generic(*unit)
         };
         self.units.indices().filter(is_executable).collect()
     }
@@ -183,6 +183,22 @@ impl Tree {
     /// Returns the name of a unit that is a module.
     pub fn module_name(&self, unit: UnitId) -> Option<Name> {
         if let StatementKind::Module(name) = self.opening(unit)? { Some(name.name) } else { None }
+    }
+
+    /// Returns whether a unit is the body or the interface of a separate module procedure (15.6.2.5).
+    pub fn is_separate_procedure(&self, unit: UnitId) -> bool {
+        self.units[unit].kind == UnitKind::ModuleProcedure
+            || self.subprogram(unit).is_some_and(|subprogram| subprogram.prefixes.contains(&Prefix::Module))
+    }
+
+    /// Returns the module or submodule in which callers look for a procedure. This is the procedure's host, except that
+    /// a separate module procedure belongs to the ancestor module of its submodule.
+    pub fn owning_module(&self, procedure: UnitId) -> Option<Name> {
+        let host = self.units[procedure].parent?;
+        let StatementKind::Submodule { name, ancestor, .. } = self.opening(host)? else {
+            return self.module_name(host);
+        };
+        Some(if self.is_separate_procedure(procedure) { ancestor.name } else { name.name })
     }
 
     /// Returns the name in the opening statement of a unit.
@@ -304,4 +320,11 @@ pub enum UnitKind {
     ModuleProcedure,
     /// A subroutine or function inside an interface block.
     InterfaceBody,
+}
+
+impl UnitKind {
+    /// Returns whether a unit of this kind is the body of a procedure.
+    pub fn is_subprogram(self) -> bool {
+        matches!(self, UnitKind::Subroutine | UnitKind::Function | UnitKind::ModuleProcedure)
+    }
 }

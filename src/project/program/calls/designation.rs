@@ -322,6 +322,9 @@ pub(super) fn designate<'t>(procedures: &FileProcedures<'t>, id: SymbolId) -> De
     if let Some(unit) = procedures.contained_unit(id) {
         return Designation::Defined(ProcedureLocation::ThisFile(unit));
     }
+    if let Some(location) = procedures.separate_procedure_location(id) {
+        return Designation::Defined(location);
+    }
     let symbol = procedures.resolved.symbol(id);
     if symbol.is_dummy || symbol.is_pointer {
         return Designation::Variable(id);

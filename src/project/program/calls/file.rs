@@ -78,7 +78,7 @@ impl<'t> FileCalls<'t> {
             return None;
         }
         match designate(&self.procedures, symbol) {
-            Designation::Defined(location) => Some(location),
+            Designation::Defined(location) => self.program.separate_procedures.body(&self.procedures, location),
             Designation::External(name) => self.unique_external(name),
             Designation::Doubtful(_) | Designation::Variable(_) | Designation::Unknown => None,
         }
@@ -175,7 +175,9 @@ impl<'t> FileCalls<'t> {
         let mut candidates: Vec<Option<ProcedureLocation<'t>>> = Vec::new();
         for designation in designations {
             let locations = match *designation {
-                Designation::Defined(location) => vec![Some(location)],
+                Designation::Defined(location) => {
+                    vec![self.program.separate_procedures.body(&self.procedures, location)]
+                }
                 Designation::External(name) => {
                     let cache_entry = externals.entry((name, site.is_function));
                     cache_entry.or_insert_with(|| self.resolve_external(name, site.is_function)).clone()

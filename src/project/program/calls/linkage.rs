@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::designated::DesignatedCalls;
 use super::external::{ExternalDefinition, ExternalProcedures, definitions};
 use super::indirect::{IndirectTargets, ProcedureFlows};
+use super::separate::{SeparateBody, SeparateProcedures, separate_bodies};
 use crate::program::collector::Collector;
 use crate::workspace::Project;
 
@@ -16,14 +17,19 @@ use crate::workspace::Project;
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct FileLinkage {
     externals: Vec<ExternalDefinition>,
+    separate_bodies: Vec<SeparateBody>,
     flows: ProcedureFlows,
 }
 
 impl FileLinkage {
-    /// Extracts the external procedures of a file, and the procedures that the file assigns to pointers or passes as
-    /// arguments.
+    /// Extracts the external and separate procedures of a file, and the procedures that the file assigns to pointers
+    /// or passes as arguments.
     pub(in crate::program) fn collect(calls: &DesignatedCalls<'_>) -> Self {
-        FileLinkage { externals: definitions(calls.procedures.tree), flows: ProcedureFlows::collect(calls) }
+        FileLinkage {
+            externals: definitions(calls.procedures.tree),
+            separate_bodies: separate_bodies(&calls.procedures),
+            flows: ProcedureFlows::collect(calls),
+        }
     }
 }
 
@@ -31,6 +37,7 @@ impl FileLinkage {
 #[derive(Debug, Default)]
 pub struct ProgramCalls {
     pub externals: ExternalProcedures,
+    pub(super) separate_procedures: SeparateProcedures,
     pub(super) indirect_targets: IndirectTargets,
 }
 
@@ -46,6 +53,7 @@ impl ProgramCalls {
     pub fn digests(&self) -> FactDigests {
         let mut digests = FactDigests::default();
         self.externals.add_digests(&mut digests);
+        self.separate_procedures.add_digests(&mut digests);
         self.indirect_targets.add_digests(&mut digests);
         digests
     }
@@ -54,13 +62,15 @@ impl ProgramCalls {
     pub fn solve(files: &[(&Path, &FileLinkage)], project: &Project) -> Self {
         let named_files: FxHashSet<&Path> = project.paths().iter().map(PathBuf::as_path).collect();
         let (mut definitions, mut seen_paths) = (Vec::new(), FxHashSet::default());
+        let mut separate_procedures = SeparateProcedures::default();
         // Summaries describe the first configuration of a file, so the later ones define nothing.
         for (path, file) in files.iter().filter(|(path, _)| seen_paths.insert(*path)) {
+            file.separate_bodies.iter().for_each(|body| separate_procedures.add(path, body));
             definitions.extend(file.externals.iter().map(|definition| (path.to_path_buf(), definition.clone())));
         }
         let externals =
             ExternalProcedures::new(definitions, project.options().headers.layout(), |path| named_files.contains(path));
         let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
-        ProgramCalls { externals, indirect_targets: IndirectTargets::solve(&flows) }
+        ProgramCalls { externals, separate_procedures, indirect_targets: IndirectTargets::solve(&flows) }
     }
 }

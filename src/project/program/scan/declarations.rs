@@ -1,6 +1,6 @@
 //! The parts of declarations that matter to the whole program: global names, initial values and aliases.
 
-use camfort_semantics::names::{Resolved, ScopeKind, SymbolId};
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, module_identifier};
 use camfort_syntax::{
     Construct, DataSet, Expression, ExpressionKind, GenericSpec, Identifier, Name, StatementId, StatementKind, Tree,
     UnitKind,
@@ -13,7 +13,7 @@ pub fn variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Opti
     }
     let variable = resolved.symbol(symbol);
     let ScopeKind::Unit(unit) = resolved.scope_kind(variable.scope) else { return None };
-    let module = tree.module_name(unit).map_or("", |name| tree.names.text(name));
+    let module = module_identifier(tree, unit).unwrap_or_default();
     variable.use_associated.then(|| format!("{module}::{}", tree.names.text(variable.name)))
 }
 

@@ -34,6 +34,7 @@ pub use variables::formula_type;
 
 use camfort_semantics::flow::UnitFlow;
 use camfort_semantics::names::Resolved;
+use camfort_semantics::procedures::ProcedureHeading;
 use camfort_syntax::Tree;
 
 /// A program unit, with the data that the backward engine needs to analyse it.
@@ -48,4 +49,11 @@ pub(super) struct BackwardUnit<'u> {
     pub changes: &'u UnitChanges<'u>,
     pub lowering: &'u ExpressionLowering<'u>,
     pub statements: &'u StatementTransformer<'u>,
+}
+
+impl BackwardUnit<'_> {
+    /// Returns the unit's name, dummy arguments and result, if the unit is a subprogram.
+    pub(crate) fn heading(&self) -> Option<ProcedureHeading<'_>> {
+        ProcedureHeading::new(self.tree, self.resolved, self.flow.unit)
+    }
 }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use camfort_project::program::DeclaredArrays;
 use camfort_semantics::flow::{UnitFlow, canonical_symbol};
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType};
-use camfort_semantics::procedures::namelist_symbols;
-use camfort_syntax::{DummyArgument, Intent, Name, Reference, StatementId, Tree};
+use camfort_semantics::procedures::{dummy_symbols, namelist_symbols};
+use camfort_syntax::{Intent, Name, Reference, StatementId, Tree};
 use rustc_hash::FxHashMap;
 
 use crate::backward::build;
@@ -32,14 +32,8 @@ impl<'u> UnitVariables<'u> {
         flow: &'u UnitFlow,
         declared_arrays: &'u DeclaredArrays<'u>,
     ) -> Self {
-        let symbol = |dummy: &DummyArgument| match dummy {
-            DummyArgument::Name(name) => {
-                Some(canonical_symbol(resolved, resolved.symbol_at(*flow.statements.last()?, name.name)?))
-            }
-            DummyArgument::Star => None,
-        };
-        let dummies =
-            tree.subprogram(flow.unit).iter().flat_map(|subprogram| &subprogram.dummies).map(symbol).collect();
+        let dummies = dummy_symbols(tree, resolved, flow.unit).into_iter();
+        let dummies = dummies.map(|symbol| Some(canonical_symbol(resolved, symbol?))).collect();
         UnitVariables { tree, resolved, flow, declared_arrays, dummies, cache: RefCell::default() }
     }
 
