@@ -172,13 +172,19 @@ impl InputsTask {
     fn validate_data_files(&self, catalogue: &Catalogue, programs: &[(PathBuf, Plan)]) -> FileOutcome<()> {
         let plans: Vec<&Plan> = programs.iter().map(|(_, plan)| plan).collect();
         let validation = validate(Some(catalogue), &plans, &self.files);
+        let candidates = BTreeSet::from_iter(validation.files.iter().flat_map(|file| file.candidate_plans.clone()));
         let (mut outcome, coverage) =
             render_validations(&self.files, validation.files, &self.output_settings, self.options.approximate);
         // One of several programs may read other files.
-        for (path, plan) in validation.skipped_plans.iter().map(|&index| &programs[index]) {
+        for index in validation.skipped_plans {
+            let (path, plan) = &programs[index];
             if self.output_settings.verbose || !reads_nothing(plan) {
-                let description = describe_read_files(plan);
-                outcome.notes.push(format!("the program in '{}' was skipped: {description}", path.display()));
+                let status = if candidates.contains(&index) { "is a candidate" } else { "was skipped" };
+                outcome.notes.push(format!(
+                    "the program in '{}' {status}: {}",
+                    path.display(),
+                    describe_read_files(plan)
+                ));
             }
         }
         self.coverage.get_or_init(|| coverage);
@@ -247,6 +253,10 @@ impl DataCoverage {
         match (&result.namelists, result.unchecked_from) {
             _ if result.is_checked() && result.namelists.is_some() => None,
             (Some(_), _) => Some(format!("no group of '{path}' could be checked")),
+            (None, _) if !result.candidate_plans.is_empty() => Some(format!(
+                "'{path}' is not checked: {} programs may read it; choose one with `inputs --check UNIT={path} PROGRAM_FILE`",
+                result.candidate_plans.len()
+            )),
             (None, _) if !result.has_plan => {
                 Some(format!("none of the programs reads '{path}', so nothing was checked in it"))
             }

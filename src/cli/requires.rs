@@ -2,15 +2,17 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use anyhow::bail;
 use camfort_diagnostics::{Contents, Entry, Format, Level, Report};
+use camfort_inputs::namelists::{Catalogue, procedure_schemas};
 use camfort_project::analysis::Session;
+use camfort_project::program::Collector;
 use camfort_project::workspace::FileView;
 use camfort_requires::{
-    REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementSelection, RequirementsEntry, Requires,
-    schema,
+    ProcedureRequirements, REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementSelection,
+    RequirementsEntry, Requires, schema,
 };
 use clap::Args;
 
@@ -81,12 +83,13 @@ struct RequiresTask {
     schema: Option<SchemaPrinting>,
 }
 
-/// The state of `--schema`: the JSON schema of the entry procedure, for each file that defines a procedure of that
-/// name. Only the schema from the first of these files is printed.
+/// The state of `--schema`.
 #[derive(Debug)]
 struct SchemaPrinting {
     approximate: bool,
-    schema_by_file: Mutex<BTreeMap<PathBuf, String>>,
+    /// The entry procedure in each file that defines one of that name. Only the first is described.
+    entry_by_file: Mutex<BTreeMap<PathBuf, ProcedureRequirements>>,
+    text: OnceLock<String>,
 }
 
 impl Task for RequiresTask {
@@ -120,9 +123,8 @@ impl Task for RequiresTask {
             if let Some(procedure) =
                 outcome.procedures.iter().find(|procedure| Some(&procedure.name) == self.selection.entry.as_ref())
             {
-                let text = format!("{:#}\n", schema(procedure, printing.approximate));
-                let mut schemas = printing.schema_by_file.lock().unwrap_or_else(PoisonError::into_inner);
-                schemas.insert(view.path().to_path_buf(), text);
+                let mut entries = printing.entry_by_file.lock().unwrap_or_else(PoisonError::into_inner);
+                entries.insert(view.path().to_path_buf(), procedure.clone());
             }
             return FileOutcome { summary, ..FileOutcome::default() };
         }
@@ -134,6 +136,18 @@ impl Task for RequiresTask {
 
     fn output_settings(&self) -> &OutputSettings {
         &self.output_settings
+    }
+
+    /// Builds the schema: the arguments and their conditions from this analysis, and the groups from `inputs`.
+    fn finish(&self, session: &Session<'_, Requires>) -> FileOutcome<RequirementCounts> {
+        if let Some(SchemaPrinting { approximate, entry_by_file, text }) = &self.schema
+            && let Some((file, entry)) = entry_by_file.lock().unwrap_or_else(PoisonError::into_inner).pop_first()
+        {
+            let catalogue = Catalogue::new(&mut Collector::new(session.project()), &self.options.failures);
+            let groups = procedure_schemas(&catalogue, &file, &entry.qualified_name, *approximate);
+            text.get_or_init(|| format!("{:#}\n", schema(&entry, groups.properties, groups.conditions, *approximate)));
+        }
+        FileOutcome::default()
     }
 
     fn closing_text(&self, summary: &Summary<RequirementCounts>, _: bool) -> String {
@@ -154,7 +168,9 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         source,
         output_options,
     } = arguments;
-    let flags = Flags { primary_only: true, ..run::common_flags(paths, source, output_options) };
+    // Requirements follow the primary configuration, but any branch may add variables to a namelist group.
+    let mut flags: Flags = run::common_flags(paths, source, output_options);
+    flags.primary_only |= !*schema;
     let mut settings: Settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
     if *undocumented {
         settings.stencils.levels.set_if_unset(&REQUIREMENT_UNDOCUMENTED, Level::Note);
@@ -166,7 +182,11 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     }
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
     let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
-    let schema = schema.then(|| SchemaPrinting { approximate: *approximate, schema_by_file: Mutex::default() });
+    let schema = schema.then(|| SchemaPrinting {
+        approximate: *approximate,
+        entry_by_file: Mutex::default(),
+        text: OnceLock::new(),
+    });
     // Output for programs is complete, and its counts say so.
     let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);
     let lists_all = *lists_all || is_complete;
@@ -181,8 +201,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     if let (Some(printing), Some(entry)) = (&task.schema, &task.selection.entry)
         && !output_options.show_settings
     {
-        let schemas = printing.schema_by_file.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(text) = schemas.values().next() else { bail!("procedure '{entry}' was not found") };
+        let Some(text) = printing.text.get() else { bail!("procedure '{entry}' was not found") };
         terminal.print(text.as_bytes())?;
     }
     Ok(exit)

@@ -19,7 +19,7 @@ pub(super) const SHAPES_EXAMPLES: &str = "\
 Examples:
   camfort-rs shapes src/                find shape mismatches and out-of-bounds subscripts
   camfort-rs shapes --assumptions src/  also list the preconditions of each procedure
-  camfort-rs shapes --possible src/     also report failures that need particular values
+  camfort-rs shapes --possible src/     also report failures that need particular inputs
   camfort-rs shapes --undecided src/    also list the checks that could not be decided
 
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
@@ -30,8 +30,8 @@ pub(super) struct ShapesArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Also report statements that fail only for some input values; this applies to main programs and to procedures
-    /// that have no caller in their file
+    /// Also report unchecked inputs that can make a statement fail: values that are read, and the arguments of
+    /// procedures without callers
     #[arg(long)]
     pub possible: bool,
     /// List the conditions that each procedure's arguments and non-local variables must satisfy for its array

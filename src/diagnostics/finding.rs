@@ -50,7 +50,7 @@ pub struct Finding {
     /// The names of the [reasons](Reason) that lowered the severity. Their sentences are among the notes.
     pub reasons: Vec<String>,
     /// The variables and procedures that the fault concerns, in lower case and without subscripts: `g%dx`. Many
-    /// findings of one rule about the same names are merged.
+    /// findings of one rule about the same names are merged. A fault without a name may concern a format instead.
     pub subjects: BTreeSet<String>,
     /// The main location.
     pub location: Location,

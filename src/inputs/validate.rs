@@ -5,7 +5,7 @@
 //! records depend on their values. A fault that a plan finds in a group is reported only if the program certainly fails
 //! and the catalogue found no error.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::edit::refuse_escaping_links;
@@ -13,7 +13,9 @@ use camfort_diagnostics::{Finding, Severity};
 use camfort_project::workspace::files;
 use camfort_source::LineColumn;
 
-use super::check::{DataFault, DataFaultKind, DataPath, ErrorReaction, check_data_files, data_path, findings};
+use super::check::{
+    DataFault, DataFaultKind, DataPath, ErrorReaction, candidate_inputs, check_data_files, data_path, findings,
+};
 use super::data::DataPosition;
 use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
 use super::plan::{Plan, PlannedForm, ReadStep, Step, site_text};
@@ -65,6 +67,17 @@ impl InputFile {
         !self.outline.groups.is_empty()
     }
 
+    /// Returns whether a program has an input that fits the unit or name which the user specified, if any.
+    fn may_be_read_by(&self, plan: &Plan) -> bool {
+        !candidate_inputs(plan, self.name.as_deref()).is_empty()
+    }
+
+    /// Returns whether a program opens a file with this file's name, or with the name that the user specified.
+    fn is_opened_by(&self, plan: &Plan) -> bool {
+        let mut names = candidate_inputs(plan, self.name.as_deref()).into_iter().map(|(.., name)| name);
+        names.any(|name| Some(name) == self.name.as_deref() || Path::new(name).file_name() == self.path.file_name())
+    }
+
     fn has_known_group(&self, catalogue: &Catalogue) -> bool {
         self.outline.groups.iter().any(|group| !catalogue.groups_named(&group.name.text).is_empty())
     }
@@ -104,6 +117,8 @@ pub struct FileValidation {
     pub namelists: Option<NamelistCoverage>,
     /// Whether the file was matched to an input file in the reading plan of some program.
     pub has_plan: bool,
+    /// The indices of the reading plans that may read the file, if there are several and nothing decides among them.
+    pub candidate_plans: Vec<usize>,
     /// Whether the READ statements of some program actually read from the file during the check.
     is_read_by_plan: bool,
     /// Whether the programs read only namelist groups from the file, but the file contains no group.
@@ -140,8 +155,9 @@ pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFi
     let mut validation = Validation::default();
     let mut outcomes: Vec<Vec<PlanOutcome<'_>>> = files.iter().map(|_| Vec::new()).collect();
     let reads: Vec<Vec<&ReadStep>> = plans.iter().map(|plan| read_steps(&plan.steps)).collect();
-    let inputs: Vec<Vec<Option<usize>>> =
+    let mut inputs: Vec<Vec<Option<usize>>> =
         files.iter().map(|file| matched_inputs(catalogue, plans, &reads, file)).collect();
+    let candidates = withdraw_guesses(catalogue, plans, files, &mut inputs);
     for (index, (plan, reads)) in plans.iter().zip(&reads).enumerate() {
         let to_path = |(file, inputs): (&InputFile, &Vec<Option<usize>>)| {
             Some(DataPath { file: inputs[index]?, path: file.path.clone(), text: file.text.clone() })
@@ -156,7 +172,45 @@ pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFi
     }
     validation.files =
         files.iter().zip(outcomes).map(|(file, outcomes)| combine_outcomes(catalogue, file, outcomes)).collect();
+    for (file, candidates) in validation.files.iter_mut().zip(candidates) {
+        file.candidate_plans = candidates;
+    }
     validation
+}
+
+/// Removes the matches between data files and plans that are only guesses. `inputs` holds the matched input for each
+/// file and plan. Returns the candidate plans of each file whose reader is then unknown.
+///
+/// A program with one input matches any file, but another program may read that file by `open (7, file=name)`. Unless
+/// one of the files is named in an OPEN statement, the match therefore counts only if no other program could read them.
+fn withdraw_guesses(
+    catalogue: Option<&Catalogue>,
+    plans: &[&Plan],
+    files: &[InputFile],
+    inputs: &mut [Vec<Option<usize>>],
+) -> Vec<Vec<usize>> {
+    // The groups of a namelist file identify its readers.
+    let is_plain_data = |file: &InputFile| catalogue.is_none_or(|catalogue| !file.has_known_group(catalogue));
+    let data_files = Vec::from_iter(files.iter().filter(|file| is_plain_data(file)));
+    let mut readers = Vec::from_iter(0..plans.len());
+    readers.retain(|&plan| data_files.iter().all(|file| file.may_be_read_by(plans[plan])));
+    let opens_a_file = |&plan: &usize| files.iter().any(|file| file.is_opened_by(plans[plan]));
+    let is_identified = readers.iter().any(opens_a_file);
+    if is_identified {
+        readers.retain(opens_a_file);
+    }
+    let is_ambiguous = !is_identified && readers.len() > 1;
+
+    let mut candidates = vec![Vec::new(); files.len()];
+    for index in (0..files.len()).filter(|&index| is_plain_data(&files[index])) {
+        for plan in (0..plans.len()).filter(|plan| is_ambiguous || !readers.contains(plan)) {
+            inputs[index][plan] = None;
+        }
+        if is_ambiguous {
+            candidates[index].clone_from(&readers);
+        }
+    }
+    candidates
 }
 
 fn read_steps(steps: &[Step]) -> Vec<&ReadStep> {

@@ -8,9 +8,8 @@ use camfort_diagnostics::{Finding, Levels, Registry, Rule, Suppressions};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::program::{Collector, FailureOptions, FileModel, ProgramModel};
 use camfort_project::workspace::{FileView, ResultCache, SummaryLookup};
-use camfort_semantics::procedures::{namelist_symbols, transferred_namelist};
 use camfort_solve::DecisionProcedure;
-use camfort_syntax::{Intent, StatementKind, UnitId};
+use camfort_syntax::{Intent, UnitId};
 
 use super::actionable::GlobalInputs;
 use super::data_type::SchemaType;
@@ -28,9 +27,8 @@ pub struct RequireOptions {
     pub rules: Registry,
     /// The severities of the rules.
     pub levels: Levels,
-    /// The lower-case name of the procedure for which a JSON Schema is requested. The types of arguments and namelist
-    /// groups are collected only for this procedure. Collecting them for all procedures could take gigabytes if types
-    /// are deeply nested.
+    /// The lower-case name of the procedure for which a JSON Schema is requested. The types of arguments are collected
+    /// only for this procedure. Collecting them for all procedures could take gigabytes if types are deeply nested.
     pub schema_entry: Option<String>,
 }
 
@@ -137,7 +135,6 @@ impl Analysis for Requires {
                 requirements: outcome.contract.requirements.clone(),
                 undecided: outcome.contract.undecided.clone(),
                 arguments: if needs_types { input_arguments(&conditions, unit, &outcome) } else { Vec::new() },
-                namelist_groups: if needs_types { namelist_groups(&conditions, unit) } else { Vec::new() },
             });
         }
         let RequireOptions { rules, levels, .. } = &self.options;
@@ -160,34 +157,4 @@ fn input_arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &Unit
         Some(ArgumentRecord { name: dummy.name.clone(), type_, is_optional: dummy.is_optional })
     };
     input_dummies.filter_map(argument).collect()
-}
-
-/// A namelist group: its name, and its variables with their types.
-type NamelistGroup = (String, Vec<(String, SchemaType)>);
-
-/// Returns the namelist groups that a unit reads, directly or through a callee in the same file.
-fn namelist_groups(conditions: &FileConditions<'_>, unit: UnitId) -> Vec<NamelistGroup> {
-    let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
-    let mut groups: Vec<NamelistGroup> = Vec::new();
-    let mut visited_units = BTreeSet::from([unit]);
-    let mut pending = vec![unit];
-    while let Some(unit) = pending.pop() {
-        for &id in conditions.calls.procedures.statements(unit) {
-            let StatementKind::InputOutput(transfer) = &tree.statements[id].kind else { continue };
-            if !transfer.operation.is_input() {
-                continue;
-            }
-            let Some(group) = transferred_namelist(tree, resolved, id, transfer) else { continue };
-            let name = tree.names.text(group).to_owned();
-            if groups.iter().all(|(group_name, _)| *group_name != name) {
-                let variable = |symbol| {
-                    let name = tree.names.text(resolved.symbol(symbol).name).to_owned();
-                    (name, SchemaType::for_variable(resolved, symbol))
-                };
-                groups.push((name, namelist_symbols(tree, resolved, id, group).into_iter().map(variable).collect()));
-            }
-        }
-        pending.extend(conditions.calls.callees(unit).into_iter().filter(|callee| visited_units.insert(*callee)));
-    }
-    groups
 }

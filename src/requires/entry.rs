@@ -30,9 +30,6 @@ pub struct ProcedureRequirements {
     pub undecided: Vec<Undecided>,
     /// The procedure's input arguments. The list is empty unless a JSON Schema of this procedure was requested.
     pub arguments: Vec<ArgumentRecord>,
-    /// The namelist groups that the procedure reads, each with its variables. The list is empty unless a schema of this
-    /// procedure was requested.
-    pub namelist_groups: Vec<(String, Vec<(String, SchemaType)>)>,
 }
 
 /// An input argument of a procedure.

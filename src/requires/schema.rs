@@ -16,32 +16,32 @@ use crate::backward::{
 };
 
 /// Builds the schema of a procedure's input. With `includes_approximate`, inexact requirements are included.
-pub fn schema(procedure: &ProcedureRequirements, includes_approximate: bool) -> Value {
-    let groups = &procedure.namelist_groups;
-    let names = PropertyNames { procedure };
+///
+/// `groups` holds the schemas of the namelist groups that the procedure reads, and `group_conditions` further
+/// conditions on their values. A group is never required, because it may be optional or belong to another file.
+pub fn schema(
+    procedure: &ProcedureRequirements,
+    groups: Map<String, Value>,
+    group_conditions: Value,
+    includes_approximate: bool,
+) -> Value {
+    let names = PropertyNames { procedure, groups: &groups };
     let mut properties = Map::new();
     let mut required_names: Vec<Value> = Vec::new();
     for argument in &procedure.arguments {
         properties.insert(argument.name.clone(), type_schema(&argument.type_));
-        if !argument.is_optional {
+        // The document for `call read_settings(unit)` is the namelist file, which does not hold the arguments.
+        if !argument.is_optional && groups.is_empty() {
             required_names.push(argument.name.clone().into());
         }
     }
-    for (name, variables) in groups {
-        let mut group_properties = Map::new();
-        for (variable, type_) in variables {
-            let mut variable_schema = type_schema(type_);
-            if let Some(default) = names.default_value(name, variable) {
-                variable_schema["default"] = default;
-            }
-            group_properties.insert(variable.clone(), variable_schema);
-        }
-        properties.insert(name.clone(), json!({ "type": "object", "properties": group_properties }));
-        required_names.push(name.clone().into());
-    }
     let is_included = |requirement: &&Requirement| includes_approximate || !requirement.condition.has_unknown();
     let requirements = procedure.requirements.iter().filter(is_included);
-    let conditions: Vec<Value> = requirements.map(|requirement| names.requirement_schema(requirement)).collect();
+    let mut conditions: Vec<Value> = requirements.map(|requirement| names.requirement_schema(requirement)).collect();
+    if group_conditions != Value::Bool(true) {
+        conditions.push(group_conditions);
+    }
+    properties.extend(groups);
     let mut document = json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": procedure.name,
@@ -81,6 +81,7 @@ fn type_schema(schema_type: &SchemaType) -> Value {
 /// Maps a procedure's variables to property names in the JSON document that the schema describes.
 struct PropertyNames<'p> {
     procedure: &'p ProcedureRequirements,
+    groups: &'p Map<String, Value>,
 }
 
 /// The path to a value in the JSON document that the schema describes.
@@ -303,9 +304,7 @@ impl PropertyNames<'_> {
             }
             Kind::Input(input) => {
                 let Kind::Value(variable) = input.variable.kind() else { return None };
-                let (name, variables) =
-                    self.procedure.namelist_groups.iter().find(|(name, _)| **name == *input.group)?;
-                variables.iter().find(|(name, _)| **name == *variable.name)?;
+                let (name, _) = self.groups.get_key_value(&*input.group)?;
                 let steps = vec![name.clone(), variable.name.to_string()];
                 Some(PropertyPath { steps, default: Some(input.previous_value.clone()).filter(build::is_constant) })
             }
@@ -316,24 +315,6 @@ impl PropertyNames<'_> {
             }
             _ => None,
         }
-    }
-
-    /// Returns the default value of a namelist variable.
-    fn default_value(&self, group: &str, variable: &str) -> Option<Value> {
-        let mut default_value = None;
-        for requirement in &self.procedure.requirements {
-            requirement.condition.any_node(&mut |node| {
-                if let Kind::Input(input) = node.kind()
-                    && *input.group == *group
-                    && matches!(input.variable.kind(), Kind::Value(candidate) if &*candidate.name == variable)
-                    && input.variable.rank() == 0
-                {
-                    default_value = constant_to_json(&input.previous_value, input.variable.type_());
-                }
-                default_value.is_some()
-            });
-        }
-        default_value
     }
 }
 

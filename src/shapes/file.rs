@@ -27,11 +27,11 @@ use super::mitigation::{ReportedOverruns, mitigation, within_actual_condition};
 use super::reasons::Mitigation;
 use super::schedule::{Schedule, ScheduledComponent};
 use super::storage::element_count;
-use super::{invocation, provenance, rules, statement, text};
+use super::{invocation, possible, provenance, rules, statement, text};
 use crate::forward::{
-    Callees, CheckedStatement, Footprint, NotAnalysed, ObligationSource, Point, PointVisitor, ProcedureSummary,
-    ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
-    record_provisos, regions,
+    Callees, CheckedStatement, Footprint, InputSources, NotAnalysed, ObligationSource, Point, PointVisitor,
+    ProcedureSummary, ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts,
+    check_statement, record_provisos, regions,
 };
 
 /// Generates the proof obligations about array shapes and bounds for each statement.
@@ -252,6 +252,7 @@ pub(super) struct UnitAnalysis<'v> {
     pub(super) declared_arrays: DeclaredArrays<'v>,
     initial_values: InitialValues<'v>,
     changed_by_internal: BTreeSet<SymbolId>,
+    program: &'v ProgramModel,
     pub(super) request: &'v FileRequest<'v>,
     pub(super) path: &'v Path,
     /// The summaries of the current component and its callees.
@@ -262,7 +263,8 @@ pub(super) struct UnitAnalysis<'v> {
 /// A visitor that checks the proof obligations of each statement, and collects the verdicts.
 #[derive(Default)]
 struct CheckingVisitor {
-    report_possible: bool,
+    /// The inputs among which counterexamples are sought, if any.
+    inputs: Option<InputSources>,
     checked: Vec<CheckedStatement>,
     /// For each checked statement, the reason why its finding is only a note, if there is such a reason.
     mitigations: Vec<Option<Mitigation>>,
@@ -274,7 +276,7 @@ impl PointVisitor for CheckingVisitor {
         let source = point.unit.obligation_source;
         let mut obligations = source.obligations(point);
         let accesses = std::mem::take(&mut obligations.accesses);
-        if let Some(mut statement) = check_statement(point, obligations, self.report_possible) {
+        if let Some(mut statement) = check_statement(point, obligations, self.inputs) {
             statement.proviso = if let Verdict::OnlyIf(equality) = &statement.verdict {
                 Some(equality.condition())
             } else {
@@ -296,6 +298,7 @@ impl PointVisitor for CheckingVisitor {
 impl<'v> UnitAnalysis<'v> {
     pub(super) fn new(
         view: &'v FileView<'_>,
+        program: &'v ProgramModel,
         calls: &'v FileCalls<'v>,
         summaries: &'v SummaryLookup<'v, FileShapeSummary>,
         request: &'v FileRequest<'v>,
@@ -306,6 +309,7 @@ impl<'v> UnitAnalysis<'v> {
             declared_arrays: DeclaredArrays::new(tree, resolved),
             initial_values: InitialValues::new(tree, resolved),
             changed_by_internal: procedures.changed_by_internal(&procedures.internal_effects()),
+            program,
             request,
             path: view.path(),
             summaries: RefCell::default(),
@@ -324,16 +328,15 @@ impl<'v> UnitAnalysis<'v> {
         if component.is_recursive {
             self.seed_cycle(&component.units);
         }
-        let outcomes: Vec<_> =
-            component.units.iter().map(|&unit| (unit, self.analyse_unit(unit, component.is_outermost))).collect();
+        let outcomes: Vec<_> = component.units.iter().map(|&unit| (unit, self.analyse_unit(unit))).collect();
         let mut known_summaries = self.summaries.take();
         let units =
             outcomes.into_iter().map(|(unit, outcome)| (unit, outcome, known_summaries.remove(&unit))).collect();
         ComponentShapes { units, satisfied_provisos: self.satisfied_provisos.take() }
     }
 
-    fn analyse_unit(&self, unit: UnitId, is_outermost: bool) -> UnitShapes {
-        self.with_unit(unit, |symbolic_unit| self.outcome(symbolic_unit, unit, is_outermost))
+    fn analyse_unit(&self, unit: UnitId) -> UnitShapes {
+        self.with_unit(unit, |symbolic_unit| self.outcome(symbolic_unit, unit))
             .unwrap_or_else(|reason| self.unanalysed_result(unit, reason))
     }
 
@@ -388,16 +391,27 @@ impl<'v> UnitAnalysis<'v> {
         Ok(action(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
     }
 
-    fn outcome(&self, symbolic_unit: &mut SymbolicUnit<'_>, unit: UnitId, is_outermost: bool) -> UnitShapes {
-        let report_possible = self.request.report_possible && is_outermost;
-        let mut visitor = CheckingVisitor { report_possible, ..CheckingVisitor::default() };
+    /// Returns the inputs of a unit among which counterexamples are sought, if they are requested.
+    fn input_sources(&self, unit: UnitId) -> Option<InputSources> {
+        if !self.request.report_possible {
+            return None;
+        }
+        let tree = self.context.tree;
+        let lacks_callers = tree.unit_name(unit).is_some_and(|name| self.program.lacks_callers(tree.names.text(name)));
+        // Code outside the project cannot call an internal procedure.
+        let is_internal = tree.units[unit].parent.is_some() && tree.owning_module(unit).is_none();
+        Some(if lacks_callers && !is_internal { InputSources::ReadsAndArguments } else { InputSources::Reads })
+    }
+
+    fn outcome(&self, symbolic_unit: &mut SymbolicUnit<'_>, unit: UnitId) -> UnitShapes {
+        let mut visitor = CheckingVisitor { inputs: self.input_sources(unit), ..CheckingVisitor::default() };
         symbolic_unit.walk(&mut visitor);
         let CheckingVisitor { checked: statements, mitigations, footprints, .. } = visitor;
         let mut outcome = UnitShapes::default();
         let mut overruns = ReportedOverruns::default();
         for (statement, mitigation) in statements.iter().zip(mitigations) {
             outcome.counts.add_statement(statement);
-            let mut finding = text::finding(symbolic_unit, statement, &statements, is_outermost);
+            let mut finding = text::finding(symbolic_unit, statement, &statements);
             if let Some(finding) = &mut finding {
                 if let Some(mitigation) = mitigation {
                     finding.lower_severity(mitigation);
@@ -424,6 +438,7 @@ impl<'v> UnitAnalysis<'v> {
             }
             outcome.findings.extend(text::anomaly_findings(symbolic_unit, statement, has_error));
         }
+        outcome.findings.extend(possible::findings(symbolic_unit, &statements));
         outcome.findings.extend(provenance::contradicted_facts(symbolic_unit));
         if self.request.dump {
             outcome.dump = crate::forward::dump(symbolic_unit, &statements, &text::obligation_text);

@@ -30,6 +30,7 @@ mod invocation;
 mod kept;
 mod listed;
 mod mitigation;
+mod possible;
 mod provenance;
 mod reasons;
 mod rules;

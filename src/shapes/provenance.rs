@@ -5,14 +5,16 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_math::symbolic::Condition;
 
 use super::rules;
-use crate::forward::{CheckedStatement, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
+use crate::forward::{CheckedStatement, Counterexample, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
 
 const MAX_SHOWN_FACTS: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.
 pub(super) fn add_fact_remarks(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, finding: &mut Finding) {
     let blamed_obligations: Vec<&Obligation> = match (&statement.verdict, &statement.counterexample) {
-        (Verdict::Fails(number, _), _) | (_, Some((number, _))) => vec![&statement.obligations[*number]],
+        (Verdict::Fails(number, _), _) | (_, Some(Counterexample { obligation: number, .. })) => {
+            vec![&statement.obligations[*number]]
+        }
         _ => statement.unproved_obligations().collect(),
     };
     let mut conditions: Vec<Condition> =

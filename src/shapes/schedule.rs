@@ -43,8 +43,6 @@ pub(super) struct Schedule<'v> {
 pub(super) struct ScheduledComponent {
     pub units: Vec<UnitId>,
     pub is_recursive: bool,
-    /// Whether no procedure of the file calls the component.
-    pub is_outermost: bool,
     /// The indices of the other components that it calls.
     callees: BTreeSet<usize>,
 }
@@ -65,9 +63,8 @@ impl<'v> Schedule<'v> {
         for CallComponent { units, is_recursive } in calls.components() {
             let callees = units.iter().flat_map(|&unit| calls.callees(unit));
             let callees: BTreeSet<usize> = callees.filter_map(|callee| index_of.get(&callee).copied()).collect();
-            callees.iter().for_each(|&callee| components[callee].is_outermost = false);
             index_of.extend(units.iter().map(|&unit| (unit, components.len())));
-            components.push(ScheduledComponent { units, is_recursive, is_outermost: !is_recursive, callees });
+            components.push(ScheduledComponent { units, is_recursive, callees });
         }
         Schedule { view, program, other_summaries: summaries, calls: traced_calls, components }
     }
@@ -135,7 +132,7 @@ impl<'v> Schedule<'v> {
         let Schedule { view, program, other_summaries: summaries, ref components, .. } = *self;
         let next = AtomicUsize::new(0);
         let work = |calls: &FileCalls<'_>| {
-            let analysis = LazyCell::new(|| UnitAnalysis::new(view, calls, summaries, request));
+            let analysis = LazyCell::new(|| UnitAnalysis::new(view, program, calls, summaries, request));
             while let Some(&index) = pending.get(next.fetch_add(1, Ordering::Relaxed)) {
                 component_result(index, &analysis, components, results);
             }
@@ -156,7 +153,7 @@ impl<'v> Schedule<'v> {
         let file_digest = digest(&(declarations, self.view.names().meaning_fingerprint(tree)));
         let mut keys: BTreeMap<usize, Option<u128>> = BTreeMap::new();
         for &index in wanted_indices {
-            let ScheduledComponent { units, is_outermost, callees, .. } = &self.components[index];
+            let ScheduledComponent { units, callees, .. } = &self.components[index];
             let unit_texts =
                 Vec::from_iter(units.iter().map(|&unit| (unit, tree.units[unit].first, texts.unit_digest(unit))));
             let statements = units.iter().flat_map(|&unit| self.calls().procedures.statements(unit));
@@ -170,7 +167,7 @@ impl<'v> Schedule<'v> {
                 }
             });
             let digests: Option<Vec<u128>> = callees.iter().map(|callee| keys[callee]).chain(summaries).collect();
-            keys.insert(index, digests.map(|digests| digest(&(file_digest, unit_texts, is_outermost, digests))));
+            keys.insert(index, digests.map(|digests| digest(&(file_digest, unit_texts, digests))));
         }
         keys
     }

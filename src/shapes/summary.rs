@@ -8,7 +8,7 @@ use camfort_math::symbolic::Term;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::ProcedureHeading;
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{Intent, StatementId, StatementKind, UnitId, UnitKind, declarative};
+use camfort_syntax::{Intent, StatementKind, UnitId, UnitKind, declarative};
 
 use super::file::UnitAnalysis;
 use super::text;
@@ -37,11 +37,7 @@ impl UnitAnalysis<'_> {
         for (dummy, symbol) in summary.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
-        let options = AssumptionOptions {
-            file: self.path,
-            text: &text::obligation_text,
-            includes_possible: self.request.report_possible,
-        };
+        let options = AssumptionOptions { file: self.path, text: &text::obligation_text };
         Some(summarise(unit, summary, statements, &options))
     }
 

@@ -2,10 +2,7 @@
 
 use camfort_diagnostics::counts::capitalised;
 use camfort_diagnostics::{Finding, Location, Mark, Rule};
-use camfort_math::symbolic::{
-    Atom, Condition, SymbolicVariable, Term, difference, evaluate_term, substitute, variable_term,
-};
-use camfort_solve::conditions::Model;
+use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, difference, substitute, variable_term};
 use camfort_source::Span;
 
 use super::listed::UndecidedStatement;
@@ -13,7 +10,7 @@ use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{
     Amount, BoundedSubscript, CheckedStatement, Counter, Equality, Instance, Obligation, Subject, SymbolicUnit,
-    VariableOrigin, Verdict, boolean_variables, condition_variables, is_at_least, term_variables,
+    Verdict, is_at_least, term_variables,
 };
 
 /// The maximum number of obligations that one finding lists.
@@ -25,29 +22,24 @@ pub(super) fn finding(
     unit: &mut SymbolicUnit<'_>,
     checked: &CheckedStatement,
     statements: &[CheckedStatement],
-    is_outermost: bool,
 ) -> Option<Finding> {
     let obligation = |&(id, number): &(_, usize)| {
         statements.iter().find(|candidate| candidate.statement == id)?.obligations.get(number)
     };
     let earlier_obligations: Vec<&Obligation> = checked.earlier_obligations.iter().filter_map(obligation).collect();
     match &checked.verdict {
-        Verdict::Holds | Verdict::Unreachable | Verdict::Undecided(_) => None,
+        Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => None,
         Verdict::Fails(number, instance) => Some(failure_finding(unit, checked, *number, instance.as_ref())),
         Verdict::Contradicts(with_earlier) => {
             Some(contradiction_finding(unit, checked, *with_earlier, &earlier_obligations))
         }
         Verdict::OnlyIf(equality) => Some(equality_finding(unit, checked, equality, &earlier_obligations)),
-        Verdict::Assumed => {
-            let (number, model) = checked.counterexample.as_ref().filter(|_| is_outermost)?;
-            Some(possible_failure_finding(unit, checked, *number, model))
-        }
     }
 }
 
 /// Describes a statement whose verdict is undecided.
 pub(super) fn undecided_statement(unit: &SymbolicUnit<'_>, statement: &CheckedStatement) -> Option<UndecidedStatement> {
-    let Verdict::Undecided(gap) = statement.verdict else { return None };
+    let gap = if let Verdict::Undecided(gap) = statement.verdict { gap } else { statement.search_gap? };
     let unproved_obligations = statement.unproved_obligations();
     Some(UndecidedStatement {
         line: line_of(unit, unit.code.tree.statements[statement.statement].span),
@@ -89,7 +81,7 @@ pub(super) fn anomaly_findings(
     findings
 }
 
-fn location(unit: &SymbolicUnit<'_>, statement: &CheckedStatement) -> Location {
+pub(super) fn location(unit: &SymbolicUnit<'_>, statement: &CheckedStatement) -> Location {
     Location::from_span(&unit.code.tree.source.texts, unit.code.tree.statements[statement.statement].span)
 }
 
@@ -97,7 +89,7 @@ fn mark(texts: &camfort_source::SourceTexts, span: Span, label: &str) -> Mark {
     Mark { location: Location::from_span(texts, span), label: label.to_owned(), is_primary: true }
 }
 
-fn record_failed_obligation(unit: &SymbolicUnit<'_>, obligation: &Obligation, finding: &mut Finding) {
+pub(super) fn record_failed_obligation(unit: &SymbolicUnit<'_>, obligation: &Obligation, finding: &mut Finding) {
     finding.marks.push(mark(&unit.code.tree.source.texts, obligation.span, "fails here"));
     obligation.subject.quoted_code().into_iter().for_each(|code| finding.add_subject(code));
 }
@@ -412,57 +404,5 @@ fn equality_finding(
         finding.lower_severity(Mitigation::ValidForSomeExtents);
     }
     list_requirements(unit, statement, earlier_obligations, &mut finding);
-    finding
-}
-
-fn possible_failure_finding(
-    unit: &SymbolicUnit<'_>,
-    statement: &CheckedStatement,
-    number: usize,
-    model: &Model,
-) -> Finding {
-    let obligation = &statement.obligations[number];
-    let value = |variable: SymbolicVariable| model.get(&variable).copied().unwrap_or(0);
-    let conditions = [&statement.path_condition, &obligation.guard, &obligation.condition];
-    let mut variables: Vec<_> = conditions.into_iter().flat_map(condition_variables).collect();
-    variables.sort_unstable();
-    variables.dedup();
-    let booleans = boolean_variables(&statement.path_condition);
-    let mut values: Vec<String> = Vec::new();
-    for variable in variables {
-        let info = unit.store.variables.info(variable);
-        if !booleans.contains(&variable) && !matches!(info.origin, VariableOrigin::Data(_)) {
-            values.push(format!("{} = {}", info.text, value(variable)));
-        }
-    }
-    let number_of = |term: &Term| {
-        evaluate_term(term, &value).map_or_else(|| unit.store.variables.text(term), |value| value.to_string())
-    };
-    let description = match &obligation.subject {
-        Subject::Subscript(subscript) => {
-            let upper = subscript.upper.as_ref().map_or("*".to_owned(), &number_of);
-            let (index, lower) = (number_of(&subscript.value), number_of(&subscript.lower));
-            format!(
-                "subscript {} of '{}' is {index}, but the bounds are {lower}:{upper}",
-                subscript.dimension.0, subscript.reference
-            )
-        }
-        Subject::Shapes { left, right, dimension } => {
-            let (left_extent, right_extent) = (number_of(&left.1), number_of(&right.1));
-            format!(
-                "'{}' and '{}' have extents {left_extent} and {right_extent} in dimension {dimension}",
-                left.0, right.0
-            )
-        }
-        Subject::Sizes { available, required } => {
-            let text = |amount: &Amount| amount.text(&number_of(&amount.number));
-            format!("{}, but {}", text(available), text(required))
-        }
-        Subject::Callee { .. } => obligation_text(unit, obligation),
-    };
-    let values_clause = if values.is_empty() { String::new() } else { format!(" for {}", values.join(", ")) };
-    let message = format!("The statement may fail{values_clause}: {description}");
-    let mut finding = Finding::new(&rules::MAY_FAIL, location(unit, statement), message);
-    record_failed_obligation(unit, obligation, &mut finding);
     finding
 }

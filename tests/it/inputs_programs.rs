@@ -76,3 +76,51 @@ fn a_sum_of_reals_is_checked_if_it_is_the_same_in_any_order() {
         assert_eq!(folder.run(&["inputs", "--check", "*=w.txt", "a.f90"]).status, status, "{data}");
     }
 }
+
+#[test]
+fn a_file_that_several_programs_may_read_is_not_guessed() {
+    let model = "character(80) :: name\nread *, name\nopen (7, file=name)\nread (7, *) name\nend\n";
+    let tool = "character(80) :: name\ncall getarg(1, name)\nopen (8, file=name)\nread (8, *) n\nend\n";
+    let plot = "open (7, file='plot.in')\nread (7, *)\nend\n";
+    let sources = [("model.f90", model), ("tool.f90", tool), ("plot.f90", plot)];
+    let folder = Folder::with(&[&sources[..], &[("earth.txt", "title\n"), ("plot.in", "title\n")]].concat());
+    let check = |arguments: &[&str]| folder.run(&[&["inputs", "--check"], arguments].concat());
+
+    let unclear = check(&["earth.txt"]);
+    assert_eq!((unclear.status, unclear.output.as_str()), (2, ""));
+    assert!(
+        sources.iter().all(|(name, _)| unclear.notes.contains(&format!("{name}' is a candidate"))),
+        "{}",
+        unclear.notes
+    );
+    assert!(check(&["7=earth.txt"]).notes.contains("2 programs may read it"));
+    assert_eq!(check(&["7=earth.txt", "model.f90"]).status, 0);
+    assert_eq!(check(&["8=earth.txt"]).status, 1);
+    assert_eq!(check(&["plot.in"]).status, 0);
+}
+
+#[test]
+fn a_keyword_is_found_through_a_case_conversion() {
+    let raise = "if (s(k:k) >= 'a' .and. s(k:k) <= 'z') t(k:k) = achar(iachar(s(k:k)) - 32)";
+    let lower =
+        "j = ichar(s(k:k))\nif (j > 64 .and. j < 91) then\nt(k:k) = char(j + 32)\nelse\nt(k:k) = s(k:k)\nend if";
+    let (fixed, assumed) = ("character(20) :: s, t\nt = s", "character(*) :: s\ncharacter(len(s)) :: t");
+    let functions = [
+        (true, "BOX", format!("{fixed}\ndo k = 1, 20\n{raise}")),
+        (true, "BOX", format!("{assumed}\nt = s\ndo k = 1, len_trim(s)\n{raise}")),
+        (true, "box", format!("{assumed}\ndo k = 1, len(s)\n{lower}")),
+        (false, "BOX", format!("{fixed}\ndo k = 1, 2\n{raise}")),
+        (false, "BOX", format!("{fixed}\ndo k = 1, 20\n{}", raise.replace("'z'", "'w'"))),
+        (false, "BOX", format!("{fixed}\ndo k = 1, 20\nif (k == 1) then\n{raise}\nend if")),
+    ];
+    for (is_conversion, keyword, function) in functions {
+        let source = format!(
+            "character(20) :: word\nreal :: box(3)\nopen (10, file='job.in')\ndo\nread (10, *) word\nword = f(word)\n\
+             if (trim(adjustl(word)) == '{keyword}') exit\nend do\nread (10, *) box\n\
+             contains\nfunction f(s) result(t)\n{function}\nend do\nend function\nend\n"
+        );
+        let folder = Folder::with(&[("a.f90", &source), ("job.in", "title\nBox\n1.0 2.x 3.0\n")]);
+        let output = folder.run(&["inputs", "--check", "job.in"]).output;
+        assert_eq!(output.contains("I001"), is_conversion, "{function}\n{output}");
+    }
+}

@@ -59,6 +59,7 @@ mod operators;
 mod origins;
 mod parallel;
 mod positions;
+mod program_units;
 mod project;
 mod protection;
 mod reasons;

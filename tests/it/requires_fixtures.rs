@@ -351,6 +351,45 @@ mod long {
     use super::*;
     use crate::common::requires::cases;
 
+    /// The groups are declared, read and tested in three files.
+    #[test]
+    fn the_schema_has_the_groups_and_conditions_of_the_whole_program() {
+        let settings = "module settings\ninteger :: layers = 1, cells(2,2)\nlogical :: ice = .false.\n\
+                        character(8) :: scheme = 'a+b'\nnamelist /column/ layers, cells, scheme\n\
+                        namelist /physics/ ice\nnamelist /unrelated/ ice\nend\n";
+        let readers = "subroutine load\nuse settings\nread (10, column)\nread (10, physics, iostat=i)\nend\n\
+                       subroutine other\nuse settings\nread (11, unrelated)\nend\n";
+        let main = "program model\nuse settings\ncall load\nif (layers < 1) error stop 'none'\n\
+                    if (ice .and. layers < 3) error stop 'thin'\nif (trim(scheme) /= 'a+b') error stop 'scheme'\n\
+                    read *, k\nif (k > 0 .and. layers > 5) error stop 'thick'\nend\n";
+        let folder = Folder::with(&[("s.f90", settings), ("r.f90", readers), ("m.f90", main)]);
+        let documents = [
+            (true, r#"{"column": {}}"#),
+            (true, r#"{"column": {"layers": 9, "scheme": "a+b "}, "physics": {"ice": true}}"#),
+            (true, r#"{"column": {"cells": 1}}"#),
+            (true, r#"{"column": {"cells": [[1, null], [3, 4]], "_start_index": {"cells": [1, 1]}}}"#),
+            (false, r#"{"column": {"cells": [1, 2, 3, 4, 5]}}"#),
+            (false, r#"{"column": {"layer": 2}}"#),
+            (false, r#"{"column": {"layers": 2.5}}"#),
+            (false, r#"{"column": {"layers": 0}}"#),
+            (false, r#"{"column": {"scheme": "aab"}}"#),
+            (false, r#"{"column": {}, "physics": {"ice": true}}"#),
+        ];
+        for entry in ["model", "load"] {
+            let schema: Value =
+                serde_json::from_str(&folder.run(&["requires", "--entry", entry, "--schema"]).output).unwrap();
+            assert!(schema["properties"].as_object().unwrap().keys().eq(["column", "physics"]), "{schema:#}");
+            let validator = jsonschema::draft202012::new(&schema).unwrap();
+            for (is_valid, document) in documents {
+                assert_eq!(
+                    validator.is_valid(&serde_json::from_str(document).unwrap()),
+                    is_valid,
+                    "{document}\n{schema}"
+                );
+            }
+        }
+    }
+
     #[test]
     fn schemas_are_valid_and_judge_the_valuations() {
         let mut valuation_count = 0;

@@ -24,16 +24,23 @@ pub fn split_argument(argument: &str) -> (Option<&str>, &str) {
     }
 }
 
+/// Returns the input files of a reading plan that have the unit or file name `name`, or all of them if it is `None`.
+pub(crate) fn candidate_inputs<'p>(plan: &'p Plan, name: Option<&str>) -> Vec<NamedFile<'p>> {
+    let mut candidates = named_files(plan);
+    if let Some(name) = name {
+        candidates.retain(|&(index, unit, file)| {
+            unit == name || file == name || plan.files[index].expression.as_deref() == Some(name)
+        });
+    }
+    candidates
+}
+
 /// Finds the input file of a reading plan that corresponds to the data file `path`. `name`, if specified, restricts the
 /// candidates to that unit or file name. The result is the candidate with the same file name as `path`, or else the
 /// only candidate.
 pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
-    let has_name = |file: &NamedFile<'_>, name: &str| {
-        file.1 == name || file.2 == name || plan.files[file.0].expression.as_deref() == Some(name)
-    };
     let has_same_file_name = |file: &&NamedFile<'_>| Path::new(file.2).file_name() == path.file_name();
-    let mut candidates = named_files(plan);
-    candidates.retain(|file| name.is_none_or(|name| has_name(file, name)));
+    let candidates = candidate_inputs(plan, name);
     let exact_matches: Vec<usize> = candidates.iter().filter(has_same_file_name).map(|candidate| candidate.0).collect();
     let file = match (exact_matches.as_slice(), candidates.as_slice()) {
         ([file], _) | (_, [(file, ..)]) => *file,

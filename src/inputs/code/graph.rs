@@ -10,7 +10,7 @@ use camfort_semantics::names::{ScopeId, Shape, SymbolId, SymbolType};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
-use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
+use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, LetterCase};
 
 /// A line of a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -132,6 +132,8 @@ pub struct UsedGroup {
 pub struct ProcedureCode {
     /// The procedure's name in lower case. It may be empty for a main program.
     pub name: String,
+    /// The name with those of the hosts, as in `grid::refine`.
+    pub qualified_name: String,
     /// The module that the procedure belongs to.
     pub module: Option<String>,
     /// The scope that identifies the procedure within its file.
@@ -150,6 +152,8 @@ pub struct ProcedureCode {
     pub dummy_count: usize,
     /// The result variable of a function, if the result is a scalar of intrinsic type.
     pub result: Option<DataVariableId>,
+    /// The conversion that a function applies to its only argument, if it does nothing else.
+    pub case_conversion: Option<CaseConversion>,
     /// The names of the procedure's ENTRY statements.
     pub entries: Vec<String>,
     /// The first message that is printed on one side of a branch, keyed by the branch's node and the side (true or
@@ -162,6 +166,14 @@ pub struct ProcedureCode {
     /// The nodes of the procedure's control-flow graph.
     pub nodes: Vec<CodeNode>,
     pub entry: CodeNodeId,
+}
+
+/// The conversion of a string to upper or lower case.
+#[derive(Clone, Copy, Debug)]
+pub struct CaseConversion {
+    pub case: LetterCase,
+    /// The length to which the string is cut, if the function declares a constant length.
+    pub length: Option<u32>,
 }
 
 /// A node of a control-flow graph: a statement and its successors.

@@ -3,7 +3,7 @@
 use camfort_syntax::intrinsics;
 
 use super::arithmetic::{Data, apply_operator, as_real, map_elements, rounded, zip_elements};
-use crate::expression::{CONCATENATE, DataOperator, DataType, Value};
+use crate::expression::{CONCATENATE, DataOperator, DataType, LetterCase, Value};
 
 /// Evaluates an intrinsic function, given by its lower-case name.
 pub(crate) fn evaluate_intrinsic(name: &str, arguments: Vec<Data>) -> Data {
@@ -178,9 +178,11 @@ fn unary_intrinsic(name: &str, value: &Value) -> Option<Value> {
         }
         ("len_trim", Value::Character(text)) => Value::Integer(text.len() as i128),
         ("iachar" | "ichar", Value::Character(text)) => Value::Integer(text.first().copied().unwrap_or(b' ').into()),
+        ("achar" | "char", Value::Integer(code)) => Value::from_text(&[u8::try_from(*code).ok()?]),
         ("is_iostat_end", Value::Integer(value)) => Value::Logical(*value == -1),
         ("isnan" | "ieee_is_nan", Value::Real(value, _)) => Value::Logical(value.is_nan()),
         ("logical", Value::Logical(_)) => value.clone(),
+        (_, Value::Character(text)) => LetterCase::from_function_name(name)?.convert(text),
         _ => return None,
     })
 }

@@ -12,4 +12,5 @@ pub(super) use text::expression_text;
 pub(super) use tree::CONCATENATE;
 pub use tree::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId, InternalRead};
 pub(super) use types::{converted, type_of};
+pub(super) use value::LetterCase;
 pub use value::{DataType, Value, trimmed};

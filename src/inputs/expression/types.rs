@@ -3,7 +3,7 @@
 use camfort_syntax::intrinsics::{self, ResultType, wrap_to_kind};
 
 use super::tree::{DataExpression, DataOperator, DataVariable};
-use super::value::{DataType, Value};
+use super::value::{DataType, LetterCase, Value};
 
 /// Returns the type of an expression, if it is known.
 pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -> Option<DataType> {
@@ -38,6 +38,9 @@ pub(crate) fn type_of(expression: &DataExpression, variables: &[DataVariable]) -
             _ => Some(DataType::Logical(4)),
         },
         DataExpression::Array(elements) => type_of(elements.first()?, variables),
+        DataExpression::Call(name, arguments) if LetterCase::from_function_name(name).is_some() => {
+            type_of(arguments.first()?, variables)
+        }
         DataExpression::Call(name, arguments) => {
             let function = intrinsics::function(name)?;
             let kind = match function.position("kind").and_then(|position| arguments.get(position)) {

@@ -85,6 +85,36 @@ impl fmt::Display for Value {
     }
 }
 
+/// The case of ASCII letters.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LetterCase {
+    Upper,
+    Lower,
+}
+
+impl LetterCase {
+    pub(crate) const ALL: [LetterCase; 2] = [LetterCase::Upper, LetterCase::Lower];
+
+    /// Returns the name of the pseudo-function that converts a string to this case.
+    pub(crate) fn function_name(self) -> &'static str {
+        match self {
+            LetterCase::Upper => "upper_case",
+            LetterCase::Lower => "lower_case",
+        }
+    }
+
+    pub(crate) fn from_function_name(name: &str) -> Option<Self> {
+        LetterCase::ALL.into_iter().find(|case| case.function_name() == name)
+    }
+
+    pub(crate) fn convert(self, text: &[u8]) -> Value {
+        Value::from_text(&match self {
+            LetterCase::Upper => text.to_ascii_uppercase(),
+            LetterCase::Lower => text.to_ascii_lowercase(),
+        })
+    }
+}
+
 /// Removes trailing blanks.
 pub fn trimmed(bytes: &[u8]) -> &[u8] {
     let end = bytes.iter().rposition(|&byte| byte != b' ').map_or(0, |last| last + 1);

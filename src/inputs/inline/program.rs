@@ -11,7 +11,7 @@ use std::sync::Arc;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::targets::{CallTarget, SideEffects, TargetKey};
+use super::targets::{CallTarget, SideEffects, TargetKey, converted_argument};
 use crate::code::{
     ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation,
     NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, base_variable, defined_variables,
@@ -447,6 +447,10 @@ impl Inliner<'_> {
             }
         };
         let callee = target.procedure();
+        if let Some((result, value)) = call.result.zip(converted_argument(frame.procedure, call, callee)) {
+            let result = DataExpression::Variable(variable_map[result.index()]);
+            return NodeKind::Assign(result, renamed(&value, variable_map), next);
+        }
         let reads = self.effects(&target).reads;
         let is_far = self.program.nodes.len() > self.size_at_last_read + MAX_DISTANCE_FROM_READ;
         let is_too_much = limits::reached!(MAX_DEPTH, self.in_progress.len() >= MAX_DEPTH)

@@ -8,8 +8,11 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashSet;
 
-use crate::code::{Callee, CodeNodeId, CodeVariable, FileCode, Owner, ProcedureCode, topological_order};
-use crate::expression::DataVariableId;
+use crate::code::{
+    ActualArgument, Callee, CaseConversion, CodeNodeId, CodeVariable, FileCode, Invocation, Owner, ProcedureCode,
+    topological_order,
+};
+use crate::expression::{DataExpression, DataVariableId};
 
 /// A possible callee.
 #[derive(Clone, Debug)]
@@ -82,4 +85,27 @@ pub(super) fn targets_in(files: Vec<Arc<FileCode>>, callee: &Callee) -> Vec<Call
         Some(CallTarget { code, index, is_entry })
     };
     files.into_iter().filter_map(target).collect()
+}
+
+/// Returns the value of a call in the caller's variables, if the callee only converts the case of its argument.
+pub(super) fn converted_argument(
+    caller: &ProcedureCode,
+    call: &Invocation,
+    callee: &ProcedureCode,
+) -> Option<DataExpression> {
+    let CaseConversion { case, length } = callee.case_conversion?;
+    let mut string = match call.arguments.first()? {
+        ActualArgument::Variable(owner, path) => {
+            let index =
+                caller.variables.iter().position(|variable| variable.owner == *owner && variable.path == *path)?;
+            DataExpression::Variable(DataVariableId(u32::try_from(index).ok()?))
+        }
+        ActualArgument::Value(value) => value.clone(),
+        ActualArgument::None => return None,
+    };
+    if let Some(length) = length {
+        let [start, end] = [1, length].map(|position| Box::new(DataExpression::integer(position.into())));
+        string = DataExpression::Substring(Box::new(string), start, Some(end));
+    }
+    Some(DataExpression::Call(case.function_name().to_owned(), vec![string]))
 }

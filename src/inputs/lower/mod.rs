@@ -8,6 +8,7 @@ mod flow;
 mod internal;
 mod io;
 mod leaves;
+mod letter_case;
 mod module;
 mod operations;
 mod references;

@@ -248,9 +248,12 @@ impl<'t> UnitLowerer<'t> {
                 variable.bounds.is_empty() && variable.data_type.is_some()
             })
         });
+        let case_conversion = heading.as_ref().and_then(|heading| self.case_conversion(heading));
         let blocks = self.expressions.common_blocks;
         ProcedureCode {
             result,
+            case_conversion,
+            qualified_name: tree.unit_path(unit),
             name: heading.as_ref().map_or(String::new(), |heading| heading.name.to_owned()),
             module,
             scope: self.expressions.scope,

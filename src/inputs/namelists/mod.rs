@@ -34,7 +34,7 @@ pub(crate) use checker::check_namelists;
 pub use group::{CodeRange, GroupMember, NamelistGroup};
 pub(crate) use members::shape_text;
 pub use outline::{NamelistOutline, OutlineAssignment, OutlineGroup, OutlineName};
-pub use schema::reference_schema;
+pub use schema::{GroupSchemas, procedure_schemas, reference_schema};
 pub use table::{reference_markdown, reference_text};
 
 pub use crate::startup::ConditionCoverage;

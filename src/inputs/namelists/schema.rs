@@ -1,27 +1,23 @@
 //! Describes the namelist groups of a project as JSON Schema (draft 2020-12).
 //!
-//! The schema describes an object with one property for each group. An array is a flat list in array element order, in
-//! which `null` leaves an element unchanged.
+//! The schema describes an object with one property for each group. An array is a list in array element order, in
+//! which `null` leaves an element unchanged. As in the output of f90nml, it may also be one value or nested lists.
 
+use std::path::Path;
+
+use camfort_diagnostics::Location;
 use camfort_diagnostics::counts::capitalised;
 use camfort_syntax::string_contents;
 use serde_json::{Map, Value, json};
 
 use super::catalogue::Catalogue;
-use super::group::{GroupMember, NamelistGroup};
+use super::group::{CodeRange, GroupMember, NamelistGroup};
 use super::table::origin_text;
 use crate::expression::DataType;
 
 /// Builds the JSON Schema for the namelist files of a project.
 pub fn reference_schema(catalogue: &Catalogue) -> Value {
-    let mut properties = Map::new();
-    for groups in catalogue.groups().chunk_by(|previous, next| previous.name == next.name) {
-        let schema = match groups {
-            [group] => group_schema(group),
-            _ => json!({ "anyOf": groups.iter().map(group_schema).collect::<Vec<_>>() }),
-        };
-        properties.insert(groups[0].name.clone(), schema);
-    }
+    let properties = group_properties(&Vec::from_iter(catalogue.groups()), group_schema_with_required);
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "Namelist groups",
@@ -30,18 +26,65 @@ pub fn reference_schema(catalogue: &Catalogue) -> Value {
     })
 }
 
+/// The parts of a JSON Schema that describe some namelist groups.
+#[derive(Debug)]
+pub struct GroupSchemas {
+    /// The schema of each group, by name.
+    pub properties: Map<String, Value>,
+    /// The schema of the program's conditions on the values. It applies to the object that holds all groups.
+    pub conditions: Value,
+}
+
+/// Describes the groups that a procedure or its callees read. With `includes_approximate`, a condition counts even if
+/// the run may not reach its test, and variables that are used without a default are required.
+pub fn procedure_schemas(
+    catalogue: &Catalogue,
+    file: &Path,
+    qualified_name: &str,
+    includes_approximate: bool,
+) -> GroupSchemas {
+    let reads = catalogue.conditions.reads_of(file, qualified_name);
+    let is_reached = |read: Location| reads.contains(&format!("{}:{}", read.path.display(), read.start.line));
+    let groups = catalogue.groups().iter().filter(|group| group.reads.iter().map(CodeRange::location).any(is_reached));
+    // A program may use an undefined variable without failing, as in `cfg%dt = dt` for a feature that is off.
+    let describe = if includes_approximate { group_schema_with_required } else { group_schema };
+    GroupSchemas {
+        properties: group_properties(&Vec::from_iter(groups), describe),
+        conditions: catalogue.conditions.schema(&reads, includes_approximate),
+    }
+}
+
+/// Returns the schema for each name among groups that are sorted by name.
+fn group_properties(groups: &[&NamelistGroup], describe: fn(&NamelistGroup) -> Value) -> Map<String, Value> {
+    let mut properties = Map::new();
+    for namesakes in groups.chunk_by(|previous, next| previous.name == next.name) {
+        let schema = match namesakes {
+            [group] => describe(group),
+            _ => json!({ "anyOf": namesakes.iter().copied().map(describe).collect::<Vec<_>>() }),
+        };
+        properties.insert(namesakes[0].name.clone(), schema);
+    }
+    properties
+}
+
 fn group_schema(group: &NamelistGroup) -> Value {
-    let required_members = group.members.iter().filter(|member| member.required_by.is_some());
     let mut schema = object_schema(&group.members);
     schema["description"] = capitalised(&origin_text(group)).into();
     schema["additionalProperties"] = group.may_be_incomplete.into();
+    schema
+}
+
+fn group_schema_with_required(group: &NamelistGroup) -> Value {
+    let required_members = group.members.iter().filter(|member| member.required_by.is_some());
+    let mut schema = group_schema(group);
     schema["required"] = required_members.map(|member| member.name.as_str()).collect();
     schema
 }
 
 fn object_schema(members: &[GroupMember]) -> Value {
     let properties: Map<_, _> = members.iter().map(|member| (member.name.clone(), member_schema(member))).collect();
-    json!({ "type": "object", "properties": properties, "additionalProperties": false })
+    // f90nml adds notes such as `_start_index`. No Fortran name begins with an underscore.
+    json!({ "type": "object", "properties": properties, "patternProperties": { "^_": true }, "additionalProperties": false })
 }
 
 fn member_schema(member: &GroupMember) -> Value {
@@ -58,7 +101,11 @@ fn member_schema(member: &GroupMember) -> Value {
         None => object_schema(&member.components),
     };
     if !member.bounds.is_empty() {
-        schema = json!({ "type": "array", "items": { "anyOf": [schema, { "type": "null" }] } });
+        let element = schema.clone();
+        for _ in &member.bounds {
+            schema =
+                json!({ "anyOf": [element, { "type": "array", "items": { "anyOf": [schema, { "type": "null" }] } }] });
+        }
         if let Some(size) = size(member) {
             schema["maxItems"] = size.into();
         }

@@ -1,5 +1,7 @@
 //! Chooses the entry points of a project, and executes each of them symbolically.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use camfort_project::program::calls::ProgramCalls;
 use camfort_project::program::{Collector, FailureOptions};
 use camfort_source::limits;
@@ -9,7 +11,7 @@ use super::conditions::StartupConditions;
 use super::derive;
 use super::program::{FlowTable, LinkedFile, LinkedProgram, ProcedureNumber};
 use super::run::SymbolicExecutor;
-use crate::code::{NodeKind, ReadForm};
+use crate::code::{NodeKind, ReadForm, UNKNOWN_GROUP};
 
 /// The total number of execution steps after which no further entry point is started.
 const MAX_STEPS: usize = 12_000_000;
@@ -63,12 +65,42 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
             conditions.programs.push(derive::derive_conditions(trace));
         }
     }
+    conditions.reads_by_procedure = reads_by_procedure(&program, &callers);
     conditions
 }
 
+/// Returns the locations of the namelist READs that each procedure or its callees contain.
+fn reads_by_procedure(
+    program: &LinkedProgram<'_>,
+    callers: &[Vec<ProcedureNumber>],
+) -> BTreeMap<(String, String), BTreeSet<String>> {
+    let mut reads: BTreeMap<_, BTreeSet<String>> = BTreeMap::new();
+    for reader in 0..program.procedure_count() {
+        let nodes = program.code(reader).nodes.iter().filter(|node| {
+            matches!(&node.kind, NodeKind::Read(read) if is_known_group(&read.form) || read.form == UNKNOWN_GROUP)
+        });
+        let locations = Vec::from_iter(nodes.map(|node| program.location_text(reader, node.site)));
+        if locations.is_empty() {
+            continue;
+        }
+        for procedure in transitive_closure(vec![reader], &|procedure| callers[procedure].clone()) {
+            let code = program.code(procedure);
+            reads.entry((code.path.clone(), code.qualified_name.clone())).or_default().extend(locations.clone());
+        }
+    }
+    reads
+}
+
+fn is_known_group(form: &ReadForm) -> bool {
+    matches!(form, ReadForm::Namelist(..) | ReadForm::UsedNamelist(_))
+}
+
 fn reads_group(program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool {
-    let is_group = |form: &ReadForm| matches!(form, ReadForm::Namelist(..) | ReadForm::UsedNamelist(_));
-    program.code(procedure).nodes.iter().any(|node| matches!(&node.kind, NodeKind::Read(read) if is_group(&read.form)))
+    program
+        .code(procedure)
+        .nodes
+        .iter()
+        .any(|node| matches!(&node.kind, NodeKind::Read(read) if is_known_group(&read.form)))
 }
 
 /// Returns the given procedures and all procedures that are reachable from them through `neighbours`.

@@ -1,6 +1,7 @@
 //! The conditions on namelist variables, as plain data.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 
@@ -10,9 +11,18 @@ use super::values::{SymbolicValue, ValueGraph};
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct StartupConditions {
     pub(super) programs: Vec<ProgramConditions>,
+    /// The locations (`file:line`) of the namelist READs that a procedure or its callees contain. The key is the
+    /// procedure's file and qualified name.
+    pub(super) reads_by_procedure: BTreeMap<(String, String), BTreeSet<String>>,
 }
 
 impl StartupConditions {
+    /// Returns the locations (`file:line`) of the namelist READs that a procedure or its callees contain.
+    pub(crate) fn reads_of(&self, file: &Path, qualified_name: &str) -> BTreeSet<String> {
+        let key = (file.display().to_string(), qualified_name.to_owned());
+        self.reads_by_procedure.get(&key).cloned().unwrap_or_default()
+    }
+
     /// Returns the Fortran text of each condition that mentions a variable of a group. Both names must be in lower
     /// case, and the variable's name includes its components, as in `grid%nx`. A condition is omitted if a stronger
     /// one is listed.

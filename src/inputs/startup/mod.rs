@@ -9,7 +9,8 @@
 //!    merged where they join, so the work is proportional to the executed code and not to the number of paths.
 //! 3. `derive` turns each failure that depends on an input into `conditions`.
 //! 4. `check` evaluates the conditions on the groups of a file, and `findings` reports the violations. `reads`
-//!    finds the groups that the file switches off, and the sizes that it gives to arrays.
+//!    finds the groups that the file switches off, and the sizes that it gives to arrays. `schema` expresses the
+//!    conditions as JSON Schema.
 //!
 //! Weakest preconditions, which the reading plans use, were rejected for this task. Models test their values thousands
 //! of statements after the READ, through flags and error counters, and the conditions outgrow any limit on the way
@@ -26,6 +27,7 @@ mod findings;
 mod program;
 mod reads;
 mod run;
+mod schema;
 mod text;
 mod values;
 

@@ -107,6 +107,10 @@ impl Family for Formats {
             finding.blame(location(item.span), format!("this is {type_}"));
             finding.cite(location(span), "the format");
             finding.add_subject(&item_text);
+            if finding.subjects.is_empty() {
+                // Repeats of `print '(f9.5)', 'Usage:'` have no name in common, but they have the format.
+                finding.subjects.insert(text.to_ascii_lowercase());
+            }
             if mismatch(false).is_ok() {
                 let is_logical = letter == Some(b'l');
                 let reason = if is_logical { FormatReason::IntegerAsLogical } else { FormatReason::TextInNumber };

@@ -5,8 +5,7 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::procedures::StopReport;
 use camfort_source::limits;
 use camfort_syntax::{
-    BinaryOperator, ExpressionKind, Reference, Statement, StatementId, StatementKind, UnitKind, construct_part,
-    declarative, jump,
+    BinaryOperator, ExpressionKind, Reference, Statement, StatementId, StatementKind, construct_part, declarative, jump,
 };
 
 use super::build;

@@ -8,7 +8,7 @@ use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::procedures::transferred_namelist;
 use camfort_source::limits;
 use camfort_syntax::visit::walk_references;
-use camfort_syntax::{StatementId, StatementKind, UnitKind};
+use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 

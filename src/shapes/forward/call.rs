@@ -183,7 +183,7 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
     let Some(callee) = call.callee() else { return obligations };
     let caller_path = &point.unit.code.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(callee, call.site);
-    for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact || assumption.depends_on_data) {
+    for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
         let is_counter =
             |variable: SymbolicVariable| callee.variables[variable.0 as usize].origin == VariableOrigin::Counter;
         let is_loop_range = |conjunct: &Condition| conjunct.any_variable(&mut |variable| is_counter(variable));
@@ -196,10 +196,6 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
         let (equalities, loops): (Vec<_>, Vec<_>) = loops.conjuncts().iter().cloned().partition(is_equality);
         let guard = Condition::implies(&branches, Condition::all(loops));
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
-        // Other data may avoid the statement, so the call is never certain to fail.
-        let origin = VariableOrigin::Data(ThinVec::new());
-        let avoidance = assumption.depends_on_data.then(|| Condition::Logical(point.fresh("the data", origin), true));
-        let condition = Condition::any(avoidance.into_iter().chain([condition]));
         let span = call.site.span;
         let file = (assumption.file != *caller_path).then(|| assumption.file.clone());
         let procedure = callee.name.clone();

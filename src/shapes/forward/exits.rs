@@ -1,5 +1,7 @@
 //! The ways in which control leaves a unit: its own exits, and calls that may end the program.
 
+use std::collections::BTreeSet;
+
 use camfort_math::symbolic::{Condition, SymbolicVariable};
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -16,8 +18,8 @@ pub(super) struct UnitExits {
     /// For each call, the condition under which it is executed. The key is the Boolean variable that means "the call
     /// returns".
     pub call_conditions: FxHashMap<SymbolicVariable, Condition>,
-    /// The first statement with a call that may end the program under unknown conditions.
-    unmodelled_end: Option<StatementId>,
+    /// The statements with a call that may end the program under unknown conditions.
+    unmodelled_ends: BTreeSet<StatementId>,
     /// The conditions that hold because calls returned.
     return_conditions: FxHashSet<Condition>,
 }
@@ -30,12 +32,17 @@ impl UnitExits {
 
     /// Records that a statement may end the program under unknown conditions.
     pub(super) fn record_unmodelled_end(&mut self, id: StatementId) {
-        self.unmodelled_end = Some(self.unmodelled_end.map_or(id, |first| first.min(id)));
+        self.unmodelled_ends.insert(id);
     }
 
     /// Returns whether a statement before this one may end the program under unknown conditions.
     pub(super) fn may_end_before(&self, id: StatementId) -> bool {
-        self.unmodelled_end.is_some_and(|first| first < id)
+        self.may_end_between(None, id)
+    }
+
+    /// Like `may_end_before`, but ignores the statements up to `start`.
+    pub(super) fn may_end_between(&self, start: Option<StatementId>, end: StatementId) -> bool {
+        self.unmodelled_ends.range(..end).next_back().copied() > start
     }
 
     /// Removes the conjuncts of a path condition that hold only because calls returned and that depend on the

@@ -63,7 +63,10 @@ pub use call::{
     CallSubstitution, ExplicitArgument, callee_obligations, explicit_arguments, passed_footprint, record_provisos,
     result_shape,
 };
-pub use check::{CheckedStatement, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, check_statement, dump};
+pub use check::{
+    CheckedStatement, Counterexample, Equality, Gap, InputSources, ObligationChecker, Verdict, VerdictCounts,
+    check_statement, dump,
+};
 pub use code::{ProcedureCall, UnitCode, UnitParts};
 pub use entry::{FactContradiction, ProgramFacts};
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};

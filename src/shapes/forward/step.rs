@@ -5,11 +5,14 @@ use std::collections::BTreeSet;
 use camfort_math::symbolic::{Atom, Condition};
 use camfort_semantics::flow::{FlowPosition, canonical_symbol, is_statement_function};
 use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
+use camfort_semantics::procedures::{namelist_symbols, transferred_namelist};
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{Expression, Intent, Reference, StatementId, StatementKind, declarative};
+use camfort_syntax::{
+    Expression, ExpressionKind, InputOutput, Intent, Reference, StatementId, StatementKind, declarative,
+};
 use smallvec::SmallVec;
 
-use super::code::StatementCalls;
+use super::code::{StatementCalls, UnitCode};
 use super::point::Point;
 use super::region::LoopRegionId;
 use super::state::{Renewal, SymbolicState};
@@ -79,10 +82,39 @@ impl<'t> SymbolicUnit<'t> {
         }
         self.havoc_undeclared_arguments(state, execution, kind);
         self.havoc_defined(old_state, state, execution, &known_scalars, renewal);
+        if let StatementKind::InputOutput(transfer) = kind
+            && transfer.operation.is_input()
+        {
+            self.read_scalars(old_state, state, execution, transfer);
+        }
         if let StatementKind::Call { procedure, .. } = kind {
             self.move_allocation(old_state, state, id, procedure);
         }
         self.apply_callee_allocations(old_state, state, execution, kind);
+    }
+
+    /// Records that the scalar items or namelist variables of a READ now hold input.
+    fn read_scalars(
+        &mut self,
+        old_state: &SymbolicState,
+        state: &mut SymbolicState,
+        execution: &Execution<'_>,
+        transfer: &InputOutput,
+    ) {
+        let UnitCode { tree, resolved, .. } = *self.code;
+        let id = execution.statement;
+        let mut keys = Vec::new();
+        if let Some(group) = transferred_namelist(tree, resolved, id, transfer) {
+            let members = namelist_symbols(tree, resolved, id, group).into_iter();
+            let scalars = members.filter(|&member| resolved.symbol(member).shape.is_none());
+            keys.extend(scalars.map(|member| ArrayKey::new(canonical_symbol(resolved, member), &[])));
+        }
+        for item in &transfer.items {
+            if let ExpressionKind::Reference(reference) = &item.kind {
+                keys.extend(self.point(old_state, execution).scalar_key(reference));
+            }
+        }
+        keys.iter().for_each(|key| self.history.read_scalar(state, key, id, execution.region()));
     }
 
     /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.

@@ -28,8 +28,6 @@ pub struct AssumptionOptions<'o> {
     pub file: &'o Path,
     /// Formats an obligation.
     pub text: &'o dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
-    /// Whether to export the conditions of statements that are reached only for some input data.
-    pub includes_possible: bool,
 }
 
 /// The renumbering of the symbolic variables that a procedure exports.
@@ -139,11 +137,7 @@ impl ExportNumbering {
             && !unit.exits.may_end_before(statement.statement)
             && obligations.iter().all(|obligation| obligation.tolerance.is_none());
         let is_exact = is_exported && unit.store.depends_only_on_entry(&guard);
-        let depends_on_data = is_exported
-            && !is_exact
-            && options.includes_possible
-            && unit.store.depends_only_on_entry_and_data(&Condition::all([guard.clone(), first.condition.clone()]));
-        let (guard, condition) = if is_exact || depends_on_data {
+        let (guard, condition) = if is_exact {
             (self.export_condition(unit, &guard)?, self.export_condition(unit, &condition)?)
         } else {
             (Condition::True, Condition::True)
@@ -161,7 +155,6 @@ impl ExportNumbering {
             guard,
             condition,
             is_exact,
-            depends_on_data,
         })
     }
 

@@ -195,15 +195,12 @@ pub struct Assumption {
     pub text: String,
     /// The statement's other obligations that do not always hold, with their rules.
     pub other_obligations: Vec<(&'static Rule, String)>,
-    /// The path condition of the statement. It is meaningful only if `is_exact` or `depends_on_data` is set.
+    /// The path condition of the statement. It is meaningful only if `is_exact` is set.
     pub guard: Condition,
     /// The condition that must hold under the guard.
     pub condition: Condition,
     /// Whether the guard is exactly the condition for reaching the statement. Otherwise a violation is not certain.
     pub is_exact: bool,
-    /// Whether the guard is inexact only because it tests data such as reals or characters. A call that violates the
-    /// condition fails for some data.
-    pub depends_on_data: bool,
 }
 
 impl Assumption {

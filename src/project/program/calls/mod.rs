@@ -6,8 +6,8 @@
 //! 1. *Designation* needs only the file and the modules that it uses. It selects the specific procedures of generic
 //!    names and bindings (`overload`), and yields module procedures, external names and procedure variables
 //!    (`designation`).
-//! 2. *Linking* needs the whole program ([`ProgramCalls`]). It finds the definitions of external names (`external`), the
-//!    bodies in submodules (`separate`), and the targets of procedure pointers and dummy procedures (`indirect`).
+//! 2. *Linking* needs the whole program ([`ProgramCalls`]). It finds the definitions of external names (`external`),
+//!    the bodies in submodules (`separate`), and the targets of procedure variables (`indirect`).
 //!
 //! Entry point: [`FileCalls`], which holds the [`CallSite`]s of a file and the order of its procedures.
 

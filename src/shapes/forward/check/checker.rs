@@ -2,13 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use camfort_math::symbolic::{Condition, Term, constant, evaluate_term, variable_term};
-use camfort_solve::conditions::{ConditionSolver, Model, Satisfiable};
+use camfort_math::symbolic::{Condition, Term, constant, evaluate_term};
+use camfort_solve::conditions::{ConditionSolver, Satisfiable};
 
-use super::verdict::CheckedStatement;
 use crate::forward::entry::EntryValues;
 use crate::forward::exits::UnitExits;
-use crate::forward::store::{FactOrigin, Facts, ValueStore, boolean_variables, condition_variables};
+use crate::forward::store::{FactOrigin, Facts, ValueStore};
 use crate::forward::unit::SymbolicUnit;
 
 /// Decides the obligations of a unit. It borrows the parts of the unit that this needs.
@@ -81,30 +80,5 @@ impl ObligationChecker<'_> {
         let value = evaluate_term(term, &|variable| model.get(&variable).copied().unwrap_or_default())?;
         let other_value_query = query_with(self, Condition::equal(term, &constant(value))?.not());
         self.solver.is_impossible(&[other_value_query]).then_some(value)
-    }
-
-    /// Returns values for which an unproved obligation fails, preferring small ones.
-    pub(super) fn counterexample(&mut self, statement: &CheckedStatement) -> Option<(usize, Model)> {
-        for &number in &statement.unproved {
-            let obligation = &statement.obligations[number];
-            let violation = obligation.condition.not();
-            let conjuncts = [statement.path_condition.clone(), obligation.guard.clone(), violation];
-            let query = Condition::all(self.with_background(conjuncts, true));
-            let variables = condition_variables(&query);
-            let booleans = boolean_variables(&query);
-            let integers =
-                variables.into_iter().filter(|variable| !booleans.contains(variable)).collect::<BTreeSet<_>>();
-            let bounds = integers.into_iter().flat_map(|variable| {
-                let term = variable_term(variable);
-                [Condition::at_most(&constant(-1), &term), Condition::at_most(&term, &constant(8))]
-            });
-            let bounded_query = Condition::all(bounds.flatten().chain([query.clone()]));
-            for query in [bounded_query, query] {
-                if let Satisfiable::Model(model) = self.solver.satisfiable(&query) {
-                    return Some((number, model));
-                }
-            }
-        }
-        None
     }
 }

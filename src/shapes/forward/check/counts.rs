@@ -44,8 +44,8 @@ impl VerdictCounts {
             Verdict::Holds | Verdict::Unreachable => {}
             Verdict::Fails(..) | Verdict::Contradicts(_) => self.fail += unproved_count,
             Verdict::OnlyIf(_) => self.degenerate += unproved_count,
-            Verdict::Assumed => self.assumed += unproved_count,
-            Verdict::Undecided(_) => self.undecided += unproved_count,
+            Verdict::Assumed if statement.search_gap.is_none() => self.assumed += unproved_count,
+            Verdict::Assumed | Verdict::Undecided(_) => self.undecided += unproved_count,
         }
     }
 

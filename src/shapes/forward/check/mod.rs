@@ -2,6 +2,7 @@
 //! extents.
 
 mod checker;
+mod counterexample;
 mod counts;
 mod decide;
 mod dump;
@@ -11,6 +12,7 @@ mod harmless;
 mod verdict;
 
 pub use checker::ObligationChecker;
+pub use counterexample::{Counterexample, InputSources};
 pub use counts::VerdictCounts;
 pub use decide::check_statement;
 pub use dump::dump;

@@ -1,9 +1,9 @@
 //! The verdicts on the obligations of a statement.
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, sum};
-use camfort_solve::conditions::Model;
 use camfort_syntax::StatementId;
 
+use super::counterexample::Counterexample;
 use crate::forward::obligation::{Anomaly, NamedArray, Obligation, Subject};
 use crate::forward::region::LoopRegionId;
 use crate::forward::store::{FactOrigin, Instance, VariableTable};
@@ -73,8 +73,10 @@ pub struct CheckedStatement {
     pub verdict: Verdict,
     /// The obligations of earlier statements on which the verdict rests. The fault may lie in any of them.
     pub earlier_obligations: Vec<FactOrigin>,
-    /// The index of an unproved obligation, and values for which it fails.
-    pub counterexample: Option<(usize, Model)>,
+    /// Inputs for which an unproved obligation fails, if they were searched for.
+    pub counterexample: Option<Counterexample>,
+    /// The reason why the search for such inputs was inconclusive.
+    pub search_gap: Option<Gap>,
     /// The arrays that the statement names, if the verdict is reported.
     pub arrays: Vec<NamedArray>,
     /// A condition on the procedure's arguments. If every call satisfies it, the finding on this statement is
@@ -112,6 +114,8 @@ pub enum Gap {
     Opaque(SymbolicVariable),
     /// No known path to the statement satisfies the obligations of earlier statements.
     Unreached,
+    /// An earlier call may end the program, and may thereby reject the failing values.
+    EarlierStop,
 }
 
 impl Gap {
@@ -120,6 +124,7 @@ impl Gap {
         match self {
             Gap::BudgetSpent => "the limit on solver queries for this procedure was reached".to_owned(),
             Gap::Opaque(variable) => format!("depends on '{}', whose value is unknown", variables.info(variable).text),
+            Gap::EarlierStop => "an earlier call may stop the program for the failing values".to_owned(),
             Gap::Unreached => "no input is known to reach the statement".to_owned(),
         }
     }

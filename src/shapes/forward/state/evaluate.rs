@@ -40,6 +40,10 @@ impl SymbolicUnit<'_> {
             Change::Entry => variable_term(self.entry_variable(&key, Aspect::Value)),
             Change::Assigned(value) => value,
             Change::Renewed(region) => self.unknown_term(self.code.name_of(&key), region),
+            Change::Read(statement, region) => {
+                self.store.read_values.insert(self.store.variables.next_variable(), statement);
+                self.unknown_term(self.code.name_of(&key), region)
+            }
             Change::Joined(junction, paths) => {
                 let terms = paths.iter().map(|path| self.value_at(id, path.get(id))).collect();
                 self.store.joined_value(|| self.code.name_of(&key), junction.conditions(), terms, junction.region)
@@ -65,7 +69,7 @@ impl SymbolicUnit<'_> {
         let shape = match self.history.shapes.changes[version].clone() {
             Change::Entry => self.entry_dimensions(&key),
             Change::Assigned(shape) => shape,
-            Change::Renewed(region) => self.renewed_dimensions(id, &key, region),
+            Change::Renewed(region) | Change::Read(_, region) => self.renewed_dimensions(id, &key, region),
             Change::Joined(junction, paths) => {
                 let shapes: Vec<_> = paths.iter().map(|path| self.shape_at(id, path.get(id))).collect();
                 self.joined_dimensions(&key, &junction, &shapes)

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use camfort_math::symbolic::{Condition, Term};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
+use camfort_syntax::StatementId;
 use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashMap;
 
@@ -29,6 +30,8 @@ pub(super) enum Change<T> {
     Assigned(T),
     /// A statement in this region assigns unmodelled values.
     Renewed(LoopRegionId),
+    /// This READ statement in this region assigns a value.
+    Read(StatementId, LoopRegionId),
     /// Paths join, each with its own versions.
     Joined(Rc<Junction>, Rc<[Versions]>),
     /// An iteration of a loop begins with the versions in `current`. In the first iteration, their values are those of
@@ -70,7 +73,7 @@ impl<T> History<T> {
                 }
             };
             match &self.changes[version] {
-                Change::Entry | Change::Assigned(_) | Change::Renewed(_) => {}
+                Change::Entry | Change::Assigned(_) | Change::Renewed(_) | Change::Read(..) => {}
                 Change::Joined(_, paths) => paths.iter().for_each(visit),
                 Change::Repeated { current, first, .. } => {
                     visit(current);
@@ -139,6 +142,17 @@ impl<'t> StateHistory<'t> {
 
     pub(crate) fn set_scalar(&mut self, state: &mut SymbolicState, key: &ArrayKey, value: Term) {
         state.values.set(self.id(key), self.values.changes.push(Change::Assigned(value)));
+    }
+
+    /// Gives a scalar the value that a READ statement in a region transfers.
+    pub(crate) fn read_scalar(
+        &mut self,
+        state: &mut SymbolicState,
+        key: &ArrayKey,
+        read: StatementId,
+        region: LoopRegionId,
+    ) {
+        state.values.set(self.id(key), self.values.changes.push(Change::Read(read, region)));
     }
 
     /// Sets the shape of an array. `None` is an unknown shape.

@@ -145,19 +145,6 @@ impl ValueStore {
         })
     }
 
-    /// Returns whether a condition depends only on entry values and on tests of *data*. Data means reals and
-    /// characters, which may have any value, and the results of loops that end only on tests of data.
-    pub fn depends_only_on_entry_and_data(&mut self, condition: &Condition) -> bool {
-        self.dependency_closure(std::slice::from_ref(condition)).into_iter().all(|variable| {
-            match self.variables.info(variable).origin {
-                VariableOrigin::Entry(_) | VariableOrigin::Counter | VariableOrigin::Data(_) => true,
-                VariableOrigin::Joined => self.definition(variable).is_some(),
-                VariableOrigin::Opaque(_) => self.regions.iter().any(|region| region.ends_normally == Some(variable)),
-                VariableOrigin::Element => false,
-            }
-        })
-    }
-
     /// Returns the given variables and all variables that occur in their definitions.
     pub fn definition_closure(&mut self, mut pending: Vec<SymbolicVariable>) -> BTreeSet<SymbolicVariable> {
         let mut visited = BTreeSet::new();

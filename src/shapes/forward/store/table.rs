@@ -3,6 +3,7 @@
 use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term};
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::limits;
+use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
 use super::definition::DeferredDefinition;
@@ -13,6 +14,8 @@ use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements
 pub struct ValueStore {
     pub variables: VariableTable,
     pub regions: LoopRegions,
+    /// The variables whose values come straight from a READ, each with that statement.
+    pub read_values: FxHashMap<SymbolicVariable, StatementId>,
     /// The symbolic variables whose definitions have not been built yet.
     pub(super) deferred_definitions: FxHashMap<SymbolicVariable, DeferredDefinition>,
     pub(super) replacements: Replacements,
@@ -29,8 +32,17 @@ const MAX_PARTS: usize = 60;
 impl ValueStore {
     /// Creates a store without variables. `stopping_calls` are the positions of calls that may end the program.
     pub fn new(regions: LoopRegions, stopping_calls: Vec<FlowPosition>) -> Self {
-        let (variables, deferred_definitions, replacements, inquired_bounds, ranges) = Default::default();
-        ValueStore { variables, regions, deferred_definitions, replacements, stopping_calls, inquired_bounds, ranges }
+        let (variables, read_values, deferred_definitions, replacements, inquired_bounds, ranges) = Default::default();
+        ValueStore {
+            variables,
+            regions,
+            read_values,
+            deferred_definitions,
+            replacements,
+            stopping_calls,
+            inquired_bounds,
+            ranges,
+        }
     }
 
     /// Adds a loop region for a loop within a single statement: FORALL or an implied DO.

@@ -1,0 +1,199 @@
+//! Searches for inputs that make a statement fail.
+//!
+//! An unmodelled value is unconstrained, so a solver can break nearly any obligation with it, although the program may
+//! never compute that value. A counterexample therefore counts only if every value that *decides* the failure is an
+//! input, or is computed from inputs in a known way. Tests of unrelated values, such as `if (rank == 0)`, are assumed
+//! to pass in some run.
+
+use std::collections::BTreeSet;
+
+use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, constant, variable_term};
+use camfort_solve::conditions::{Model, Satisfiable};
+
+use super::checker::ObligationChecker;
+use super::verdict::{CheckedStatement, Gap};
+use crate::forward::store::{EntryVariable, VariableOrigin, boolean_variables, condition_variables};
+
+/// The ranges in which inputs are sought first. A user is more likely to write `n = 51` than `n = -1`.
+const PREFERRED_RANGES: [(i64, i64); 3] = [(1, 8), (1, i32::MAX as i64), (-1, 8)];
+
+/// The values of a unit that come from outside the program.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum InputSources {
+    /// The values that the unit reads.
+    Reads,
+    /// Also the arguments, because the procedure has no caller in the project.
+    ReadsAndArguments,
+}
+
+/// Values for which an obligation fails.
+#[derive(Clone, Debug)]
+pub struct Counterexample {
+    /// The index of the obligation.
+    pub obligation: usize,
+    /// The inputs that decide the failure. There is at least one.
+    pub inputs: Vec<SymbolicVariable>,
+    model: Model,
+}
+
+impl Counterexample {
+    /// Returns the value of a variable. It is 0 if any value would do.
+    pub fn value(&self, variable: SymbolicVariable) -> i64 {
+        self.model.get(&variable).copied().unwrap_or(0)
+    }
+}
+
+impl ObligationChecker<'_> {
+    /// Records in a statement the inputs for which it fails, or else the reason why that could not be decided.
+    pub(super) fn find_counterexample(&mut self, statement: &mut CheckedStatement, sources: InputSources) {
+        let mut first_gap = None;
+        for &number in statement.unproved.iter().filter(|&&number| statement.obligations[number].tolerance.is_none()) {
+            match self.counterexample(statement, number, sources) {
+                Ok(None) => {}
+                Ok(Some(counterexample)) => {
+                    statement.counterexample = Some(counterexample);
+                    return;
+                }
+                Err(gap) => first_gap = first_gap.or(Some(gap)),
+            }
+        }
+        statement.search_gap = first_gap;
+    }
+
+    fn counterexample(
+        &mut self,
+        statement: &CheckedStatement,
+        number: usize,
+        sources: InputSources,
+    ) -> Result<Option<Counterexample>, Gap> {
+        let obligation = &statement.obligations[number];
+        let reached = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
+        let deciding = self.deciding_variables(&obligation.condition, &reached, sources)?;
+        let inputs = Vec::from_iter(deciding.iter().copied().filter(|&variable| self.is_input(variable, sources)));
+        if let Some(variable) = self.unknown_test(&reached, &deciding) {
+            return Err(Gap::Opaque(variable));
+        }
+        if let Some(counter) = self.counter_with_unknown_range(statement, &deciding) {
+            return Err(Gap::Opaque(counter));
+        }
+        if inputs.is_empty() {
+            return Err(Gap::Unreached);
+        }
+        // `read *, n; call validate(n); a(n) = 0`
+        let first_read = inputs.iter().map(|input| self.store.read_values.get(input).copied()).min().flatten();
+        if self.exits.may_end_between(first_read, statement.statement) {
+            return Err(Gap::EarlierStop);
+        }
+
+        let conjuncts = self.with_background([reached, obligation.condition.not()], true);
+        let query = self.store.with_definitions(Condition::all(conjuncts));
+        let Satisfiable::Model(model) = self.solver.satisfiable(&query) else {
+            return if self.solver.is_impossible(&[query]) { Ok(None) } else { Err(Gap::BudgetSpent) };
+        };
+        let model = self.preferred_model(&query, &inputs).unwrap_or(model);
+        Ok(Some(Counterexample { obligation: number, inputs, model }))
+    }
+
+    /// Returns the variables of `condition`, with those that define them and those that `reached` compares with them.
+    /// Fails if one of these variables does not follow from inputs.
+    fn deciding_variables(
+        &mut self,
+        condition: &Condition,
+        reached: &Condition,
+        sources: InputSources,
+    ) -> Result<BTreeSet<SymbolicVariable>, Gap> {
+        let mut deciding = self.known_closure(condition_variables(condition), sources)?;
+        let context = self.store.with_definitions(reached.clone());
+        let mut tests = comparisons(&context);
+        loop {
+            let is_related = |test: &mut &Condition| test.any_variable(&mut |variable| deciding.contains(&variable));
+            let related = Vec::from_iter(tests.extract_if(.., is_related).flat_map(condition_variables));
+            if related.is_empty() {
+                return Ok(deciding);
+            }
+            deciding.extend(self.known_closure(related, sources)?);
+        }
+    }
+
+    /// Returns variables with those in their definitions. Fails if one of them is neither an input nor modelled.
+    fn known_closure(
+        &mut self,
+        variables: Vec<SymbolicVariable>,
+        sources: InputSources,
+    ) -> Result<BTreeSet<SymbolicVariable>, Gap> {
+        let closure = self.store.definition_closure(variables);
+        for &variable in &closure {
+            let is_known = match self.store.variables.info(variable).origin {
+                VariableOrigin::Counter => true,
+                VariableOrigin::Joined => self.store.definition(variable).is_some(),
+                VariableOrigin::Entry(_) | VariableOrigin::Opaque(_) => self.is_input(variable, sources),
+                VariableOrigin::Element | VariableOrigin::Data(_) => false,
+            };
+            if !is_known {
+                return Err(Gap::Opaque(variable));
+            }
+        }
+        Ok(closure)
+    }
+
+    fn is_input(&self, variable: SymbolicVariable, sources: InputSources) -> bool {
+        let VariableOrigin::Entry(entry) = &self.store.variables.info(variable).origin else {
+            return self.store.read_values.contains_key(&variable);
+        };
+        // A caller does not choose components freely: a constructor keeps `grid%nx` equal to `size(grid%x)`.
+        sources == InputSources::ReadsAndArguments
+            && matches!(entry.root, EntryVariable::Dummy(_))
+            && entry.components.is_empty()
+    }
+
+    /// Returns an unmodelled value on the path that is computed from a deciding variable, as in `if (is_valid(n))`.
+    fn unknown_test(&mut self, reached: &Condition, deciding: &BTreeSet<SymbolicVariable>) -> Option<SymbolicVariable> {
+        let mut variables = self.store.dependency_closure(std::slice::from_ref(reached)).into_iter();
+        variables.find(|&variable| self.store.inputs_of(variable).iter().any(|read| deciding.contains(read)))
+    }
+
+    /// Returns a deciding loop counter that may not take all the values that the path condition allows.
+    fn counter_with_unknown_range(
+        &self,
+        statement: &CheckedStatement,
+        deciding: &BTreeSet<SymbolicVariable>,
+    ) -> Option<SymbolicVariable> {
+        let mut exclusions = comparisons(&statement.path_condition);
+        exclusions.retain(|test| matches!(test, Condition::Compare(Relation::NotZero, _)));
+        for region in self.store.regions.iter() {
+            for counter in region.counters.iter().filter(|counter| deciding.contains(&counter.variable)) {
+                // After `if (i == 51) exit`, the path condition still allows `i = 52`.
+                let may_end_at_value =
+                    region.exits.is_left_early() && exclusions.iter().any(|test| test.mentions(counter.variable));
+                if may_end_at_value || counter.last.is_none() {
+                    return Some(counter.variable);
+                }
+            }
+        }
+        None
+    }
+
+    /// Returns a model of a query whose integer inputs are all in one of the [`PREFERRED_RANGES`].
+    fn preferred_model(&mut self, query: &Condition, inputs: &[SymbolicVariable]) -> Option<Model> {
+        let booleans = boolean_variables(query);
+        let integers =
+            Vec::from_iter(inputs.iter().copied().filter(|input| !booleans.contains(input)).map(variable_term));
+        for (lower, upper) in PREFERRED_RANGES {
+            let ranges = integers
+                .iter()
+                .filter_map(|input| self.store.within_bounds(input, &constant(lower), Some(&constant(upper))));
+            if let Satisfiable::Model(model) = self.solver.satisfiable(&Condition::all(ranges.chain([query.clone()]))) {
+                return Some(model);
+            }
+        }
+        None
+    }
+}
+
+fn comparisons(condition: &Condition) -> Vec<&Condition> {
+    match condition {
+        Condition::Compare(..) => vec![condition],
+        Condition::All(operands) | Condition::Any(operands) => operands.iter().flat_map(comparisons).collect(),
+        Condition::True | Condition::False | Condition::Logical(..) => Vec::new(),
+    }
+}
