@@ -94,9 +94,7 @@ pub(super) type Requirement = Option<Annotation>;
 
 impl Choice for Requirement {
     fn choices() -> Vec<(Self, PossibleValue)> {
-        // `nontrivial` is the former name of this level.
-        let alias = |level| (level == Annotation::Neighbours).then_some("nontrivial");
-        let levels = Annotation::choices().into_iter().map(|(level, value)| (Some(level), value.aliases(alias(level))));
+        let levels = Annotation::choices().into_iter().map(|(level, value)| (Some(level), value));
         [(None, PossibleValue::new("nothing").help("No specifications"))].into_iter().chain(levels).collect()
     }
 }

@@ -12,10 +12,9 @@ use crate::RULES;
 /// Prints the explanation of one rule, of all rules or of a word of the specification language, or the list of rules.
 pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let text = match &arguments.code {
-        Some(code) => match (RULES.find(code), RULES.find_retired(code)) {
-            (Some(rule), _) => explanation::rule_page(rule),
-            (None, Some(retired_rule)) => explanation::retired_text(retired_rule),
-            (None, None) => match word_page(code) {
+        Some(code) => match RULES.find(code) {
+            Some(rule) => explanation::rule_page(rule),
+            None => match word_page(code) {
                 Some(page) => explanation::wrapped_page(&page),
                 None => bail!("unknown rule or word '{code}'; `camfort-rs explain` lists the rules"),
             },

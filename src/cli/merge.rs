@@ -23,7 +23,7 @@ use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
 use super::config_values::{EnumValue, Located, RuleUrl, value_name};
 use super::flags::Flags;
-use super::rule_selection::{RuleList, unknown_rule_message};
+use super::rule_selection::{RuleList, matching_rules, unknown_rule_message};
 use super::settings::StatedAssumption;
 use crate::RULES;
 use camfort_server::DataSettings;
@@ -381,8 +381,7 @@ impl SettingsMerge<'_> {
         }
         let Some(setting) = setting else { return Ok(Vec::new()) };
         let resolve = |selector: &Located<String>| {
-            list.matching_rules(&selector.value)
-                .ok_or_else(|| self.error(selector, &unknown_rule_message(&selector.value)))
+            matching_rules(&selector.value).ok_or_else(|| self.error(selector, &unknown_rule_message(&selector.value)))
         };
         Ok(setting.value.iter().map(resolve).collect::<anyhow::Result<Vec<_>>>()?.concat())
     }
@@ -390,7 +389,7 @@ impl SettingsMerge<'_> {
     /// Resolves a table of rules and levels.
     fn rule_levels(&self, table: &RuleTable) -> anyhow::Result<BTreeMap<&'static Rule, Level>> {
         let mut rules = BTreeMap::new();
-        for (rule_name, level) in table.iter().filter(|(rule_name, _)| RULES.find_retired(&rule_name.value).is_none()) {
+        for (rule_name, level) in table {
             let Some(rule) = RULES.find(&rule_name.value) else {
                 return Err(self.error(rule_name, &unknown_rule_message(&rule_name.value)));
             };

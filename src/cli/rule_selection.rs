@@ -22,25 +22,20 @@ impl RuleList {
         }
     }
 
-    /// Returns the rules that an item of the list denotes, or `None` if it is unknown. A retired rule selects its
-    /// successor, but does not turn it off.
-    pub(super) fn matching_rules(self, selector: &str) -> Option<Vec<&'static Rule>> {
-        match (RULES.find_retired(selector), self) {
-            (Some(retired_rule), RuleList::Select) => Some(vec![retired_rule.successor]),
-            (Some(_), RuleList::Ignore) => Some(Vec::new()),
-            (None, _) => Some(RULES.select(selector)).filter(|rules| !rules.is_empty()),
-        }
-    }
-
     /// Returns the rules that the values of the option denote.
     fn option_rules(self, selectors: &[String]) -> anyhow::Result<Vec<&'static Rule>> {
         let mut rules = Vec::new();
         for selector in selectors {
             let error = || anyhow!("--{}: {}", self.key(), unknown_rule_message(selector));
-            rules.extend(self.matching_rules(selector).ok_or_else(error)?);
+            rules.extend(matching_rules(selector).ok_or_else(error)?);
         }
         Ok(rules)
     }
+}
+
+/// Returns the rules that an item of a list denotes, or `None` if it is unknown.
+pub(super) fn matching_rules(selector: &str) -> Option<Vec<&'static Rule>> {
+    Some(RULES.select(selector)).filter(|rules| !rules.is_empty())
 }
 
 /// Returns the error message for a word that is not a rule's code, name or code prefix.

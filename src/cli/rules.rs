@@ -28,8 +28,7 @@ pub const RULES: Registry = Registry::new(&[
     undefined::RULES,
     parallel::RULES,
     calls::RULES,
-])
-.with_retired(axes::RETIRED);
+]);
 
 #[cfg(test)]
 mod tests {

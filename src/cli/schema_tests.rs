@@ -57,9 +57,7 @@ impl JsonSchema for LineLength {
 /// the standard spellings as completions.
 pub(super) fn rules_schema(generator: &mut SchemaGenerator) -> Schema {
     let level = EnumValue::<Level>::json_schema(generator);
-    let mut names = RULES.codes_and_names();
-    names.extend(RULES.rules().flat_map(|rule| rule.aliases));
-    names.extend(RULES.retired().iter().flat_map(|rule| [rule.code, rule.name]));
+    let names = RULES.codes_and_names();
     let properties: serde_json::Map<String, serde_json::Value> =
         names.iter().map(|name| ((*name).to_owned(), level.clone().to_value())).collect();
     json_schema!({ "type": "object", "properties": properties, "additionalProperties": false })

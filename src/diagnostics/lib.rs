@@ -50,7 +50,7 @@ pub use gaps::GapPolicy;
 pub use harm::{Harm, Harmless};
 pub use levels::{LevelReason, Levels};
 pub use reason::{Reason, reason_name};
-pub use registry::{Registry, RetiredRule};
+pub use registry::Registry;
 pub use render::output::{Causes, Document, EmittedFile, Format, Output, RenderedFile, ReportedFinding};
 pub use render::piece::Contents;
 pub use render::style::Palette;

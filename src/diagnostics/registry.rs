@@ -10,7 +10,6 @@ use super::Rule;
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Registry {
     lists: &'static [&'static [&'static Rule]],
-    retired: &'static [RetiredRule],
 }
 
 thread_local! {
@@ -34,34 +33,10 @@ impl<'de> Deserialize<'de> for &'static Rule {
     }
 }
 
-/// A rule that another one has replaced. Its code and name stay reserved, and configurations may still use them.
-#[derive(Debug)]
-pub struct RetiredRule {
-    pub code: &'static str,
-    pub name: &'static str,
-    /// The rule that reports these faults now.
-    pub successor: &'static Rule,
-}
-
 impl Registry {
     /// Creates a registry from one list per analysis.
     pub const fn new(lists: &'static [&'static [&'static Rule]]) -> Self {
-        Registry { lists, retired: &[] }
-    }
-
-    pub const fn with_retired(self, retired: &'static [RetiredRule]) -> Self {
-        Registry { retired, ..self }
-    }
-
-    pub fn retired(self) -> &'static [RetiredRule] {
-        self.retired
-    }
-
-    /// Returns the retired rule with a code or a name, in any letter case.
-    pub fn find_retired(self, identifier: &str) -> Option<&'static RetiredRule> {
-        self.retired
-            .iter()
-            .find(|rule| rule.code.eq_ignore_ascii_case(identifier) || rule.name.eq_ignore_ascii_case(identifier))
+        Registry { lists }
     }
 
     /// Calls a function that may deserialise references to the rules of this registry.
@@ -76,10 +51,10 @@ impl Registry {
         self.lists.iter().flat_map(|rules| rules.iter().copied())
     }
 
-    /// Returns the rule with this code, name or alias, in any letter case.
+    /// Returns the rule with this code or name, in any letter case.
     pub fn find(self, identifier: &str) -> Option<&'static Rule> {
         let matches = |name: &&str| name.eq_ignore_ascii_case(identifier);
-        self.rules().find(|rule| [rule.code, rule.name].iter().chain(rule.aliases).any(matches))
+        self.rules().find(|rule| [rule.code, rule.name].iter().any(matches))
     }
 
     /// Returns the rule with this code or name, or else the rules whose codes begin with `selector` (`S01`). Letter
@@ -93,7 +68,7 @@ impl Registry {
         }
     }
 
-    /// Returns the codes and current names of all rules.
+    /// Returns the codes and names of all rules.
     pub fn codes_and_names(self) -> Vec<&'static str> {
         self.rules().flat_map(|rule| [rule.code, rule.name]).collect()
     }

@@ -93,8 +93,6 @@ pub struct Rule {
     pub code: &'static str,
     /// The name in words, with hyphens.
     pub name: &'static str,
-    /// Former names, which are still accepted wherever a rule is named.
-    pub aliases: &'static [&'static str],
     /// The level of a finding that no reason has lowered.
     pub level: Level,
     /// Whether the rule missed the required precision on unseen codes. Its findings are then notes, unless the user
@@ -133,7 +131,6 @@ impl Rule {
     pub const DEFAULT: Rule = Rule {
         code: "",
         name: "",
-        aliases: &[],
         level: Level::Error,
         is_provisional: false,
         is_rarely_harmful: false,

@@ -129,13 +129,11 @@ impl Suppressions {
         for (offset, name) in names {
             let start = comment.start + offset as u32;
             let span = Span::new(start, start + name.len() as u32);
-            let retired_rule = registry.find_retired(name);
-            let Some(rule) = registry.find(name).or(retired_rule.map(|retired_rule| retired_rule.successor)) else {
+            let Some(rule) = registry.find(name) else {
                 self.malformed_comments.push(fault(span, format!("Unknown rule '{name}'")));
                 continue;
             };
-            // A comment that was written for a retired rule is never reported as needless.
-            let suppression = Suppression { rule, block: block.clone(), is_used: retired_rule.is_some() };
+            let suppression = Suppression { rule, block: block.clone(), is_used: false };
             self.suppressions.insert((Location::from_span(texts, span), statement.clone()), suppression);
         }
     }

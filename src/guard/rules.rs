@@ -98,7 +98,6 @@ by their extents. If several extents are equal, the pairing that fits most uses 
 pub static STALE_ARRAY_USE: Rule = Rule {
     code: "G002",
     name: "stale-array-use",
-    aliases: &["use-still-old"],
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a use of an array that was not updated when the array's layout changed. A subscript is
@@ -120,7 +119,6 @@ element, and it leaves a use unchanged if the order of its elements may matter."
 pub static UNEXPLAINED_USE_CHANGE: Rule = Rule {
     code: "G003",
     name: "unexplained-use-change",
-    aliases: &["use-differs-otherwise"],
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a use of an array that changed in a way that the change of layout does not explain. It now

@@ -25,7 +25,6 @@ pub struct Sizes {
     /// Statements, including those of included files.
     pub statements: u64,
     /// Statements that could not be parsed.
-    #[serde(alias = "notUnderstood")]
     pub not_understood_statements: u64,
 }
 

@@ -1,4 +1,4 @@
-//! The X rules beyond the marked cases: configuration, `debug axes`, conventions, fixes and retired codes.
+//! The X rules beyond the marked cases: configuration, `debug axes`, conventions and fixes.
 
 use std::path::Path;
 
@@ -108,16 +108,4 @@ fn equal_evidence_of_several_configurations_counts_once() {
     };
     assert!(dump(1).contains("members: nx"), "{}", dump(1));
     assert_eq!(dump(3), dump(1));
-}
-
-#[test]
-fn retired_codes_still_work() {
-    let text = plate(&["t(i,j)", "t(i,j)", "t(i,j)", "t(j,i)"]);
-    let config = "[rules]\nA014 = \"off\"\nunusual-subscripts = \"error\"\n";
-    let folder = Folder::with(&[("a.f90", &text), ("camfort.toml", config)]);
-    assert!(folder.run(&["lint", "--select", "A014", "--ignore", "S023"]).output.contains("X002"));
-    assert!(folder.run(&["explain", "s023"]).output.contains("replaced by X002"));
-    let allowed = text.replace("      c(i,j) =", "      ! camfort: allow(A015)\n      c(i,j) =");
-    let output = Folder::with(&[("a.f90", &allowed)]).run(&["lint", "--select", "X,F007"]).output;
-    assert!(!output.contains("X002") && !output.contains("F007"), "{output}");
 }

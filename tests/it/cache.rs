@@ -208,7 +208,6 @@ fn clean_removes_all_entries_and_no_other_file() {
     let folder = project();
     lint(&folder);
     assert!(!entries(&folder).is_empty());
-    write(&folder, "cache/0123.camfort-cache", "an entry of an earlier version");
     write(&folder, "cache/notes.txt", "not an entry");
     assert_eq!(outcome(command(&folder, &["clean"])).0, Some(0));
     assert_eq!(entries(&folder), [folder.path("cache/notes.txt")]);

@@ -178,7 +178,7 @@ fn allow_comments_apply_to_guard_and_each_command_judges_its_own_rules() {
     };
     let guard = || folder.run(&["guard", "--base", "v1", "--format", "concise", "."]);
     let check = || folder.run(&["check", "--format", "concise", "."]);
-    for word in ["G002", "stale-array-use", "use-still-old"] {
+    for word in ["G002", "stale-array-use"] {
         write_comments("", &format!("  ! camfort: allow({word})\n"));
         let (guarded, checked) = (guard(), check());
         assert_eq!((guarded.status, codes(&guarded)), (0, vec![]), "{}", guarded.output);

@@ -37,7 +37,7 @@ pub use describe::{ArrayAxes, array_axes, dump};
 pub use evidence::FileAxes;
 pub use infer::{StatedAxes, stated_spelling};
 pub use model::ProgramAxes;
-pub use rules::{RETIRED, RULES};
+pub use rules::RULES;
 
 use std::path::Path;
 use std::sync::Arc;

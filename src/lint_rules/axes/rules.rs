@@ -1,16 +1,9 @@
 //! The X rules and their explanations.
 
-use camfort_diagnostics::{Example, Harm, Level, RetiredRule, Rule};
+use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All X rules, ordered by code.
 pub const RULES: &[&Rule] = &[&MIXED_AXIS_RANGE, &WRONG_AXIS_SUBSCRIPT, &WRONG_AXIS_ARGUMENT, &MIXED_LENGTHS];
-
-/// The rules that the X rules have replaced.
-pub const RETIRED: &[RetiredRule] = &[
-    RetiredRule { code: "A014", name: "crossed-subscripts", successor: &WRONG_AXIS_SUBSCRIPT },
-    RetiredRule { code: "A015", name: "unusual-subscripts", successor: &WRONG_AXIS_SUBSCRIPT },
-    RetiredRule { code: "S023", name: "permuted-subscripts", successor: &WRONG_AXIS_SUBSCRIPT },
-];
 
 const AXIS_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
 

@@ -176,7 +176,7 @@ fn create_private_file(directory: &Path, path: &Path) -> io::Result<()> {
 }
 
 /// Removes a file and returns its size in bytes. A missing file has size 0: another run may have removed it.
-pub(super) fn remove_file(path: &Path) -> io::Result<u64> {
+fn remove_file(path: &Path) -> io::Result<u64> {
     match fs::symlink_metadata(path).and_then(|metadata| fs::remove_file(path).map(|()| metadata.len())) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(0),
         result => result,

@@ -4,7 +4,6 @@
 //! begins with a checksum, and a damaged entry counts as absent. New entries are
 //! collected in memory, and written to the [database](super::database) in batches. No failure of the store stops a run.
 
-use std::ffi::OsStr;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -15,13 +14,11 @@ use rustc_hash::FxHashMap;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::database::{Database, DatabaseError, StoredValue, remove_file};
+use super::database::{Database, DatabaseError, StoredValue};
 use crate::workspace::digest::digest;
 
 /// The environment variable that overrides the cache directory.
 const DIRECTORY_VARIABLE: &str = "CAMFORT_CACHE_DIR";
-/// The extension of the files in which earlier versions stored one entry each.
-const OLD_EXTENSION: &str = "camfort-cache";
 /// The maximum size of the store on disk, in bytes.
 const MAX_BYTES: i64 = 512 << 20;
 /// The total size of the new entries at which they are written, in bytes.
@@ -88,19 +85,9 @@ impl Cache {
     ///
     /// # Errors
     ///
-    /// If the directory exists but cannot be listed, or a file of the store cannot be removed.
+    /// If a file of the store cannot be removed.
     pub fn clear(directory: &Path) -> io::Result<u64> {
-        let listing = match fs::read_dir(directory) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(0),
-            listing => listing?,
-        };
-        let mut removed_bytes = Database::remove(directory)?;
-        for path in listing.flatten().map(|entry| entry.path()) {
-            if path.extension() == Some(OsStr::new(OLD_EXTENSION)) {
-                removed_bytes += remove_file(&path)?;
-            }
-        }
-        Ok(removed_bytes)
+        Database::remove(directory)
     }
 
     fn store(&self) -> MutexGuard<'_, EntryStore> {
