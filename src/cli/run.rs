@@ -240,7 +240,6 @@ pub(super) fn run<T: Task>(
         false => discovery::find(&paths.paths, &exclusions),
     };
     if let Some(current) = &known_findings.current {
-        // Ignored files get no findings, but still supply modules as part of the project.
         if !from_stdin {
             current.adjust_sources(&mut discovery.files, &paths.named_paths(), &exclusions);
         }
@@ -272,7 +271,8 @@ pub(super) fn run<T: Task>(
         let rest = (!paths.isolated).then(|| &*rest);
         let streams =
             (is_stdout_coloured(options.color), is_stderr_coloured(options.color), io::stdout().is_terminal());
-        let circumstances = (&discovery.files, rest, streams, known_findings.digest());
+        let generated_files = settings.source.headers.generated_files();
+        let circumstances = (&discovery.files, rest, generated_files, streams, known_findings.digest());
         if let Some(exit) = cache.replay_or_record(&circumstances, terminal)? {
             return Ok(exit);
         }
@@ -342,7 +342,11 @@ impl RunSources<'_> {
         let cache = cache.filter(|_| base.is_none_or(|base| base.has_same_settings));
         let cache = cache.map(|cache| if base.is_some() { cache.results_for(&mut options) } else { cache.results() });
         let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), on_indexed);
-        project.retain_included(|path| exclusions.includes(&paths.paths, path)).with_cache(cache.as_ref())
+        project
+            .retain_included(|path| {
+                exclusions.includes(&paths.paths, path) && !exclusions.is_generated(&paths.paths, path)
+            })
+            .with_cache(cache.as_ref())
     }
 }
 
@@ -368,11 +372,11 @@ pub(super) fn report_skipped(discovery: &DiscoveredFiles, lists_all: bool, termi
     }
 }
 
-/// Warns that there is nothing to analyse. Some projects keep their sources in a build directory, so the warning also
-/// names a build directory if one was skipped.
+/// Warns that there is nothing to analyse, and names a path that was skipped as generated.
 pub(super) fn report_no_files(discovery: &DiscoveredFiles, terminal: &mut Terminal) {
-    let build_directory = discovery.skipped.iter().find(|(_, reason)| *reason == SkipReason::BuildDirectory);
-    let advice = build_directory.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
+    let generated =
+        discovery.skipped.iter().find(|(_, reason)| matches!(reason, SkipReason::BuildDirectory | SkipReason::Ignored));
+    let advice = generated.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
     terminal.note(&format!("warning: no Fortran file found{}", advice.unwrap_or_default()));
 }
 

@@ -58,7 +58,7 @@ enum NextStep {
 /// The state that the worker keeps from one analysis session to the next.
 #[derive(Default)]
 struct WorkerState {
-    /// The files of the project, and the modules of each.
+    /// The files of the project, and the modules of each. The modules of generated files follow.
     paths: Vec<PathBuf>,
     modules: Vec<Vec<ModuleSummary>>,
     analyses: HashMap<PathBuf, DocumentAnalysis>,
@@ -93,8 +93,7 @@ impl Worker<'_> {
             };
             let mut options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
             let input_log = InputLog::start(&mut options);
-            let search = ModuleSearch::new(&options);
-            let modules = self.driver.map(&paths, |path| search.scan_file(path).modules);
+            let modules = self.index_modules(&paths, &options);
             let mut state = WorkerState { paths, modules, analyses: HashMap::new(), has_changed_sources: true };
             self.check_all();
             let cache = ResultCache::new(None, Arc::clone(&input_log));
@@ -109,6 +108,19 @@ impl Worker<'_> {
                 }
             }
         }
+    }
+
+    /// Returns the modules of each file, followed by those of the generated files that they need.
+    fn index_modules(&self, paths: &[PathBuf], options: &SourceOptions) -> Vec<Vec<ModuleSummary>> {
+        let search = ModuleSearch::new(options);
+        let scan_file = |path: &PathBuf| search.scan_file(path);
+        let files = self.driver.map(paths, scan_file);
+        let used_modules = files.iter().flat_map(|file| &file.used_modules).cloned().collect();
+        let mut modules = Vec::from_iter(files.into_iter().map(|file| file.modules));
+
+        let generated = self.driver.generated_modules(paths, &modules.concat(), &used_modules, options, scan_file);
+        modules.extend(generated.into_iter().map(|(_, modules)| modules));
+        modules
     }
 
     /// Works until the project must be rebuilt, with the background thread running alongside.

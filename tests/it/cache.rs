@@ -214,6 +214,17 @@ fn clean_removes_all_entries_and_no_other_file() {
 }
 
 #[test]
+fn a_run_is_repeated_until_a_missing_module_is_generated() {
+    let user = "subroutine s\n  use made\n  w(4) = 1.0\nend\n";
+    let folder = Folder::with(&[("code/a.f90", user), ("code/build/Makefile", "")]);
+    assert_eq!(lint(&folder), Some(0));
+    for (size, status) in [(3, 1), (40, 0)] {
+        write(&folder, "code/build/made.f90", &format!("module made\n  real :: w({size})\nend module\n"));
+        assert_eq!(lint(&folder), Some(status));
+    }
+}
+
+#[test]
 fn a_run_is_repeated_until_its_baseline_changes() {
     let folder = project();
     write(&folder, "code/camfort.toml", "baseline = \"known.txt\"\n");

@@ -43,6 +43,7 @@ mod guard_steps;
 mod habits;
 mod hardening;
 mod hints;
+mod ignored;
 mod included;
 mod inputs_fixtures;
 mod inputs_namelists;

@@ -7,8 +7,9 @@ use std::fs;
 use crate::common::{Folder, Ran, git};
 use crate::since::{committed, edit, gate, gates};
 
-const STATE: &str = "module state\n  integer, parameter :: nx = 4, ny = 3\n  real :: wind(nx,ny)\nend module\n";
-const CALM: &str = "\
+pub(crate) const STATE: &str =
+    "module state\n  integer, parameter :: nx = 4, ny = 3\n  real :: wind(nx,ny)\nend module\n";
+pub(crate) const CALM: &str = "\
 subroutine calm
   use state
   do j = 1, ny
@@ -19,13 +20,13 @@ subroutine calm
   wind(4,1) = 0
 end subroutine
 ";
-const FILL: &str = "subroutine fill(w)\n  real :: w(3)\n  w(4) = 1.0\nend subroutine\n";
+pub(crate) const FILL: &str = "subroutine fill(w)\n  real :: w(3)\n  w(4) = 1.0\nend subroutine\n";
 
 fn model() -> Folder {
     committed(&[("grid/state.f90", STATE), ("step/calm.f90", CALM), ("tools/fill.f90", FILL)])
 }
 
-fn transpose(folder: &Folder, file: &str) {
+pub(crate) fn transpose(folder: &Folder, file: &str) {
     edit(folder, file, "wind(nx,ny)", "wind(ny,nx)");
 }
 
@@ -36,7 +37,7 @@ fn run_git(folder: &Folder, directory: &str, commands: &[&str]) {
 
 /// Runs the program in a directory, and checks its exit status and that it prints some words.
 #[track_caller]
-fn expect(folder: &Folder, directory: &str, arguments: &str, status: i32, words: &str) -> String {
+pub(crate) fn expect(folder: &Folder, directory: &str, arguments: &str, status: i32, words: &str) -> String {
     let arguments = Vec::from_iter(arguments.split(' ').chain(["--format", "concise"]));
     let Ran { output, notes, status: actual_status } = folder.run_in(directory, &arguments);
     let text = output + &notes;

@@ -17,7 +17,7 @@ use camfort_diagnostics::{Contents, Finding};
 use camfort_guard::base;
 use camfort_guard::results::{self, ComparedResults, ResultComparer, ResultProgress, RunPolicy, Verdict};
 use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
-use camfort_project::workspace::discovery::{self, Exclusions};
+use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
 use camfort_project::workspace::{Driver, SourceOptions, SummaryCache};
 use camfort_stencil::CheckOptions;
@@ -152,6 +152,8 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         return Ok(Exit::Failure);
     } else if discovery.files.is_empty() {
         run::report_no_files(&discovery, terminal);
+    } else if base.is_dir() {
+        report_build_directories(&discovery, &exclusions, terminal);
     }
 
     let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
@@ -171,9 +173,22 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
 
     let project = named.whole_project(base, &paths.paths, &exclusions);
     let scope = Scope::new(&driver, named, project);
-    let exit =
-        GuardRun { driver, arguments, settings, named_paths: paths.paths, exclusions, scope }.compare(terminal)?;
+    let exit = GuardRun { driver, arguments, settings, named_paths: paths.paths, exclusions: &exclusions, scope }
+        .compare(terminal)?;
     Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
+}
+
+/// Warns about the Fortran files that are skipped only for the name of their directory. Without a repository, nothing
+/// shows whether they are sources.
+fn report_build_directories(discovery: &DiscoveredFiles, exclusions: &Exclusions, terminal: &mut Terminal) {
+    for (path, reason) in &discovery.skipped {
+        if *reason == SkipReason::BuildDirectory
+            && !discovery::find(std::slice::from_ref(path), exclusions).files.is_empty()
+        {
+            terminal
+                .note(&format!("warning: the Fortran files in '{}' are compared only if you name it", path.display()));
+        }
+    }
 }
 
 /// Fails if the value of an option was written in place of a path, as `git diff main` and `git diff main..HEAD` allow.
@@ -210,7 +225,7 @@ struct GuardRun<'a> {
     arguments: &'a GuardArguments,
     settings: Settings,
     named_paths: Vec<PathBuf>,
-    exclusions: Exclusions,
+    exclusions: &'a Exclusions,
     scope: Scope,
 }
 
@@ -223,7 +238,9 @@ impl GuardRun<'_> {
 
         // A file that a sparse checkout omits cannot be edited.
         let is_named = self.scope.is_named(&recordings.new.snapshot);
-        let is_editable = |path: &Path| is_named(path) && (diff || path.exists());
+        let (exclusions, named_paths) = (self.exclusions, self.named_paths.clone());
+        let is_generated = |path: &Path| exclusions.is_generated(&named_paths, path);
+        let is_editable = |path: &Path| is_named(path) && !is_generated(path) && (diff || path.exists());
         // The repairs stay in memory until the comments have been updated for the repaired code.
         let mut edits = EditedFiles::default();
         if fix_code {
@@ -312,7 +329,7 @@ impl GuardRun<'_> {
     ) -> anyhow::Result<ComparedResults> {
         let versions = &self.scope.named;
         let projects = LazyCell::new(|| {
-            let others = versions.other_files(Path::new(&self.arguments.base), &self.named_paths, &self.exclusions);
+            let others = versions.other_files(Path::new(&self.arguments.base), &self.named_paths, self.exclusions);
             results::index_versions(&self.driver, versions, &others)
         });
         let gaps = self.clone_gaps();

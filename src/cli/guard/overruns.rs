@@ -37,7 +37,7 @@ impl GuardRun<'_> {
             return;
         }
         let base = Path::new(&self.arguments.base);
-        let other_files = scope.compared().other_files(base, &self.named_paths, &self.exclusions);
+        let other_files = scope.compared().other_files(base, &self.named_paths, self.exclusions);
         let mut options = self.settings.shape_options();
         options.levels.mark_selected();
         let search = OverrunSearch { driver, scope, changes, options, other_files };

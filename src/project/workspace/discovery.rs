@@ -1,9 +1,11 @@
 //! Finds the files to analyse from the paths on the command line.
 //!
 //! A named file is used whatever its extension. A directory is searched for files with a Fortran extension, skipping
-//! hidden entries and build directories. Symbolic links are followed within the [roots](SourceRoots) of the run, and a
-//! file that is reached twice is used once. `.gitignore` is not consulted, because the sources of a build do not depend
-//! on version control.
+//! hidden and excluded entries. Symbolic links are followed within the [roots](SourceRoots) of the run, and a file that
+//! is reached twice is used once.
+//!
+//! The search also skips *generated* files: those that git ignores, and those in a directory of build output. They are
+//! neither analysed nor edited, but supply the modules that the other files lack.
 
 use std::collections::{HashMap, HashSet};
 use std::fmt;
@@ -16,14 +18,12 @@ use camfort_diagnostics::paths;
 use globset::{Glob, GlobBuilder, GlobSet, GlobSetBuilder};
 use walkdir::{DirEntry, WalkDir};
 
+use super::ignored::IgnoreRules;
 use super::roots::SourceRoots;
 
 /// Extensions of Fortran files, compared without regard to letter case.
 const EXTENSIONS: [&str; 14] =
     ["f", "for", "ftn", "f77", "fpp", "f90", "f95", "f03", "f08", "f18", "f23", "cuf", "fypp", "pf"];
-
-/// The names of directories that hold build output.
-const BUILD_DIRECTORIES: [&str; 3] = ["build", "_build", "target"];
 
 /// The reason why the target of a symbolic link is not read.
 const LINK_OUT_OF_BOUNDS: &str =
@@ -45,7 +45,9 @@ pub struct DiscoveredFiles {
 pub enum SkipReason {
     /// The entry's name begins with a dot.
     Hidden,
-    /// The entry has the name of a build directory.
+    /// Git ignores the entry.
+    Ignored,
+    /// The entry has the name of a build directory, and git tracks no Fortran file in it.
     BuildDirectory,
     /// An exclusion glob matches the entry.
     Excluded,
@@ -59,6 +61,7 @@ impl fmt::Display for SkipReason {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             SkipReason::Hidden => "hidden",
+            SkipReason::Ignored => "ignored by git",
             SkipReason::BuildDirectory => "a build directory",
             SkipReason::Excluded => "excluded",
             SkipReason::Output => "written by this run",
@@ -80,6 +83,7 @@ pub struct Exclusions {
     output: Option<PathBuf>,
     /// The directories into which symbolic links may lead.
     roots: SourceRoots,
+    ignore_rules: IgnoreRules,
 }
 
 impl Exclusions {
@@ -111,15 +115,46 @@ impl Exclusions {
             configuration_globs: relative_globs,
             output,
             roots,
+            ignore_rules: IgnoreRules::default(),
         })
     }
 
-    /// Returns the reason for skipping a directory entry, or `None` if the entry is not skipped.
+    /// Returns the reason for skipping a directory entry, whether it is generated or not.
     fn skip_reason(&self, entry: &DirEntry, root: &Path) -> Option<SkipReason> {
-        let is_output = || self.output.is_some() && fs::canonicalize(entry.path()).ok() == self.output;
-        skip_reason(&entry.file_name().to_string_lossy(), entry.file_type().is_dir())
-            .or_else(|| self.excludes_path(entry.path(), root).then_some(SkipReason::Excluded))
-            .or_else(|| is_output().then_some(SkipReason::Output))
+        if paths::is_hidden(entry.file_name()) {
+            Some(SkipReason::Hidden)
+        } else if self.excludes_path(entry.path(), root) {
+            Some(SkipReason::Excluded)
+        } else if self.output.is_some() && fs::canonicalize(entry.path()).ok() == self.output {
+            Some(SkipReason::Output)
+        } else {
+            None
+        }
+    }
+
+    /// Returns the reason why a search from `root` takes a path for generated.
+    fn generated_reason(&self, path: &Path, is_directory: bool, root: &Path) -> Option<SkipReason> {
+        let rules = &self.ignore_rules;
+        let is_ignored = if is_directory { rules.ignores_directory(path) } else { rules.ignores_file(path) };
+        // A user who names an ignored directory asks for its files.
+        if is_ignored && !rules.ignores_contents(root) {
+            return Some(SkipReason::Ignored);
+        }
+        (is_directory && rules.is_build_output(path)).then_some(SkipReason::BuildDirectory)
+    }
+
+    /// Returns whether a file is below one of `named_paths`, and each search that would reach it takes it for
+    /// generated.
+    pub fn is_generated(&self, named_paths: &[PathBuf], file: &Path) -> bool {
+        let file = paths::normalised(file);
+        let roots = named_paths.iter().map(|path| paths::normalised(path));
+        let roots = Vec::from_iter(roots.filter(|root| file.starts_with(root)));
+        !roots.is_empty() && roots.iter().all(|root| self.is_generated_below(root, &file))
+    }
+
+    fn is_generated_below(&self, root: &Path, file: &Path) -> bool {
+        let mut steps = file.ancestors().take_while(|path| *path != root);
+        steps.any(|path| self.generated_reason(path, path != file, root).is_some())
     }
 
     fn excludes_path(&self, path: &Path, root: &Path) -> bool {
@@ -131,15 +166,12 @@ impl Exclusions {
             || self.is_excluded_below(path)
     }
 
-    /// Returns whether a search for source files from `root` would skip a file at `relative_path`. The file need not
-    /// exist.
+    /// Returns whether a search from `root` would skip a tracked file at `relative_path`. The file need not exist.
     pub fn skips(&self, root: &Path, relative_path: &Path) -> bool {
         let mut path = root.to_path_buf();
-        let names: Vec<_> = relative_path.iter().collect();
-        names.iter().enumerate().any(|(position, name)| {
+        relative_path.iter().any(|name| {
             path.push(name);
-            skip_reason(&name.to_string_lossy(), position + 1 < names.len()).is_some()
-                || self.excludes_path(&path, root)
+            paths::is_hidden(name) || self.excludes_path(&path, root)
         })
     }
 
@@ -170,13 +202,27 @@ fn glob(text: &str) -> Result<(Glob, bool), globset::Error> {
 
 /// Finds the files to analyse at or below `paths`.
 pub fn find(paths: &[PathBuf], exclusions: &Exclusions) -> DiscoveredFiles {
+    find_versions(paths.iter().map(|path| (path.as_path(), path.as_path())), exclusions)
+}
+
+/// Finds the files of an old version of `current`. The current version decides which paths are generated, because a
+/// copy may lack the repository.
+pub(super) fn find_old_files(old: &Path, current: &Path, exclusions: &Exclusions) -> Vec<PathBuf> {
+    find_versions([(old, current)], exclusions).files
+}
+
+/// Finds the files at or below some paths, each of which is paired with its current version.
+fn find_versions<'p>(
+    paths: impl IntoIterator<Item = (&'p Path, &'p Path)>,
+    exclusions: &Exclusions,
+) -> DiscoveredFiles {
     let _phase = tracing::info_span!("discover").entered();
     let mut discovered = DiscoveredFiles::default();
-    for path in paths {
+    for (path, current) in paths {
         match fs::metadata(path) {
-            Ok(metadata) if metadata.is_dir() => search(path, exclusions, &mut discovered),
-            Ok(_) => discovered.files.push(path.clone()),
-            Err(error) => discovered.unreadable.push((path.clone(), error_text(&error))),
+            Ok(metadata) if metadata.is_dir() => search(path, current, exclusions, &mut discovered),
+            Ok(_) => discovered.files.push(path.to_path_buf()),
+            Err(error) => discovered.unreadable.push((path.to_path_buf(), error_text(&error))),
         }
     }
     let (mut seen, mut resolver) = (HashSet::new(), RealPaths::default());
@@ -216,17 +262,32 @@ pub(super) fn spelled_like(named_paths: &[PathBuf], files: Vec<PathBuf>) -> Vec<
     }
 }
 
-/// Returns all files below a directory, whatever their names. Directories are skipped as in [`find`], and links to
-/// directories are not followed.
+/// Returns all files below a directory, whatever their names, except in hidden, excluded and build directories. Ignored
+/// files are among them, because a configuration script often writes an include file.
 pub(super) fn files_of_any_kind(root: &Path, exclusions: &Exclusions) -> Vec<PathBuf> {
-    let is_wanted = |entry: &DirEntry| {
-        entry.depth() == 0 || !entry.file_type().is_dir() || exclusions.skip_reason(entry, root).is_none()
-    };
-    let is_readable = |entry: &DirEntry| {
+    readable_files(root, exclusions, |directory| !exclusions.ignore_rules.is_build_output(directory))
+}
+
+/// Returns the generated files below a directory, whatever their names.
+pub(super) fn generated_files(root: &Path, exclusions: &Exclusions) -> Vec<PathBuf> {
+    // Cargo and uv mark their directories with this file. These are large, and have only other people's Fortran.
+    let mut files = readable_files(root, exclusions, |directory| !directory.join("CACHEDIR.TAG").exists());
+    files.retain(|file| exclusions.is_generated_below(root, file));
+    files.retain(|file| file.strip_prefix(root).is_ok_and(|relative_path| !exclusions.skips(root, relative_path)));
+    files
+}
+
+/// Returns the files in the wanted directories that are neither hidden nor excluded. Links to directories are not
+/// followed.
+fn readable_files(root: &Path, exclusions: &Exclusions, is_wanted: impl Fn(&Path) -> bool) -> Vec<PathBuf> {
+    let entries = WalkDir::new(root).into_iter().filter_entry(|entry| {
+        let is_subdirectory = entry.depth() > 0 && entry.file_type().is_dir();
+        !is_subdirectory || exclusions.skip_reason(entry, root).is_none() && is_wanted(entry.path())
+    });
+    let files = entries.flatten().filter(|entry| {
         entry.file_type().is_file() || entry.path_is_symlink() && exclusions.roots.contains(entry.path())
-    };
-    let entries = WalkDir::new(root).into_iter().filter_entry(is_wanted).flatten();
-    entries.filter(is_readable).map(DirEntry::into_path).collect()
+    });
+    files.map(DirEntry::into_path).collect()
 }
 
 /// A resolver of symbolic links that caches the result for each directory.
@@ -249,13 +310,21 @@ impl RealPaths {
     }
 }
 
-fn search(root: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles) {
+/// Returns the reason why the search for sources skips an entry. `current` is the current version of `root`.
+fn source_skip_reason(entry: &DirEntry, root: &Path, current: &Path, exclusions: &Exclusions) -> Option<SkipReason> {
+    let is_directory = entry.file_type().is_dir();
+    if entry.depth() == 0 || !(is_directory || is_fortran(entry.path())) {
+        return None;
+    }
+    let current_path = current.join(entry.path().strip_prefix(root).ok()?);
+    exclusions.skip_reason(entry, root).or_else(|| exclusions.generated_reason(&current_path, is_directory, current))
+}
+
+fn search(root: &Path, current: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles) {
     let (mut skipped, mut escaping_links) = (Vec::new(), Vec::new());
-    let is_wanted = |entry: &DirEntry| match exclusions.skip_reason(entry, root).filter(|_| entry.depth() > 0) {
+    let is_wanted = |entry: &DirEntry| match source_skip_reason(entry, root, current, exclusions) {
         Some(reason) => {
-            if entry.file_type().is_dir() || is_fortran(entry.path()) {
-                skipped.push((entry.path().to_path_buf(), reason));
-            }
+            skipped.push((entry.path().to_path_buf(), reason));
             false
         }
         None if entry.path_is_symlink() && entry.file_type().is_dir() && !exclusions.roots.contains(entry.path()) => {
@@ -290,7 +359,7 @@ fn search(root: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles
     // Only the link is reported, so that no name from outside is shown. A link to a directory of data is not an error.
     let is_lost = |entry: DirEntry| is_fortran(entry.path()) && !exclusions.roots.contains(entry.path());
     escaping_links.retain(|link| {
-        let is_searched = |entry: &DirEntry| entry.depth() == 0 || exclusions.skip_reason(entry, root).is_none();
+        let is_searched = |entry: &DirEntry| source_skip_reason(entry, root, current, exclusions).is_none();
         WalkDir::new(link).into_iter().filter_entry(is_searched).flatten().any(is_lost)
     });
     discovered.unreadable.extend(escaping_links.into_iter().map(|link| (link, LINK_OUT_OF_BOUNDS.to_owned())));
@@ -300,11 +369,6 @@ fn search(root: &Path, exclusions: &Exclusions, discovered: &mut DiscoveredFiles
 pub fn error_text(error: &io::Error) -> String {
     let text = error.to_string();
     text.split(" (os error").next().unwrap_or_default().to_owned()
-}
-
-fn skip_reason(name: &str, is_directory: bool) -> Option<SkipReason> {
-    let is_build = is_directory && BUILD_DIRECTORIES.contains(&name);
-    if name.starts_with('.') { Some(SkipReason::Hidden) } else { is_build.then_some(SkipReason::BuildDirectory) }
 }
 
 /// Returns whether a path has a Fortran extension.

@@ -10,7 +10,7 @@ use camfort_semantics::names::ModuleSummary;
 use camfort_semantics::names::external::external_module;
 
 use super::in_order::process_in_order;
-use super::{FileView, ModuleSearch, Project, ResultCache, SourceOptions, discovery};
+use super::{FileModules, FileView, ModuleSearch, Project, ResultCache, SourceOptions, discovery};
 
 /// The stack size of a thread. Deeply nested expressions are parsed recursively.
 pub(super) const STACK_BYTES: usize = 64 << 20;
@@ -25,7 +25,7 @@ pub struct Driver {
 /// additional files.
 #[derive(Clone, Copy)]
 pub enum OtherFiles<'f> {
-    /// The named files are the whole project.
+    /// The named files are the whole project, apart from generated modules.
     Never,
     /// Other files are added only if the named files use a module that none of them defines.
     ForMissingModules(&'f dyn Fn() -> Vec<PathBuf>),
@@ -101,7 +101,7 @@ impl Driver {
     }
 
     /// Builds the project for `paths`, indexing the modules of the files in `indexed_paths` and, if needed, of
-    /// `other_files`. Calls `on_indexed` after each file is indexed.
+    /// `other_files` and of generated files. Calls `on_indexed` after each file is indexed.
     pub fn build_project(
         &self,
         paths: &[PathBuf],
@@ -127,11 +127,12 @@ impl Driver {
             ControlFlow::<()>::Continue(())
         });
         let mut other_paths = match other_files {
-            OtherFiles::ForMissingModules(find) if lacks_modules(&modules, used_modules) => find(),
+            OtherFiles::ForMissingModules(find) if !missing_modules(&modules, &used_modules).is_empty() => find(),
             OtherFiles::Always(find) => find(),
             OtherFiles::ForMissingModules(_) | OtherFiles::Never => Vec::new(),
         };
         let other_file_modules = self.map(&other_paths, index_file);
+        used_modules.extend(other_file_modules.iter().flat_map(|file| &file.used_modules).cloned());
         let other_modules: Vec<Vec<ModuleSummary>> = other_file_modules.into_iter().map(|file| file.modules).collect();
         // A module or external function in the named files hides its namesakes, so that the user can choose among them.
         let given_modules: HashSet<String> = modules.iter().map(|module| module.name.clone()).collect();
@@ -144,7 +145,49 @@ impl Driver {
             module.external_functions.retain(|function| !given_functions.contains(&function.name));
             modules.push(module);
         }
+        for (path, generated_modules) in self.generated_modules(paths, &modules, &used_modules, &options, index_file) {
+            other_paths.push(path);
+            modules.extend(generated_modules);
+        }
         Project::new(paths, modules, options).with_inclusions(inclusions).with_other_paths(other_paths)
+    }
+
+    /// Returns the generated files that supply the `used_modules` which are not among `modules`, each with its modules.
+    /// The files are spelled like `paths`.
+    ///
+    /// No other generated file joins the program, because a build also leaves preprocessed copies of the sources, and
+    /// main programs that test the compiler.
+    pub fn generated_modules(
+        &self,
+        paths: &[PathBuf],
+        modules: &[ModuleSummary],
+        used_modules: &HashSet<String>,
+        options: &SourceOptions,
+        scan_file: impl Fn(&PathBuf) -> FileModules + Sync,
+    ) -> Vec<(PathBuf, Vec<ModuleSummary>)> {
+        let mut wanted_names = missing_modules(modules, used_modules);
+        if wanted_names.is_empty() {
+            return Vec::new();
+        }
+
+        let sources = options.headers.generated_files().iter().filter(|path| discovery::is_fortran(path));
+        let sources = discovery::spelled_like(paths, sources.cloned().collect());
+        let scans = self.map(&sources, scan_file);
+        let mut candidates = Vec::from_iter(sources.into_iter().zip(scans));
+        let known_names = module_names(modules);
+        candidates.retain(|(_, file)| module_names(&file.modules).is_disjoint(&known_names));
+
+        let mut suppliers = Vec::new();
+        while let Some(name) = wanted_names.pop() {
+            for (path, file) in
+                candidates.extract_if(.., |(_, file)| file.modules.iter().any(|module| module.name == name))
+            {
+                wanted_names.extend(missing_modules(modules, &file.used_modules));
+                suppliers.push((path, file.modules));
+            }
+        }
+        suppliers.sort_by(|left, right| left.0.cmp(&right.0));
+        suppliers
     }
 
     /// Processes files of a project as [`Driver::for_each`] does. An internal error affects only its own file.
@@ -172,10 +215,13 @@ impl Driver {
     }
 }
 
-/// Returns whether any of these module names is neither among `modules` nor a known external module.
-fn lacks_modules(modules: &[ModuleSummary], mut names: HashSet<String>) -> bool {
-    modules.iter().for_each(|module| {
-        names.remove(&module.name);
-    });
-    names.iter().any(|name| external_module(name).is_none())
+/// Returns the module names that are neither among `modules` nor those of known external modules, in any order.
+fn missing_modules(modules: &[ModuleSummary], names: &HashSet<String>) -> Vec<String> {
+    let known_names = module_names(modules);
+    names.iter().filter(|name| !known_names.contains(name) && external_module(name).is_none()).cloned().collect()
+}
+
+/// Returns the names of some modules. The summary of a file's external functions has no name.
+fn module_names(modules: &[ModuleSummary]) -> HashSet<&String> {
+    modules.iter().map(|module| &module.name).filter(|name| !name.is_empty()).collect()
 }

@@ -56,6 +56,8 @@ pub(super) enum GitQuery<'q> {
     Index,
     /// Like `Index`, with a letter and a blank before each entry. `S` marks the entries outside a sparse checkout.
     TaggedIndex,
+    /// Requests the paths of the tracked files and submodules, separated by NUL.
+    Tracked,
     /// Requests the paths that are neither tracked nor ignored, separated by NUL.
     Untracked,
     /// Requests the objects whose ids are written to standard input.
@@ -123,6 +125,7 @@ impl Repository {
                 .arg("--"),
             GitQuery::Index => command.args(["ls-files", "--stage", "-z"]),
             GitQuery::TaggedIndex => command.args(["ls-files", "-t", "--stage", "-z"]),
+            GitQuery::Tracked => command.args(["ls-files", "-z"]),
             GitQuery::Untracked => command.args(["ls-files", "--others", "--exclude-standard", "-z"]),
             GitQuery::Objects => command.args(["cat-file", "--batch"]),
         };

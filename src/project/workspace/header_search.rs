@@ -42,6 +42,8 @@ struct HeaderIndex {
     removed_files: Vec<PathBuf>,
     /// All files by their names. The directories are walked on first use.
     files: OnceLock<FxHashMap<OsString, Vec<PathBuf>>>,
+    /// The generated files, sorted by path. The directories are walked on first use.
+    generated_files: OnceLock<Vec<PathBuf>>,
     /// Whether many include file names occur in several directories. Computed on first use.
     has_variants: OnceLock<bool>,
     /// The programs in the directories, with a hash of them. Computed on first use.
@@ -51,7 +53,7 @@ struct HeaderIndex {
 }
 
 impl HeaderSearch {
-    /// Creates a search below these directories. It skips the subdirectories that the search for sources skips.
+    /// Creates a search below these directories. It skips hidden, excluded and build directories.
     pub fn new(directories: &[PathBuf], exclusions: Arc<Exclusions>) -> Self {
         HeaderSearch::with_contents(directories, exclusions, Files::default(), Vec::new())
     }
@@ -78,6 +80,7 @@ impl HeaderSearch {
             contents,
             removed_files,
             files: OnceLock::new(),
+            generated_files: OnceLock::new(),
             has_variants: OnceLock::new(),
             layout: OnceLock::new(),
             candidates: Mutex::default(),
@@ -100,6 +103,15 @@ impl HeaderSearch {
             )
         };
         self.0.as_ref().map(relocate).unwrap_or_default()
+    }
+
+    /// Returns the files of any kind that git ignores or that lie in a build directory, as absolute paths.
+    pub fn generated_files(&self) -> &[PathBuf] {
+        let Some(index) = &self.0 else { return &[] };
+        index.generated_files.get_or_init(|| {
+            let files = index.directories.iter().flat_map(|root| discovery::generated_files(root, &index.exclusions));
+            BTreeSet::from_iter(files).into_iter().collect()
+        })
     }
 
     /// Returns the programs in the searched directories.

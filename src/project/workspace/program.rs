@@ -132,7 +132,10 @@ impl Versions {
         let projects = self.new.options.roots.projects();
         let old = match &self.old.revision {
             Some(revision) => revision.sources(projects, exclusions),
-            None => discovery::find(&[base.to_path_buf()], exclusions).files,
+            None => match named_paths {
+                [path] if !is_below(base, path) => discovery::find_old_files(base, path, exclusions),
+                _ => discovery::find_old_files(base, Path::new("."), exclusions),
+            },
         };
         let mut new = discovery::other_project_files(named_paths, exclusions);
         if let Some(current) = &self.new.revision {
@@ -209,9 +212,9 @@ pub fn versions_from_directory(
             paths::relative_text(Path::new(""), &full_path)
         };
         if let Some(old_root) = counterpart(path) {
-            let old_files = discovery::find(std::slice::from_ref(&old_root), exclusions);
+            let old_files = discovery::find_old_files(&old_root, path, exclusions);
             let source_file = |file: PathBuf| SourceFile { name: label(&old_root, &file), path: file };
-            programs.0.extend(old_files.files.into_iter().map(source_file));
+            programs.0.extend(old_files.into_iter().map(source_file));
             roots.0.push(old_root);
         } else {
             roots.0.push(base.join(path));
