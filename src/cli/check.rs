@@ -17,7 +17,7 @@ use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
 use super::run::{self, FileOutcome, OutputSettings, Task};
 use super::settings::Settings;
-use super::summary::Summary;
+use super::summary::{Summary, joined_clauses};
 use super::terminal::Terminal;
 
 pub(super) const CHECK_EXAMPLES: &str = "\
@@ -101,14 +101,15 @@ pub(super) trait FindingCommand: Sync {
     fn prepare_for_printing(&self, _view: &FileView<'_>, findings: Vec<Finding>) -> Vec<Finding> {
         findings
     }
-    /// Returns the summary that is printed at the end of a run.
+    /// Returns the line that summarises the findings of a run.
     fn summary_text(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> String;
+    /// Returns the lines of advice that follow the summary.
+    fn advice(&self, summary: &Summary<Self::Counts>, output: &OutputSettings) -> Vec<String>;
 }
 
 /// The advice for a user who expects `check` to look for bugs in code without specifications.
-const NO_SPECIFICATIONS_ADVICE: &str = "\
-help: `check` only verifies stencil specifications, and found none
-      `camfort-rs infer` inserts them (--diff shows them first), and `camfort-rs lint` finds bugs without them";
+const NO_SPECIFICATIONS_ADVICE: &str =
+    "help: `camfort-rs infer` inserts the specifications that `check` verifies; `camfort-rs lint` needs none";
 
 const UPDATE_ADVICE: &str = "help: if the code is right, `camfort-rs infer --update` rewrites the comments";
 
@@ -139,9 +140,13 @@ impl FindingCommand for CheckOptions {
     }
 
     fn summary_text(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> String {
+        summary.sentence(&summary.counts.summary())
+    }
+
+    fn advice(&self, summary: &Summary<CheckCounts>, _: &OutputSettings) -> Vec<String> {
         let CheckCounts { checked_count, has_stale_claims, paper_files, .. } = summary.counts;
         let has_errors = summary.findings.count_with_severity(Severity::Error) > 0;
-        let mut lines = vec![summary.sentence(&summary.counts.summary())];
+        let mut lines = Vec::new();
         if checked_count == 0 {
             lines.push(NO_SPECIFICATIONS_ADVICE.to_owned());
         }
@@ -154,7 +159,7 @@ impl FindingCommand for CheckOptions {
         if has_errors && has_stale_claims {
             lines.push(UPDATE_ADVICE.to_owned());
         }
-        lines.join("\n")
+        lines
     }
 }
 
@@ -334,7 +339,7 @@ impl<C: FindingCommand> Task for CheckTask<C> {
 
     fn closing_text(&self, summary: &Summary<C::Counts>, has_failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
-        let edit_line = match self.mode {
+        let edits = match self.mode {
             CheckMode::Report | CheckMode::Edit(FixDestination::Filter) => String::new(),
             CheckMode::Edit(_) if summary.changed_files == 0 && has_failed => String::new(),
             CheckMode::Edit(_) if summary.changed_files == 0 && self.fix_scope == FixScope::Safe => {
@@ -344,8 +349,8 @@ impl<C: FindingCommand> Task for CheckTask<C> {
             CheckMode::Edit(FixDestination::InPlace) => format!("{files} fixed"),
             CheckMode::Edit(FixDestination::Diff) => format!("{files} would be fixed"),
         };
-        let mut lines = vec![self.checker.summary_text(summary, &self.output_settings), edit_line];
-        lines.retain(|line| !line.is_empty());
+        let mut lines = vec![joined_clauses([self.checker.summary_text(summary, &self.output_settings), edits])];
+        lines.extend(self.checker.advice(summary, &self.output_settings));
         lines.join("\n")
     }
 }

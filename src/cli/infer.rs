@@ -94,7 +94,7 @@ pub(super) struct InferArguments {
     /// Also list the arrays that get no specification, each with the reason
     #[arg(long)]
     pub why: bool,
-    /// Insert more than 1,000 lines without asking (the question appears only on a terminal)
+    /// Insert more than 1000 lines without asking (the question appears only on a terminal)
     #[arg(long, conflicts_with_all = ["diff", "report"], hide_short_help = true)]
     pub yes: bool,
     /// Set the character that marks a comment as a specification, like the `=` in `!= stencil`; one of `=`, `!`, `>`
@@ -441,7 +441,7 @@ impl Task for InferTask {
             if lines > MAX_UNCONFIRMED_LINES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         });
         let question =
-            "More than 1,000 lines would be inserted (--report counts them, --yes skips this question). Continue?";
+            "More than 1000 lines would be inserted (--report counts them, --yes skips this question). Continue?";
         match excess {
             Some(()) if !confirm(question)? => bail!("nothing was inserted"),
             _ => Ok(()),
@@ -481,9 +481,8 @@ impl Task for InferTask {
                 .trim()
                 .to_owned();
         }
-        let sentence = summary.sentence(&summary.counts.summary());
-        let omissions = summary.counts.omissions_text(self.selection.reasons);
-        format!("{sentence}\n{omissions}{}", self.edit_summary(summary, has_failed))
+        let sentence = summary.sentence(&summary.counts.summary(self.selection.reasons));
+        format!("{sentence}\n{}", self.edit_summary(summary, has_failed))
     }
 }
 

@@ -33,7 +33,7 @@ Examples:
 
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
 
-/// The maximum number of missing modules, and of missing include files, that the closing lines name.
+/// The maximum number of missing modules and include files that a closing line names.
 const MAX_MISSING_NAMES: usize = 3;
 const MISSING_MODULE_CONSEQUENCE: &str =
     "bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
@@ -129,21 +129,35 @@ impl FindingCommand for Linter {
             result += &format!("; {} checked", counted(summary.counts.checked_count, "specification"));
         }
         let Coverage { missing_modules, missing_includes, .. } = &summary.coverage;
-        lost_checks_text(missing_modules, MISSING_MODULE_CONSEQUENCE)
-            + &lost_checks_text(missing_includes, MISSING_INCLUDE_CONSEQUENCE)
-            + &result
+        if let Some(names) = listed_names(&(missing_modules | missing_includes)) {
+            result += &format!("; some checks are skipped without {names}");
+        }
+        result
+    }
+
+    fn advice(&self, summary: &Summary<CheckCounts>, output: &OutputSettings) -> Vec<String> {
+        if !output.verbose {
+            return Vec::new();
+        }
+        let Coverage { missing_modules, missing_includes, .. } = &summary.coverage;
+        [(missing_modules, MISSING_MODULE_CONSEQUENCE), (missing_includes, MISSING_INCLUDE_CONSEQUENCE)]
+            .into_iter()
+            .filter_map(|(names, consequence)| {
+                Some(format!("not checked without {}: {consequence}", listed_names(names)?))
+            })
+            .collect()
     }
 }
 
-/// Returns the lines that name some missing files or modules and their `consequence`, or nothing if none is missing.
-fn lost_checks_text(missing_names: &BTreeSet<String>, consequence: &str) -> String {
+/// Lists the first of some missing files or modules, or returns `None` if none is missing.
+fn listed_names(missing_names: &BTreeSet<String>) -> Option<String> {
     let names =
         Vec::from_iter(missing_names.iter().take(MAX_MISSING_NAMES).map(|name| format!("'{}'", printable(name))))
             .join(", ");
     match missing_names.len() {
-        0 => String::new(),
-        1..=MAX_MISSING_NAMES => format!("not checked without {names}: {consequence}\n"),
-        count => format!("not checked without {names} and {} more: {consequence}\n", count - MAX_MISSING_NAMES),
+        0 => None,
+        1..=MAX_MISSING_NAMES => Some(names),
+        count => Some(format!("{names} and {} more", count - MAX_MISSING_NAMES)),
     }
 }
 

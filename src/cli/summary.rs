@@ -1,4 +1,4 @@
-//! The counts in the closing line of a run.
+//! The counts in the closing lines of a run. A run that passes has at most three such lines, unless it is verbose.
 
 use camfort_diagnostics::FindingCounts;
 use camfort_diagnostics::counts::{Additive, counted};
@@ -53,4 +53,9 @@ impl<C: Additive> Summary<C> {
             (_, findings) => format!("{text}: {analysis_summary}; {findings}"),
         }
     }
+}
+
+/// Joins the clauses that are not empty into one closing line.
+pub(super) fn joined_clauses(clauses: impl IntoIterator<Item = String>) -> String {
+    Vec::from_iter(clauses.into_iter().filter(|clause| !clause.is_empty())).join("; ")
 }

@@ -84,7 +84,7 @@ pub fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// Formats a number with thousands separators: 1,234,567.
+/// Formats a number with thousands separators, for a table: 1,234,567. Messages have plain digits.
 pub fn with_thousands_separators(number: u64) -> String {
     let digits = number.to_string();
     let mut text = String::new();

@@ -142,31 +142,21 @@ impl InferenceCounts {
         }
     }
 
-    /// Returns a summary such as `12 specifications for 9 of 10 array computations`.
-    pub fn summary(&self) -> String {
+    /// Returns a summary such as `12 specifications for 9 of 10 array computations; 1 pointwise computation left
+    /// alone`. Unless `shows_reasons` is set, it mentions `--why` if that option would explain something.
+    pub fn summary(&self, shows_reasons: bool) -> String {
+        let specifications = counted(self.specifications, "specification");
         let total = counted(self.computations, "array computation");
-        format!("{} for {} of {total}", counted(self.specifications, "specification"), self.specified_computations)
-    }
-
-    /// Returns the lines that account for the remaining computations, and for the arrays without a specification.
-    pub fn omissions_text(&self, shows_reasons: bool) -> String {
-        let remaining_count =
-            self.computations - self.specified_computations - self.pointwise_computations - self.simple_computations;
-        let hint = if shows_reasons { "" } else { " (--report --why gives the reasons)" };
-        let scope = if self.pointwise_computations > 0 { "remaining " } else { "" };
-        let lines = [
-            (self.pointwise_computations, "pointwise computation", "left alone", " (--all covers these too)"),
-            (
-                self.simple_computations,
-                "computation",
-                "without a scheme left alone",
-                " (--annotate neighbours covers these)",
-            ),
-            (remaining_count, "other computation", "without any specification", ""),
-            (self.omitted_arrays, "array", &format!("without a specification, over all {scope}computations"), hint),
+        let omissions = [
+            (self.pointwise_computations, "pointwise computation", "left alone"),
+            (self.simple_computations, "computation", "without a scheme left alone"),
+            (self.omitted_arrays, "array", "could not be specified"),
         ];
-        let lines = lines.into_iter().filter(|&(count, ..)| count > 0);
-        lines.map(|(count, noun, state, hint)| format!("{} {state}{hint}\n", counted(count, noun))).collect()
+        let omissions = omissions.into_iter().filter(|&(count, ..)| count > 0);
+        let omissions =
+            String::from_iter(omissions.map(|(count, noun, state)| format!("; {} {state}", counted(count, noun))));
+        let hint = if shows_reasons || omissions.is_empty() { "" } else { " (see --why)" };
+        format!("{specifications} for {} of {total}{omissions}{hint}", self.specified_computations)
     }
 
     /// Formats the percentage of computations that have a specification for every array. Returns an empty string if

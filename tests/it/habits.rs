@@ -2,6 +2,7 @@
 
 use crate::common::{Folder, git};
 use crate::since::{committed, edit};
+use crate::since::{committed, edit};
 
 /// A procedure with an A004 error and an L005 warning.
 const FAULTY: &str = "\
@@ -121,4 +122,30 @@ fn guard_without_a_commit_asks_for_a_directory() {
         let (status, text) = run(&folder, "guard");
         assert!(status == 2 && text.contains("commit the old version, or pass its directory to --base"), "{text}");
     }
+}
+
+#[test]
+fn a_run_that_passes_closes_with_at_most_three_lines() {
+    let kernel = "subroutine s(n, m, a, b)\n  real :: a(n), b(n)\n  do i = 2, 4\n    b(i) = a(i) - a(i-1)\n    \
+        a(i) = 2*b(i)\n    b(i) = a(i+m) + b(i-1)\n  end do\nend\n";
+    let gaps = "subroutine t\n  use ocean\n  include 'grid.inc'\nend\n".to_owned() + &"\n".repeat(1000);
+    let folder = committed(&[("a.f90", kernel), ("b.f90", &gaps), ("c.c", "int old;\n")]);
+    edit(&folder, "a.f90", "2*b(i)", "b(i)*2");
+    edit(&folder, "c.c", "old", "new");
+    let commands = [
+        "guard --fix",
+        "guard --fix --same-results",
+        "check --fix",
+        "lint --baseline known.txt --write-baseline",
+        "lint --fix",
+        "shapes",
+        "requires",
+        "infer",
+        "infer --update",
+    ];
+    for command in commands {
+        let ran = folder.run(&Vec::from_iter(command.split(' ')));
+        assert!(ran.status == 0 && ran.notes.lines().count() <= 3, "{command}: {}{}", ran.output, ran.notes);
+    }
+    assert!(folder.run(&["check", "b.f90"]).notes.starts_with("1 file, 1004 lines"));
 }

@@ -123,14 +123,16 @@ fn gaps_are_summarised_in_the_closing_line() {
     assert_eq!(
         outcome.notes,
         "2 files, 13 lines; 69 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
-         parsed; 2 modules are missing; 1 include file is missing); 2 files have a fault, most often a missing include \
-         file: name its directory with -I; -v shows the details
+         parsed; 2 modules are missing; 1 include file is missing); 2 files are affected, most often by a missing \
+         include file: name its directory with -I; -v shows the details
+0 errors, 0 warnings; some checks are skipped without 'grid.inc', 'ice', 'ocean'\n"
+    );
+    let consequences = "
 not checked without 'ice', 'ocean': bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
   help: add the source of each missing module to the project or to the paths
 not checked without 'grid.inc': undefined values (U) in the including procedures, and uses of the included names
-  help: name the directory of each include file with -I, and build generated files first
-0 errors, 0 warnings\n"
-    );
+  help: name the directory of each include file with -I, and build generated files first\n";
+    assert!(folder.run(&["lint", "-v"]).notes.ends_with(consequences));
     let verbose_output = folder.run(&["lint", "-v"]).output;
     for expected in ["note[F004]: Module 'ocean'", "note[F004]: Module 'ice'", "note[F003]", "note[F001]"] {
         assert!(verbose_output.contains(expected), "{expected}: {verbose_output}");

@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, bail};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
+use camfort_diagnostics::render::quotation::printable;
 use camfort_diagnostics::{Contents, Finding};
 use camfort_guard::base;
 use camfort_guard::results::{self, ComparedResults, ResultComparer, ResultProgress, RunPolicy, Verdict};
@@ -28,6 +29,7 @@ use super::Exit;
 use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
 use super::run::{self, OutputSettings};
 use super::settings::Settings;
+use super::summary::joined_clauses;
 use super::terminal::{Progress, Terminal};
 use crate::RULES;
 
@@ -264,18 +266,13 @@ impl GuardRun<'_> {
             edits.write(&output_settings, terminal)?;
         }
 
-        let closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref());
+        let closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
         if !output_options.verbose {
             outcome.causes.merge(&mut outcome.groups);
         }
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results.as_ref(), &output_settings, source, terminal)?;
         if !output_options.quiet {
-            if fix || diff {
-                terminal.note(&edits.summary(self.arguments));
-            }
-            // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
-            terminal.print_to_stderr(&recordings.new.coverage.summary(true));
             terminal.print_to_stderr(&closing_lines);
         }
         if output_options.statistics {
@@ -405,43 +402,78 @@ impl GuardRun<'_> {
         !errors.is_empty()
     }
 
-    /// Returns the lines that say what was compared.
+    /// Returns the notes on the comparison, and a closing line each for the files, the layouts and the procedures.
     fn closing_lines(
         &self,
         outcome: &GuardOutcome,
         recordings: &RecordedVersions,
         results: Option<&ComparedResults>,
+        edits: &EditedFiles,
     ) -> String {
         let comparison = &outcome.comparison;
-        let unchanged_count = recordings.unaffected_files;
-        let mut lines = vec![camfort_guard::closing_text(comparison)];
-        lines.extend(self.scope.closing_line(comparison).map(str::to_owned));
-        match unchanged_count {
-            0 => {}
-            1 => lines.push("1 file is unchanged and unaffected".to_owned()),
-            _ => lines.push(format!("{unchanged_count} files are unchanged and unaffected")),
+        let mut lines =
+            Vec::from_iter(comparison.correspondence.summary().iter().map(|pairs| format!("note: {pairs}")));
+        if self.arguments.output_options.verbose {
+            lines.extend(results.iter().flat_map(|compared| &compared.changes).map(ToString::to_string));
         }
-        lines.extend(comparison.correspondence.summary());
+
+        lines.push(self.files_line(recordings, results, edits));
+        let scope = self.scope.closing_line(comparison).unwrap_or_default();
+        lines.push(joined_clauses([camfort_guard::closing_text(comparison), scope.to_owned()]));
+        lines.push(self.procedures_line(comparison, recordings, results));
+        lines.extend(report::acceptance_hint(&outcome.results, &self.settings.stencils.levels));
+        lines.retain(|line| !line.is_empty());
+        lines.join("\n")
+    }
+
+    /// Returns the line that says which files were read and edited.
+    fn files_line(
+        &self,
+        recordings: &RecordedVersions,
+        results: Option<&ComparedResults>,
+        edits: &EditedFiles,
+    ) -> String {
+        let mut clauses = Vec::new();
+        if !recordings.new.coverage.is_empty() {
+            // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
+            clauses.push(recordings.new.coverage.summary(true));
+        }
+        match recordings.unaffected_files {
+            0 => {}
+            1 => clauses.push("1 file is unchanged and unaffected".to_owned()),
+            count => clauses.push(format!("{count} files are unchanged and unaffected")),
+        }
+        clauses.extend(results.and_then(ComparedResults::foreign_files_text));
+        if self.arguments.fix || self.arguments.diff {
+            clauses.push(printable(&edits.summary(self.arguments)).into_owned());
+        }
+        joined_clauses(clauses)
+    }
+
+    /// Returns the line that says how the changed procedures were compared.
+    fn procedures_line(
+        &self,
+        comparison: &ProgramComparison,
+        recordings: &RecordedVersions,
+        results: Option<&ComparedResults>,
+    ) -> String {
+        let mut clauses = Vec::new();
         if let Some(compared) = results {
-            if self.arguments.output_options.verbose {
-                lines.extend(compared.changes.iter().map(ToString::to_string));
-            }
-            lines.extend(compared.foreign_files_text());
-            lines.push(results::closing_text(&compared.results));
-            lines.extend(report::acceptance_hint(&outcome.results, &self.settings.stencils.levels));
+            clauses.push(results::closing_text(&compared.results));
         } else if !comparison.footprints.changes.is_empty() {
             let changed = counted(comparison.footprints.changes.len(), "changed procedure");
-            lines.push(format!("reads, ranges and stencil formulas compared in {changed}; pointwise formulas are not"));
+            clauses
+                .push(format!("reads, ranges and stencil formulas compared in {changed}; pointwise formulas are not"));
         }
         if !recordings.has_changed_file
             && results.is_none_or(|compared| compared.results.is_empty() && compared.changes.is_empty())
         {
-            lines.push(format!(
+            clauses.push(format!(
                 "no statement differs from the base '{}'; name another with --base, such as `--base main`",
                 self.arguments.base
             ));
         }
-        lines.join("\n")
+        joined_clauses(clauses)
     }
 }
 

@@ -309,11 +309,11 @@ pub fn closing_text(comparison: &ProgramComparison) -> String {
     };
     let text = match comparison.unparsed_statements {
         0 => text,
-        count => format!("{text}\n{} could not be parsed (`infer --report -v` shows why)", counted(count, "statement")),
+        count => format!("{text}; {} could not be parsed (`infer --report -v` shows why)", counted(count, "statement")),
     };
     match comparison.arrays.iter().filter(|array| array.is_harmless()).count() {
         0 => text,
-        1 => format!("{text}\n1 array has a new declaration but the same layout (--verbose lists it)"),
-        count => format!("{text}\n{count} arrays have new declarations but the same layout (--verbose lists them)"),
+        1 => format!("{text}; 1 array has a new declaration but the same layout (--verbose lists it)"),
+        count => format!("{text}; {count} arrays have new declarations but the same layout (--verbose lists them)"),
     }
 }

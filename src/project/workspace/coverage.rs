@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::counts::{Additive, with_thousands_separators};
+use camfort_diagnostics::counts::Additive;
 use camfort_semantics::names::external::is_library_header;
 use camfort_semantics::names::missing_modules;
 use camfort_source::{LineRole, SourceNote, Span, cuda_conditional_code, line_role};
@@ -39,12 +39,12 @@ pub struct Coverage {
     pub missing_includes: BTreeSet<String>,
     /// The include file names that match several different files.
     ambiguous_includes: BTreeSet<String>,
-    /// The number of files with a fault, for each of the [`FAULT_CAUSES`]. A file counts for its first cause only.
-    faulty_files: [usize; FAULT_CAUSES.len()],
+    /// The number of files with a gap, for each of the [`GAP_CAUSES`]. A file counts for its first cause only.
+    affected_files: [usize; GAP_CAUSES.len()],
 }
 
 /// The reasons why a file is not read completely, each with its remedy. An earlier one often causes the later ones.
-const FAULT_CAUSES: [&str; 3] = [
+const GAP_CAUSES: [&str; 3] = [
     "a missing include file: name its directory with -I",
     "a syntax error: check -D, --form and --fixed-line-length",
     "a missing module: add its source to the paths",
@@ -88,9 +88,9 @@ impl Coverage {
             }));
         }
         let has_syntax_error = coverage.unbalanced_files > 0 || best_coverage.contains(&LineCoverage::Unparsed);
-        let faults = [!coverage.missing_includes.is_empty(), has_syntax_error, !coverage.missing_modules.is_empty()];
-        if let Some(cause) = faults.iter().position(|&has_fault| has_fault) {
-            coverage.faulty_files[cause] = 1;
+        let gaps = [!coverage.missing_includes.is_empty(), has_syntax_error, !coverage.missing_modules.is_empty()];
+        if let Some(cause) = gaps.iter().position(|&has_gap| has_gap) {
+            coverage.affected_files[cause] = 1;
         }
         let count = |kind: LineCoverage| best_coverage.iter().filter(|&&line| line == kind).count();
         Coverage {
@@ -108,7 +108,12 @@ impl Coverage {
         }
     }
 
-    /// Returns a summary such as `3 files, 2,670 lines; 98 % analysed (39 lines are in branches that no configuration
+    /// Returns whether no file was analysed.
+    pub fn is_empty(&self) -> bool {
+        self.files == 0
+    }
+
+    /// Returns a summary such as `3 files, 2670 lines; 98 % analysed (39 lines are in branches that no configuration
     /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
     pub fn summary(&self, lists_details: bool) -> String {
         let skipped_lines = self.unreached_lines
@@ -146,14 +151,14 @@ impl Coverage {
         let (files, lines) = (counted_noun(self.files, "file", "files"), counted_noun(self.lines, "line", "lines"));
         let gaps = if gaps.is_empty() { String::new() } else { format!(" ({})", gaps.join("; ")) };
         let hint = if has_details && !lists_details { "; -v shows the details" } else { "" };
-        format!("{files}, {lines}; {percent} % analysed{gaps}{}{hint}", self.fault_summary().unwrap_or_default())
+        format!("{files}, {lines}; {percent} % analysed{gaps}{}{hint}", self.cause_summary().unwrap_or_default())
     }
 
-    /// Returns the number of files with a fault and the commonest cause, if there are several such files.
-    fn fault_summary(&self) -> Option<String> {
-        let total = Some(self.faulty_files.iter().sum::<usize>()).filter(|&total| total > 1)?;
-        let (cause, _) = FAULT_CAUSES.iter().zip(self.faulty_files).rev().max_by_key(|&(_, count)| count)?;
-        Some(format!("; {} files have a fault, most often {cause}", with_thousands_separators(total as u64)))
+    /// Returns the number of files with a gap and the commonest cause, if there are several such files.
+    fn cause_summary(&self) -> Option<String> {
+        let total = Some(self.affected_files.iter().sum::<usize>()).filter(|&total| total > 1)?;
+        let (cause, _) = GAP_CAUSES.iter().zip(self.affected_files).rev().max_by_key(|&(_, count)| count)?;
+        Some(format!("; {total} files are affected, most often by {cause}"))
     }
 }
 
@@ -169,7 +174,7 @@ impl Additive for Coverage {
         self.missing_include_lines += other.missing_include_lines;
         self.files_including_gaps += other.files_including_gaps;
         self.unbalanced_files += other.unbalanced_files;
-        self.faulty_files.iter_mut().zip(other.faulty_files).for_each(|(count, more)| *count += more);
+        self.affected_files.iter_mut().zip(other.affected_files).for_each(|(count, more)| *count += more);
         self.missing_modules.extend(other.missing_modules.iter().cloned());
         self.missing_includes.extend(other.missing_includes.iter().cloned());
         self.ambiguous_includes.extend(other.ambiguous_includes.iter().cloned());
@@ -245,5 +250,5 @@ fn unreached_lines(view: &FileView<'_>, lines: &[LineCoverage]) -> usize {
 }
 
 fn counted_noun(count: usize, singular: &str, plural: &str) -> String {
-    format!("{} {}", with_thousands_separators(count as u64), if count == 1 { singular } else { plural })
+    format!("{count} {}", if count == 1 { singular } else { plural })
 }

@@ -5,7 +5,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::anyhow;
-use camfort_diagnostics::counts::with_thousands_separators;
 use camfort_diagnostics::paths;
 use camfort_semantics::names::BuildTarget;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -62,8 +61,7 @@ impl BuildDescription {
         }
         if missing_count > 0 {
             let noun = if missing_count == 1 { "entry for a missing file" } else { "entries for missing files" };
-            let count = with_thousands_separators(missing_count);
-            self.warnings.push(format!("'{}': skipped {count} {noun}", path.display()));
+            self.warnings.push(format!("'{}': skipped {missing_count} {noun}", path.display()));
         }
         self.databases.push(path.to_path_buf());
         Ok(())
