@@ -281,11 +281,12 @@ pub(super) enum Phase {
 /// Arguments of `explain`.
 #[derive(Args, Debug)]
 pub(super) struct ExplainArguments {
-    /// The code or name of a rule, such as S010, or a word of a specification, such as diff; omit it to list all rules
-    #[arg(value_name = "CODE")]
-    pub code: Option<String>,
+    /// The code or name of a rule (S010), a term (pointwise), or a specification in quotes ('diff(dim=1) :: q'); omit
+    /// it to list all rules
+    #[arg(value_name = "TOPIC")]
+    pub topic: Vec<String>,
     /// Explain every rule (the output is the same as docs/reference/rules.md)
-    #[arg(long, conflicts_with = "code")]
+    #[arg(long, conflicts_with = "topic")]
     pub all: bool,
 }
 

@@ -100,7 +100,7 @@ pub(super) enum Command {
     /// inferred specifications. It also checks and completes namelist files. Your editor starts it: see editors/ and
     /// docs/how-to/editors.md.
     Server(ServerArguments),
-    /// Explain a rule, with an example and its correction
+    /// Explain a rule, a term of the output, or a specification
     Explain(ExplainArguments),
     /// Empty the cache
     ///

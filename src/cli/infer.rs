@@ -38,7 +38,7 @@ Examples:
   camfort-rs infer src/laplace.f90         insert the comments
   camfort-rs infer --update src/           make the comments true again after deliberate edits
   camfort-rs infer --report src/           count the specifications of each file (--list shows them)
-  camfort-rs infer --report --why a.f90    also show why an array gets no specification
+  camfort-rs infer --why a.f90             show why an array gets no specification
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";
 
@@ -91,8 +91,8 @@ pub(super) struct InferArguments {
     /// `a(i,1) + a(i,2)`; by default, the specification omits that dimension
     #[arg(long, hide_short_help = true)]
     pub fixed: bool,
-    /// Also list the arrays that get no specification, each with the reason
-    #[arg(long)]
+    /// Like --report, and also list the arrays that get no specification, each with the reason
+    #[arg(long, conflicts_with_all = ["output", "update", "remove"])]
     pub why: bool,
     /// Insert more than 1000 lines without asking (the question appears only on a terminal)
     #[arg(long, conflicts_with_all = ["diff", "report"], hide_short_help = true)]
@@ -178,7 +178,7 @@ impl InferTask {
             }
             Some(folder) => InferMode::Copy(folder.clone()),
             None if arguments.diff => InferMode::Diff,
-            None if arguments.report => InferMode::Report,
+            None if arguments.report || arguments.why => InferMode::Report,
             None if from_stdin => InferMode::Filter,
             None => InferMode::InPlace,
         };

@@ -31,6 +31,7 @@ mod every_change;
 mod examples;
 mod expansion;
 mod experiments;
+mod explain;
 mod formats;
 mod formulas;
 mod grammar;

@@ -51,6 +51,7 @@ pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, DetailedClaims, SlipSearch};
 pub(crate) use interpret::{Descriptions, describe_as_specified};
 pub use notation::offsets_text;
+pub(crate) use notation::union_phrase;
 pub use verdict::{SpecificationVerdicts, StaleClaim, Verdict};
 pub(crate) use weights::{weight_grid, weight_table};
 

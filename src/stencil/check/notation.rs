@@ -32,7 +32,7 @@ fn with_noun(noun: &str, text: &str, first_code: Option<i64>) -> String {
 }
 
 /// Describes a set of indices after `noun`, with the names of its constants: `offsets -1..1`, `some fixed index`.
-pub(super) fn union_phrase(noun: &str, union: &UnionNormalForm<IntegerSet>, names: &ConstantNames) -> String {
+pub(crate) fn union_phrase(noun: &str, union: &UnionNormalForm<IntegerSet>, names: &ConstantNames) -> String {
     with_noun(noun, &union_text(union, names), first_code(union))
 }
 

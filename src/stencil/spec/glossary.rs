@@ -11,6 +11,13 @@ pub struct Word {
     pub kind: WordKind,
 }
 
+impl Word {
+    /// Returns a paragraph with the typical use and its meaning.
+    pub(crate) fn definition(&self) -> String {
+        format!("`{}`: {}", self.usage.trim_end_matches(','), self.meaning)
+    }
+}
+
 /// The place of a word in a specification.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WordKind {
@@ -88,21 +95,25 @@ is the union, and `;` separates the specifications of several arrays.
 top(i,j) = max(h(i,j), h(i,j+1))*wet(i,j)
 ```";
 
-/// Returns the page that explains a word and the words that are used with it, as Markdown whose paragraphs are not
-/// wrapped.
-pub fn word_page(name: &str) -> Option<String> {
+/// Looks up a word in any letter case. The entry of `diff2` stands for all higher derivatives.
+pub(crate) fn find_word(name: &str) -> Option<&'static Word> {
     let is_derivative = name
         .strip_prefix("diff")
         .is_some_and(|order| order.bytes().all(|byte| byte.is_ascii_digit()) && !order.is_empty());
     let name = if is_derivative || name == "diffN" { "diff2" } else { name };
-    let entry = WORDS.iter().find(|entry| entry.word.eq_ignore_ascii_case(name))?;
+    WORDS.iter().find(|entry| entry.word.eq_ignore_ascii_case(name))
+}
+
+/// Returns the page that explains a word and the words that are used with it, as Markdown whose paragraphs are not
+/// wrapped.
+pub fn word_page(name: &str) -> Option<String> {
+    let entry = find_word(name)?;
     let (text, kinds) = match entry.kind {
         Operator | OperatorAttribute => (OPERATOR_TEXT, &[Operator, OperatorAttribute][..]),
         Keyword | Modifier | Region | Attribute => (REGION_TEXT, &[Modifier, Region, Attribute][..]),
     };
     let related = WORDS.iter().filter(|other| other.word != entry.word && kinds.contains(&other.kind));
-    let related: Vec<String> =
-        related.map(|other| format!("`{}`: {}", other.usage.trim_end_matches(','), other.meaning)).collect();
+    let related: Vec<String> = related.map(Word::definition).collect();
     Some(format!(
         "## `{}`\n\n{}\n\n{text}\n\n{}",
         entry.usage.trim_end_matches(','),

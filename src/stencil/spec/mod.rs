@@ -26,6 +26,7 @@ pub use denote::{
     Denotation, DenoteError, MAX_EXPANSION_STEPS, MAX_RANK, MIN_EXPANSION_STEPS, RegionEnvironment, denote,
     denote_declaration, shorter_region,
 };
+pub(crate) use glossary::find_word;
 pub use glossary::{WORDS, Word, WordKind, word_page};
 pub use layout::{CommentLayout, merged_specifications, with_variables};
 pub(crate) use operator::is_factor_name;

@@ -1,0 +1,124 @@
+//! Explains a specification without its code: the offsets of a region, the weights of an operator, and each word.
+
+use camfort_math::Budget;
+use camfort_math::operator::{OperatorError, OperatorSum, Term};
+
+use crate::check::{union_phrase, weight_grid};
+use crate::spec::{
+    Approximation, CommentText, DenoteError, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionEnvironment, Specification,
+    SpecificationLine, SyntaxError, WORDS, denote, find_word, parse, recognise, specification_texts,
+};
+
+/// The reason why a text cannot be explained.
+#[derive(Debug, thiserror::Error)]
+pub enum ExplainError {
+    #[error(transparent)]
+    Syntax(#[from] SyntaxError),
+    #[error(transparent)]
+    Region(#[from] DenoteError),
+    #[error(transparent)]
+    Operator(#[from] OperatorError),
+}
+
+/// Returns the page on the specifications of one comment, as Markdown whose paragraphs are not wrapped. The text may
+/// omit the `!=`, the keyword and the arrays.
+///
+/// # Errors
+///
+/// If a specification is invalid, or uses a region variable.
+pub fn specification_page(text: &str) -> Result<String, ExplainError> {
+    let comment = completed_comment(text);
+    let comment = CommentText { text: comment.as_bytes(), start: 0, has_own_line: true, statements_before: 0 };
+    let mut paragraphs = Vec::new();
+    let mut used_words = Vec::new();
+    for specification in specification_texts(&[comment]) {
+        let line = parse(&specification.text)?.line;
+        paragraphs.push(format!("## `{line}`"));
+        let wording = match line {
+            SpecificationLine::Declaration(declaration) => {
+                paragraphs.push(format!("`{}` stands for {}.", declaration.name.text, offsets(&declaration.region)?));
+                format!("region {}", declaration.region)
+            }
+            SpecificationLine::Specification(specification) => {
+                paragraphs.extend(meaning(&specification)?);
+                // An array may be named like a word of the language, such as `depth`.
+                Specification { variables: Vec::new(), ..specification }.to_string()
+            }
+        };
+        let words = wording.split(|character: char| !character.is_ascii_alphanumeric() && character != '_');
+        used_words.extend(words.filter_map(find_word).map(|entry| entry.word));
+    }
+
+    paragraphs.push("## Words".to_owned());
+    paragraphs.extend(WORDS.iter().filter(|entry| used_words.contains(&entry.word)).map(|entry| entry.definition()));
+    Ok(paragraphs.join("\n\n"))
+}
+
+/// Returns a whole comment, from its marker on.
+fn completed_comment(text: &str) -> String {
+    // In fixed form, a comment may begin with `c=` or `*=`.
+    let text = ["c=", "C=", "*="].iter().find_map(|start| text.strip_prefix(start)).unwrap_or(text);
+    let text = text.trim_start_matches(['!', '=', '<', '>', ' ']);
+    let keyword = if recognise(format!("={text}").as_bytes()).is_some() { "" } else { "stencil " };
+    let arrays = if text.contains("::") { "" } else { " :: a" };
+    format!("={keyword}{text}{arrays}")
+}
+
+/// Returns the paragraphs that say what a specification demands of its statement.
+fn meaning(specification: &Specification) -> Result<Vec<String>, ExplainError> {
+    let arrays = Vec::from_iter(specification.variables.iter().map(|name| format!("`{}`", name.text))).join(" and ");
+    // This also rejects an operator in a dimension that no array has.
+    let offsets = offsets(&specification.region)?;
+    if let Some(sum) = specification.operator() {
+        let mut paragraphs = vec![format!(
+            "The statement multiplies the elements of {arrays} by these weights, and adds them. The offset is 0 in \
+             every dimension that is not shown. Each term may also have variable factors that are not named."
+        )];
+        for term in &sum.terms {
+            paragraphs.push(term_text(term, least_rank(&specification.region))?);
+        }
+        return Ok(paragraphs);
+    }
+
+    let bound = match specification.approximation {
+        Approximation::Exact => "exactly",
+        Approximation::AtLeast => "at least",
+        Approximation::AtMost => "at most",
+    };
+    let repetition = if specification.read_once { " No element is read twice." } else { "" };
+    Ok(vec![format!("The reads of {arrays} cover {bound} {offsets}.{repetition}")])
+}
+
+/// Returns a term with the table of its weights.
+fn term_text(term: &Term, rank: usize) -> Result<String, OperatorError> {
+    let mut heading = format!("The weights of `{}`", OperatorSum { terms: vec![term.clone()] });
+    if !term.names.is_empty() {
+        heading += &format!(", apart from the factor `{}`", term.names.applied_to("1"));
+    }
+    if term.operators.iter().any(|operator| operator.grid.is_some()) {
+        heading += ", where the spacing of the grid is 1";
+    }
+    if term.operators.iter().any(|operator| operator.free_count() > 0) {
+        heading += " (other weights of the stated order hold too)";
+    }
+    Ok(format!("{heading}:\n\n```text\n{}\n```", weight_grid(&term.weights(rank)?).join("\n")))
+}
+
+/// Describes the offsets of a region in an array of the least possible rank.
+fn offsets(region: &Region) -> Result<String, DenoteError> {
+    let rank = least_rank(region).min(MAX_RANK);
+    let denotation = denote(region, rank, &RegionEnvironment::EMPTY, &mut Budget::new(MAX_EXPANSION_STEPS))?;
+    let names = denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
+    let phrase = union_phrase("the offsets", &denotation.union.to_index(), &names.collect());
+    Ok(format!("{phrase}, if the rank is {rank}"))
+}
+
+/// Returns the highest dimension that a region names, or 1 if it names none.
+fn least_rank(region: &Region) -> usize {
+    match region {
+        Region::Constant(constant) => constant.dimension(),
+        Region::Pointed | Region::Variable(_) => 1,
+        Region::Operator { sum, .. } => sum.operators().map(|operator| operator.dimension).max().unwrap_or(1),
+        Region::Sum(operands) | Region::Product(operands) => operands.iter().map(least_rank).max().unwrap_or(1),
+    }
+}
