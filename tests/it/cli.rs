@@ -177,9 +177,7 @@ fn why_names_the_arrays_without_a_specification() {
     1 array without a specification:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
     1 file, 7 lines; 100 % analysed
-    7 statements: 0 specifications for 0 of 1 array computation
-    1 other computation without any specification
-    1 array without a specification, over all computations
+    7 statements: 0 specifications for 0 of 1 array computation; 1 array could not be specified
     ");
 }
 
@@ -462,9 +460,7 @@ fn statistics_show_the_share_of_fully_specified_computations() {
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
            1  symbolic-offset      an offset is not known at compile time
     1 file, 21 lines; 100 % analysed
-    21 statements: 1 specification for 1 of 3 array computations
-    2 other computations without any specification
-    2 arrays without a specification, over all computations (--report --why gives the reasons)
+    21 statements: 1 specification for 1 of 3 array computations; 2 arrays could not be specified (see --why)
     ");
 }
 

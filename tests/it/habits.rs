@@ -2,7 +2,6 @@
 
 use crate::common::{Folder, git};
 use crate::since::{committed, edit};
-use crate::since::{committed, edit};
 
 /// A procedure with an A004 error and an L005 warning.
 const FAULTY: &str = "\
