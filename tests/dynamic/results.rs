@@ -1,4 +1,4 @@
-//! The verdicts of `guard --same-results` on the pairs in `tests/fixtures/results`.
+//! The verdicts of `guard --same-results` on the pairs in `tests/fixtures/results` and `tests/fixtures/equal`.
 //!
 //! The first line of `new.f90` gives the verdict, as in `!expect not compared`. A line that ends in `! guilty` must be
 //! blamed. A pair that ends in `! long runs` needs an optimised build, and so is a long test.
@@ -15,7 +15,7 @@ use crate::{fixture_name, trial};
 
 pub fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
-    for case in folders_in("results") {
+    for case in ["results", "equal"].into_iter().flat_map(folders_in) {
         let name = fixture_name(&case);
         if !fs::read_to_string(case.join("new.f90")).unwrap().ends_with("! long runs\n") {
             trials.push(trial(name, move || has_its_verdict(&case)));

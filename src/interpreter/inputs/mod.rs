@@ -27,7 +27,7 @@ use crate::forms::Constraint;
 pub use crate::forms::InputId;
 use crate::hash::{hash_text, mix};
 use crate::trace::{Step, Trace};
-use crate::value::Number;
+use crate::value::{Number, Type};
 
 /// The maximum number of constants that are remembered for one variable, or for all reals.
 const MAX_CONSTANTS: usize = 24;
@@ -78,6 +78,8 @@ pub struct Inputs {
     settled_thresholds: usize,
     /// For each real scalar, whether it has only fed comparisons so far.
     limits: FxHashMap<u64, bool>,
+    /// The types that dummy arguments have shown for variables whose declarations are missing.
+    types: FxHashMap<u64, Type>,
     /// The largest constant that limits or divides a size, such as the size of a tile.
     tile_size: i64,
     /// Whether a subscript that is not linear in the inputs may stay out of bounds. The element is then undefined.
@@ -217,6 +219,16 @@ impl Inputs {
         }
         text.resize(length, b' ');
         text
+    }
+
+    /// Records the type of a variable whose declaration is missing. The run may already have used another.
+    pub(crate) fn observe_type(&mut self, variable: u64, type_: Type) {
+        self.is_outdated |= !self.types.contains_key(&variable);
+        self.types.entry(variable).or_insert(type_);
+    }
+
+    pub(crate) fn observed_type(&self, variable: u64) -> Option<Type> {
+        self.types.get(&variable).copied()
     }
 
     pub(crate) fn observe_threshold(&mut self, constant: Number) {

@@ -9,7 +9,7 @@ use super::references::Referent;
 use super::{Machine, Result, World};
 use crate::program::{Declaration, Entity, TypeKey};
 use crate::trace::Trace;
-use crate::value::{Integer, Type};
+use crate::value::{Integer, Operand, Type};
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     /// Associates a dummy argument with its actual argument, which is `None` if it was omitted.
@@ -51,6 +51,13 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     Some(view) if slot.presence.input.is_some() => view,
                     _ => return self.add_slot(slot),
                 }
+            }
+            // If the type of `p` is missing, `p%cells` is a value. It can stand for a scalar that is only read.
+            (Some(Referent::Value(Operand::Scalar(value))), _)
+                if slot.rank == 0 && symbol.intent == Some(Intent::In) =>
+            {
+                let value = W::typed_argument(self, value, slot.declared_type)?;
+                self.temporary(&Operand::Scalar(value))?
             }
             (Some(referent), _) => self.named_view(&referent, dummy.name())?,
         };

@@ -105,6 +105,30 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Ok(slot)
     }
 
+    /// Returns the storage size of a type whose components are numbers of one size. Compilers pad any other type as
+    /// they choose.
+    pub(crate) fn record_bits(&mut self, key: TypeKey) -> Result<i64> {
+        let record = self.new_record(key)?;
+        let mut first_kind = None;
+        let mut bits = 0;
+        for position in 0..self.memory.records[record].slots.len() {
+            let slot = self.component(record, position)?;
+            match self.memory.slots[slot] {
+                Slot {
+                    declared_type: Type::Integer(kind) | Type::Real(kind),
+                    rank: 0,
+                    storage: Storage::Fixed,
+                    ..
+                } if first_kind.is_none_or(|first| first == kind) => {
+                    first_kind = Some(kind);
+                    bits += 8 * i64::from(kind);
+                }
+                _ => return self.not_modelled("STORAGE_SIZE of this type"),
+            }
+        }
+        Ok(bits)
+    }
+
     /// Copies the components that a type has, as intrinsic assignment does.
     pub(crate) fn copy_record(&mut self, key: TypeKey, source: RecordId, target: RecordId) -> Result<()> {
         // In `a = a`, allocating a component of the target again would lose the values of the source.

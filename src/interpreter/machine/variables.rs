@@ -115,7 +115,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Slot::fixed(self.temporary(&Data::integer(value).into())?)
             }
             _ if symbol.is_doubtful || symbol.declaration_span.is_none() && symbol.use_associated => {
-                W::missing_variable(self, entity)?
+                return W::missing_variable(self, entity);
             }
             _ if let Some(slot) = self.equivalenced_slot(entity, declaration)? => return Ok(slot),
             _ if symbol.in_common => return self.common_slot(entity, declaration),

@@ -47,6 +47,8 @@ pub(crate) enum Event<'e> {
     WholeAssignment(SlotId),
     /// Two values are ordered. They are also given in their common type.
     Order([&'e Value; 2], &'e (Data, Data)),
+    /// A string with this origin is searched for a constant pattern.
+    Search(Trace, &'e Rc<[u8]>),
     /// The sign of this real, or whether it is zero, decides a test.
     RealTest(Exact),
     /// SIGN tests the sign of a real.
@@ -150,7 +152,7 @@ pub(crate) trait World<'p>: Sized {
     }
 
     /// Creates a variable or constant whose declaration is missing.
-    fn missing_variable(machine: &mut Machine<'p, Self>, entity: Entity<'p>) -> Result<Slot<'p>> {
+    fn missing_variable(machine: &mut Machine<'p, Self>, entity: Entity<'p>) -> Result<SlotId> {
         machine.not_modelled(format!("'{}', whose declaration is missing,", entity.name()))
     }
 
@@ -182,6 +184,16 @@ pub(crate) trait World<'p>: Sized {
     /// Gives a value of a missing type the type that its use requires. Any other value stays as it is.
     fn typed(_: &mut Machine<'p, Self>, value: Value, _: Type) -> Result<Value> {
         Ok(value)
+    }
+
+    /// Like [`World::typed`], for an actual argument. Its dummy argument shows the type that it was declared with.
+    fn typed_argument(_: &mut Machine<'p, Self>, value: Value, _: Type) -> Result<Value> {
+        Ok(value)
+    }
+
+    /// Returns the values of `this_image()` and `num_images()`.
+    fn images(_: &mut Machine<'p, Self>) -> Result<[Value; 2]> {
+        Ok([1, 1].map(|value| Data::integer(value).into()))
     }
 
     /// Returns whether the statements of a callee are executed.

@@ -16,7 +16,7 @@ use super::{Arguments, Counterpart, Layout, Machine, Result};
 use crate::execution::{Element, Input, Origin, Surplus};
 use crate::hash::{hash_text, mix};
 use crate::inputs::{InputId, InputKind, Stress};
-use crate::machine::calls::{Callee, undeclared_type};
+use crate::machine::calls::Callee;
 use crate::machine::memory::{Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use crate::machine::records::RecordType;
 use crate::machine::variables::DeclaredBounds;
@@ -163,11 +163,17 @@ impl<'p> Machine<'p> {
         Ok(slot)
     }
 
-    /// Invents a name without a declaration: a constant of a library, or else a value that can only be passed on.
-    pub(super) fn invent_undeclared(&mut self, entity: Entity<'p>) -> Result<Slot<'p>> {
-        let slot = Slot::empty(undeclared_type(entity.name()), 0, Storage::Fixed);
-        let source = Source { origin: Origin::Undeclared, ..Source::new(entity.name(), hash_text(entity.name())) };
-        self.invent_with_bounds(slot, Vec::new(), source)
+    /// Invents the number of this image and the number of images, such that `1 <= this_image() <= num_images()`.
+    pub(super) fn invent_images(&mut self) -> Result<[Value; 2]> {
+        let sources = ["this_image()", "num_images()"].map(|name| Source::new(name, hash_text(name)));
+        let [image, count] = sources.each_ref().map(|source| self.invent_integer(source, InputKind::Integer));
+        for slack in [image.plus(-1), self.forms.difference(count, image)] {
+            let constraint =
+                self.world.inputs.increase(self.forms.terms(slack.form), slack.value.saturating_neg(), true);
+            self.world.inputs.add_constraint(constraint);
+        }
+        let [image, count] = sources.map(|source| self.invent_value(&source, source.scalar(), Type::Integer(4)));
+        Ok([image?, count?])
     }
 
     /// Invents a procedure pointer, whose target is unknown.

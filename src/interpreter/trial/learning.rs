@@ -1,5 +1,7 @@
 //! Records the events of a run, and learns the roles of its inputs from them.
 
+use std::rc::Rc;
+
 use super::Machine;
 use crate::execution::Hazard;
 use crate::forms::Form;
@@ -55,6 +57,7 @@ impl Machine<'_> {
             Event::Query(status) => inputs.observe_query(status),
             Event::WholeAssignment(slot) => self.learn_whole_assignment(slot),
             Event::Order(operands, promoted) => self.learn_order(operands, promoted),
+            Event::Search(text, pattern) => self.learn_string(text, pattern),
             Event::RealTest(difference) => self.record_comparison(difference),
             Event::SignTest => inputs.observe_threshold(Number::from_float(0.0)),
             Event::DivisionByZero => self.record_hazard(|| "an integer is divided by zero".to_owned()),
@@ -118,15 +121,19 @@ impl Machine<'_> {
             }
             // Random letters would never pass `if (scheme == 'upwind')`. Either operand may be the input.
             ((Data::Text(first), Data::Text(second)), _) => {
-                for (variable, constant) in [(left.trace, second), (right.trace, first)] {
-                    for input in self.traces.nearest_inputs(variable, STRING_SEARCH) {
-                        if let Some(id) = self.world.execution.inputs[input as usize].id {
-                            inputs.observe_string(id, constant);
-                        }
-                    }
-                }
+                self.learn_string(left.trace, second);
+                self.learn_string(right.trace, first);
             }
             _ => {}
+        }
+    }
+
+    /// Lets later runs give a string to the inputs from which a value comes.
+    fn learn_string(&mut self, value: Trace, string: &Rc<[u8]>) {
+        for input in self.traces.nearest_inputs(value, STRING_SEARCH) {
+            if let Some(id) = self.world.execution.inputs[input as usize].id {
+                self.world.inputs.observe_string(id, string);
+            }
         }
     }
 

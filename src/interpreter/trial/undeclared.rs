@@ -6,15 +6,18 @@
 //! operation is a call that is not inlined, and so agrees only with the same operation in the other version.
 
 use camfort_source::Span;
-use camfort_syntax::BinaryOperator;
+use camfort_syntax::{BinaryOperator, DoControl, StatementKind};
 use rustc_hash::FxHashMap;
 
+use super::observe::Root;
 use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{Element, Origin};
 use crate::hash::{hash_text, mix};
-use crate::machine::calls::Actual;
+use crate::machine::calls::{Actual, undeclared_type};
+use crate::machine::memory::{Slot, SlotId, Storage};
 use crate::machine::references::Referent;
+use crate::program::{Entity, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Data, Fingerprint, Operand, Type, Value};
 
@@ -54,6 +57,32 @@ impl Tokens {
 }
 
 impl<'p> Machine<'p> {
+    /// Invents a name without a declaration: a constant of a library, the counter of a loop, or else a token.
+    pub(super) fn invent_undeclared(&mut self, entity: Entity<'p>) -> Result<SlotId> {
+        let is_counter = is_loop_counter(entity);
+        let type_ = if is_counter { Type::Integer(4) } else { undeclared_type(entity.name()) };
+        let source = Source { origin: Origin::Undeclared, ..Source::new(entity.name(), hash_text(entity.name())) };
+        let slot = self.invent_with_bounds(Slot::empty(type_, 0, Storage::Fixed), Vec::new(), source.clone())?;
+        let slot = self.add_slot(slot)?;
+        // The counter may belong to the missing module, so its last value is an output.
+        if is_counter {
+            self.world.roots.push(Root { storage: Some(source.key), source, slot, is_global: true });
+        }
+        Ok(slot)
+    }
+
+    /// Like [`Machine::typed`], given the type of a dummy argument. After `call split(p%cells)` has shown an integer,
+    /// `heat/p%cells` must read the same input, and not a real.
+    pub(super) fn typed_argument(&mut self, value: Value, type_: Type) -> Result<Value> {
+        if let (Data::Token(token), Type::Integer(_) | Type::Real(_)) = (&value.data, type_)
+            && let Some(Token::Named(source, _)) = self.world.tokens.meanings.get(token)
+        {
+            self.world.inputs.observe_type(source.variable, type_);
+            return self.typed(value, type_);
+        }
+        Ok(value)
+    }
+
     /// Returns the input of a type that a token stands for, and any other value unchanged.
     pub(super) fn typed(&mut self, value: Value, type_: Type) -> Result<Value> {
         let Data::Token(token) = value.data else { return Ok(value) };
@@ -72,6 +101,7 @@ impl<'p> Machine<'p> {
             }
             _ => {
                 let (source, element) = self.world.tokens.designator(token);
+                let type_ = self.world.inputs.observed_type(source.variable).unwrap_or(type_);
                 self.input_for(token, &source, element, type_)?
             }
         };
@@ -143,4 +173,17 @@ impl<'p> Machine<'p> {
         let (source, element) = self.world.tokens.designator(token);
         self.invent_value(&Source { salt, ..source }, element, Type::Unknown)
     }
+}
+
+/// Returns whether a name with the implicit type INTEGER counts a loop. In `do i = 1, n`, `i` is a scalar integer
+/// variable even if a missing module declares it.
+fn is_loop_counter(entity: Entity<'_>) -> bool {
+    let symbol = entity.symbol();
+    let mut statements = entity.owner().into_iter().flat_map(ProgramUnit::statements);
+    symbol.type_.is_some_and(|type_| type_.is_integer())
+        && statements.any(|&id| {
+            matches!(&entity.file.tree.statements[id].kind,
+                StatementKind::Do { control: DoControl::Counted { variable, .. }, .. }
+                    if variable.parts[0].name.name == symbol.name)
+        })
 }

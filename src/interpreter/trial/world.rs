@@ -132,7 +132,7 @@ impl<'p> World<'p> for Invention<'p> {
         machine.region_at(address).is_none_or(|region| machine.world.regions[region].is_initialised)
     }
 
-    fn missing_variable(machine: &mut Machine<'p>, entity: Entity<'p>) -> Result<Slot<'p>> {
+    fn missing_variable(machine: &mut Machine<'p>, entity: Entity<'p>) -> Result<SlotId> {
         machine.invent_undeclared(entity)
     }
 
@@ -168,6 +168,14 @@ impl<'p> World<'p> for Invention<'p> {
 
     fn typed(machine: &mut Machine<'p>, value: Value, type_: Type) -> Result<Value> {
         machine.typed(value, type_)
+    }
+
+    fn typed_argument(machine: &mut Machine<'p>, value: Value, type_: Type) -> Result<Value> {
+        machine.typed_argument(value, type_)
+    }
+
+    fn images(machine: &mut Machine<'p>) -> Result<[Value; 2]> {
+        machine.invent_images()
     }
 
     fn executes(machine: &Machine<'p>, callee: ProgramUnit<'p>) -> bool {

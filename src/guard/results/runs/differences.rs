@@ -1,6 +1,6 @@
 //! Compares the two runs of one scenario.
 
-use camfort_interpreter::execution::{Agreement, Call, CallKind, Output, OutputPair, SideEffects};
+use camfort_interpreter::execution::{Agreement, Call, CallKind, Origin, Output, OutputPair, SideEffects};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
 use camfort_interpreter::value::Data;
@@ -165,6 +165,13 @@ impl<'e> RunComparison<'e> {
             self.add_roots(pair);
             let difference = match (pair.agreement(), pair.old, pair.new) {
                 (Agreement::Same, ..) => continue,
+                // The `i` of a removed `do i = 1, n` is most likely local, but only the missing module can tell.
+                _ if output.element.origin == Origin::Undeclared => {
+                    let name = &output.element.variable;
+                    let reason = format!("'{name}' ends with another value, and a missing module may declare it");
+                    self.doubt = Some(Obstacle::new(Cause::MissingSource, reason).about(name));
+                    continue;
+                }
                 (Agreement::Hidden, ..) => {
                     self.doubt = Some(Obstacle::new(
                         Cause::HiddenDifference,

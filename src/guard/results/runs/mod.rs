@@ -7,6 +7,7 @@ mod constants;
 mod copies;
 pub(super) mod differences;
 mod environment;
+pub(super) mod loops;
 mod remedies;
 pub(super) mod shortcuts;
 

@@ -10,6 +10,7 @@ use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::environment::OtherVersion;
+use super::loops::{repeats_work, statements_of};
 use crate::results::changes::statements::{is_jump, statement_words};
 use crate::results::changes::variant::Variant;
 use crate::side::Side::{self, New, Old};
@@ -160,28 +161,18 @@ fn twins<'v>(variant: &'v Variant<'_>, site: Site) -> Option<[(ProgramUnit<'v>, 
 
 /// Returns whether a statement opens a loop whose counter is not a subscript, and whose end no changed statement
 /// decides.
-#[expect(clippy::wildcard_enum_match_arm, reason = "any other statement neither opens a loop nor assigns its bounds")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other statement does not assign the bounds of a loop")]
 fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<'_>, StatementId)) -> bool {
     let file = unit.file;
     let tree = &unit.file.tree;
     let extent = unit.file.extent(header);
-    let counter = match &tree.statements[header].kind {
-        StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } => Some(variable.parts[0].name.name),
-        StatementKind::Do { control: DoControl::While(_) | DoControl::Forever, .. } => None,
-        _ => return false,
-    };
+    // Stopping any other loop early would leave elements untested.
+    if !repeats_work(file, header) {
+        return false;
+    }
 
-    // If the counter is a subscript, as in `a(i) = 0`, stopping early would leave elements untested.
     let mut controls = vec![header];
-    let mut has_subscript = false;
-    for &id in unit.statements().iter().filter(|&id| extent.contains(id)) {
-        walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-            let symbol = file.names.symbol_at(id, reference.parts[0].name.name).map(|symbol| file.names.symbol(symbol));
-            let is_array = reference.parts.len() > 1 || symbol.is_some_and(|symbol| symbol.shape.is_some());
-            visit::walk_indices(reference, &mut |index| {
-                has_subscript |= is_array && counter.is_some() && forms::as_name(index) == counter
-            });
-        });
+    for id in statements_of(file, header) {
         // `if (t > t_end) exit` also decides when the loop ends.
         if is_jump(file, id) {
             let conditions = tree.constructs_around(id).take_while(|construct| construct.kind != ConstructKind::Do);
@@ -194,10 +185,9 @@ fn is_time_loop(variant: &Variant<'_>, side: Side, (unit, header): (ProgramUnit<
         StatementKind::Assignment { target, .. } => control_words.contains(file.text(target.parts[0].name.name)),
         _ => controls.contains(&id),
     };
-    !has_subscript
-        && variant
-            .changes(side, unit)
-            .is_some_and(|changes| !changes.within(side, tree.units[unit.id].first..=*extent.end()).any(decides))
+    variant
+        .changes(side, unit)
+        .is_some_and(|changes| !changes.within(side, tree.units[unit.id].first..=*extent.end()).any(decides))
 }
 
 /// Skips a statement of the old version and its twin, with the unchanged loops around them. Returns false if that is

@@ -31,6 +31,7 @@ use super::evidence::{Evidence, Report};
 use super::obstacle::Obstacle;
 use super::runs::Runner;
 use super::runs::differences::{compare_runs, fault, have_other_scalars};
+use super::runs::loops::is_plain_reversal;
 use crate::rules;
 use crate::side::Side::{self, New, Old};
 
@@ -117,7 +118,15 @@ impl<'p> Search<'p> {
         let (&site, goal) = others.next()?;
         let is_alone =
             others.next().is_none() && coverage[side.other()].goals.values().all(|other| other.counterpart.is_some());
-        (is_alone && goal.has_deviated).then_some(site)
+        if !is_alone || !goal.has_deviated {
+            return None;
+        }
+
+        // The counter of a reversed loop has the same values, in another order.
+        let other = goal.counterpart?;
+        let header = (self.runner.program(side).file(site.file)?, site.statement);
+        let other_header = (self.runner.program(side.other()).file(other.file)?, other.statement);
+        (!is_plain_reversal([header, other_header])).then_some(site)
     }
 
     /// Makes the few runs that show whether an unchanged procedure differs from itself.

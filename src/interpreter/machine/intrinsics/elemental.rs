@@ -39,6 +39,11 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     .try_fold(values[0].clone(), |best, value| machine.extremum(name == "max", &best, value));
             }
             let arguments: smallvec::SmallVec<[&Data; 3]> = values.iter().map(|value| &value.data).collect();
+            if let ("index" | "scan", [text, Value { data: Data::Text(pattern), trace }, ..]) = (name, values)
+                && machine.traces.is_constant(*trace)
+            {
+                W::observe(machine, Event::Search(text.trace, pattern));
+            }
             let data = match arguments[0] {
                 Data::Text(_) => text_function(name, &arguments, kind.unwrap_or(4)),
                 Data::Logical(value) => (name == "logical").then_some(Data::Logical(*value)),

@@ -50,6 +50,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let value = if row.is_inquiry() {
             self.inquire(row.name, &arguments, kind.unwrap_or(4))?
+        } else if matches!(row.name, "this_image" | "num_images") && arguments.iter().all(Option::is_none) {
+            let [image, count] = W::images(self)?;
+            Operand::Scalar(if row.name == "this_image" { image } else { count })
         } else {
             let values =
                 arguments.into_iter().map(|argument| argument.map(|argument| self.value_of(argument)).transpose());
@@ -179,7 +182,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             ("size" | "shape" | "lbound" | "ubound", _, dimension) => {
                 self.inquire_bounds(name, subject, dimension, kind)
             }
-
+            ("storage_size", slot, _)
+                if let Some((Type::Derived(key), _)) = self.describe(subject)
+                    && slot.as_ref().is_some_and(|slot| !slot.is_polymorphic) =>
+            {
+                Ok(Data::Integer(Integer::constant(self.record_bits(key)?), kind).into())
+            }
             _ => {
                 let answer = self.describe(subject).and_then(|(type_, rank)| inquire_type(name, type_, rank, kind));
                 let Some(data) = answer else {

@@ -5,6 +5,7 @@
 
 mod arrays;
 mod layouts;
+mod states;
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -108,6 +109,7 @@ impl<'c> Critic<'c> {
             .or_else(|| self.invented_source(Old, difference, &sources[Old]))
             .or_else(|| self.missing_kind())
             .or_else(|| self.untyped_values(difference))
+            .or_else(|| self.unmatched_type(difference))
             // The runs guessed the bounds or the layout of an array.
             .or_else(|| self.guessed_argument(difference))
             .or_else(|| self.guessed_shape(difference))
