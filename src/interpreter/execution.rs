@@ -324,6 +324,8 @@ pub struct Execution {
     pub steps: u64,
     /// Whether a saved variable that the other version lacks was used, so that a second call may show more.
     pub has_own_state: bool,
+    /// Whether a pointer was given an invented target, which overlaps no other variable.
+    pub has_invented_target: bool,
     /// Whether a comparison of reals was overridden, so that a compiled program would take another path.
     pub is_forced: bool,
     /// Whether rounding alone decided a comparison of reals.

@@ -43,5 +43,5 @@ pub mod value;
 mod whole_program;
 
 pub use execution::{Execution, Halt, HaltKind};
-pub use trial::{Axis, DummyRole, Environment, Extent, Layout, Margins, Move, Trial, run_procedure};
+pub use trial::{Axis, DummyRole, Environment, Excerpt, Extent, Layout, Margins, Move, Trial, run_procedure};
 pub use whole_program::{Holder, initial_values, run_program};

@@ -92,6 +92,7 @@ impl Inputs {
         match (self.scenario.stress, chosen) {
             (Some(Stress::EmptyLoop(axis)), _) if axis == id => return 0,
             (Some(Stress::Unallocated), _) if role.is_some_and(|role| role.is_assigned_whole) => return 0,
+            (Some(Stress::EqualSubscripts), _) if matches!(self.class(id), Class::Subscript(_)) => return 2,
             (_, Some(&value)) => return value,
             (_, None) => {}
         }

@@ -50,6 +50,8 @@ pub enum Stress {
     ChangedByCalls,
     /// The allocatable arrays that are assigned as a whole, and have no known ALLOCATE statement, are not allocated.
     Unallocated,
+    /// The integers that are only subscripts are all equal, so that `a(i)` and `a(j)` are one element.
+    EqualSubscripts,
 }
 
 /// The ways to decide a comparison of reals.

@@ -4,6 +4,7 @@
 //! GO TO then needs no special treatment: it closes the constructs that do not contain its target.
 
 use std::cmp::Ordering;
+use std::ops::Range;
 use std::rc::Rc;
 
 use camfort_syntax::*;
@@ -43,18 +44,19 @@ pub(crate) enum Flow {
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn run_statements(&mut self, unit: ProgramUnit<'p>) -> Result<()> {
+        self.run_range(unit, unit.body()).map(drop)
+    }
+
+    /// Executes some consecutive statements and whole constructs of a unit. Returns the jump that left them, if any.
+    pub(crate) fn run_range(&mut self, unit: ProgramUnit<'p>, range: Range<StatementId>) -> Result<Option<Flow>> {
         // Even the statements around a launch cannot be run, because the kernel may still use their variables.
         if [unit, self.program.signature(unit)].iter().any(|unit| unit.file.units_using_device.contains(&unit.id)) {
             return self.not_modelled("code that uses a CUDA device");
         }
-        let file = unit.file;
         let tree = &*unit.file.tree;
-        let end = tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last);
-        let Some(mut next) = unit.statements().iter().copied().find(|&id| file.is_executable(id)) else {
-            return Ok(());
-        };
+        let mut next = range.start;
         let mut open = Vec::new();
-        while next < end || next == end && file.is_executable(next) {
+        while next < range.end {
             // Reaching the header of a further branch ends the previous one, and does not execute that header.
             if tree.construct_of[next].is_none_or(|construct| !tree.constructs[construct].headers[1..].contains(&next))
             {
@@ -71,6 +73,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let decision = self.control;
             next = match flow {
                 Flow::After(last) => self.advance(last, &mut open)?,
+                Flow::Jump(target) | Flow::Leave(target, _) if !range.contains(&target) => return Ok(Some(flow)),
                 Flow::Jump(target) => {
                     while let Some(construct) =
                         open.pop_if(|construct| target <= construct.first || construct.last < target)
@@ -87,7 +90,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     }
                     self.advance(self.construct_at(first)?.last, &mut open)?
                 }
-                Flow::Return => return Ok(()),
+                Flow::Return => return Ok(Some(flow)),
             };
 
             // The statements after a jump out of a construct depend on the decision to jump.
@@ -97,7 +100,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 self.control = self.join(self.control, decision);
             }
         }
-        Ok(())
+        Ok(None)
     }
 
     /// Executes the present statement, unless the world stands in for it.

@@ -52,6 +52,8 @@ pub(crate) type Result<T> = std::result::Result<T, Box<Halt>>;
 pub(crate) enum Arguments<'p> {
     /// The world supplies them, for the call of the first procedure with this number from 0.
     Entry(u64),
+    /// The procedure is entered midway, so the world supplies its local variables too.
+    Midway,
     Actual(FxHashMap<SymbolId, Referent<'p>>),
 }
 

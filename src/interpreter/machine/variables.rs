@@ -67,6 +67,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             return Ok(slot);
         }
         let actual = match &self.frames[self.frame].arguments {
+            Arguments::Midway => return W::midway_variable(self, entity, &declaration),
             _ if !entity.symbol().is_dummy => return self.initialised_variable(entity, &declaration),
             &Arguments::Entry(call) => return W::entry_argument(self, entity, &declaration, call),
             Arguments::Actual(actuals) => actuals.get(&entity.id).cloned(),

@@ -120,6 +120,15 @@ pub(crate) trait World<'p>: Sized {
         machine.not_modelled(format!("the use of '{}' outside its procedure", entity.name()))
     }
 
+    /// Creates a local variable or a dummy argument of a procedure that is entered midway.
+    fn midway_variable(
+        machine: &mut Machine<'p, Self>,
+        entity: Entity<'p>,
+        declaration: &Declaration<'p>,
+    ) -> Result<SlotId> {
+        machine.initialised_variable(entity, declaration)
+    }
+
     /// Returns whether a dummy argument must be created when its procedure starts, and not on first use.
     fn creates_early(_: &Machine<'p, Self>, _: Entity<'p>) -> bool {
         false

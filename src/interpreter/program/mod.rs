@@ -4,6 +4,7 @@ mod derived;
 mod effects;
 mod file;
 
+use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock};
 
@@ -74,6 +75,17 @@ impl<'p> ProgramUnit<'p> {
     /// Returns the statements of the unit, without those of the units that it contains.
     pub fn statements(self) -> &'p [StatementId] {
         &self.file.statements[self.id]
+    }
+
+    /// Returns the statements that control can reach, without the final CONTAINS or END.
+    pub fn body(self) -> Range<StatementId> {
+        let tree = &self.file.tree;
+        let last = tree.units[self.id].contains.unwrap_or(tree.units[self.id].last);
+        // A unit may lack its END.
+        let end = if self.file.is_executable(last) { last + 1 } else { last };
+        // `10 continue` does nothing, but may be the target of a jump.
+        let is_continue = |id: StatementId| matches!(tree.statements[id].kind, StatementKind::Continue);
+        self.statements().iter().copied().find(|&id| self.file.is_executable(id) || is_continue(id)).unwrap_or(end)..end
     }
 
     /// Returns the unit's host, if that is a procedure or a main program.

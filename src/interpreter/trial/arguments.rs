@@ -80,7 +80,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Returns the bounds of an argument, as far as the declarations of the two versions determine them.
-    fn argument_bounds(
+    pub(super) fn argument_bounds(
         &mut self,
         entity: Entity<'p>,
         declaration: &Declaration<'p>,

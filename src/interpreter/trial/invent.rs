@@ -178,6 +178,7 @@ impl<'p> Machine<'p> {
 
     /// Invents a procedure pointer, whose target is unknown.
     pub(super) fn invent_procedure(&mut self, source: &Source) -> Slot<'p> {
+        self.world.execution.has_invented_target = true;
         let allocation = self.invent_status(&source.property("associated", None));
         Slot { allocation, procedure: Some(Box::new(Callee::unknown(&source.name))), ..Slot::procedure_pointer() }
     }
@@ -315,6 +316,7 @@ impl<'p> Machine<'p> {
                 if ends_chain { Status::known(false) } else { self.invent_status(&source.property(function, None)) };
         }
 
+        self.world.execution.has_invented_target |= slot.storage == Storage::Pointer;
         slot.input = Some((self.world.regions.len(), slot.allocation.holds));
         self.world.execution.unshared.extend(source.unshared);
         let region = Region {

@@ -2,6 +2,7 @@
 //!
 //! - `invent` and `arguments` create the inputs, unless `relations` or `assumptions` give their values. `undeclared`
 //!   stands in for the values whose declarations are missing.
+//! - `excerpt` starts a run in the middle of a procedure.
 //! - `source` names the inputs, and `counterparts` says which of them the other version has too.
 //! - `opaque`, `transfers` and `skipping` stand in for calls, input/output and statements that are not executed.
 //! - `observe` collects the values that others can see, and `probing` watches operands.
@@ -11,6 +12,7 @@
 mod arguments;
 mod assumptions;
 mod counterparts;
+mod excerpt;
 mod invent;
 mod learning;
 mod observe;
@@ -34,6 +36,7 @@ use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
 pub use self::counterparts::{Axis, DummyRole, Extent, Layout, Margins, Move};
+pub use self::excerpt::Excerpt;
 use self::invent::Region;
 use self::observe::Root;
 use self::opaque::CallLog;
@@ -100,6 +103,8 @@ pub trait Environment {
 pub struct Trial<'r> {
     /// The facts about the other version.
     pub environment: &'r dyn Environment,
+    /// The statements to run, if they are not the whole procedure.
+    pub excerpt: Option<&'r Excerpt>,
     /// The inputs, with their values [chosen](Inputs::choose).
     pub inputs: &'r mut Inputs,
     /// The relations that the inputs must satisfy.
@@ -119,10 +124,11 @@ pub struct Trial<'r> {
 /// A run depends only on the code and on the trial. So if the earlier calls come from the same code and inputs, the
 /// two runs are the same.
 pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, trial: Trial<'p>) -> Execution {
-    let Trial { environment, inputs, assumptions, earlier_calls, probes, slip, budget } = trial;
+    let Trial { environment, excerpt, inputs, assumptions, earlier_calls, probes, slip, budget } = trial;
     let call_count = 1 + u64::from(inputs.scenario.is_called_twice);
     let world = Invention {
         entry: procedure,
+        excerpt,
         environment,
         inputs,
         assumptions,
@@ -142,7 +148,10 @@ pub fn run_procedure<'p>(program: &'p Program<'p>, procedure: ProgramUnit<'p>, t
         execution: Execution::default(),
     };
     let mut machine = Machine::new(program, procedure, world, Traces::recording(), budget);
-    let result = (0..call_count).try_for_each(|call| machine.run_with_invented_arguments(procedure, call));
+    let result = (0..call_count).try_for_each(|call| match excerpt {
+        Some(excerpt) => machine.run_excerpt(excerpt, call),
+        None => machine.run_with_invented_arguments(procedure, call),
+    });
     let halt = result.err().map(|halt| *halt);
     Execution { halt, traces: machine.traces, steps: machine.steps, ..machine.world.execution }
 }
@@ -160,6 +169,7 @@ struct Counterpart {
 struct Invention<'p> {
     /// The tested procedure.
     entry: ProgramUnit<'p>,
+    excerpt: Option<&'p Excerpt>,
     environment: &'p dyn Environment,
     inputs: &'p mut Inputs,
     assumptions: &'p [Assumption],

@@ -69,6 +69,10 @@ impl<'p> Machine<'p> {
 
     /// Returns the relation that a run uses for an element.
     fn relation(&mut self, shared: &Shared, element: &[i64]) -> Option<Arc<Relation>> {
+        // The statements before an excerpt may have changed `dx`, and not yet have called the set-up of `rdx`.
+        if self.world.excerpt.is_some() {
+            return None;
+        }
         let reader = self.world.entry.path();
         let value = if self.is_one_sided(shared) { Definitions::value_for_new_reader } else { Definitions::value };
         let look_up =

@@ -91,6 +91,7 @@ impl Subject<'_> {
             assert!(self.inputs.choose(&self.scenario));
             let trial = Trial {
                 environment: &self.environment,
+                excerpt: None,
                 inputs: &mut self.inputs,
                 assumptions: &[],
                 earlier_calls: earlier.map(|run| &run.calls[..]),

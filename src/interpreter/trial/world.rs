@@ -83,7 +83,19 @@ impl<'p> World<'p> for Invention<'p> {
     }
 
     fn static_variable(machine: &mut Machine<'p>, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
-        machine.invent_static(entity, declaration)
+        if machine.is_in_state(entity) {
+            machine.invent_state(entity, declaration)
+        } else {
+            machine.invent_static(entity, declaration)
+        }
+    }
+
+    fn midway_variable(machine: &mut Machine<'p>, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
+        if machine.is_in_state(entity) {
+            machine.invent_state(entity, declaration)
+        } else {
+            machine.initialised_variable(entity, declaration)
+        }
     }
 
     fn common_variable(

@@ -2,6 +2,8 @@
 //!
 //! Such a statement needs no test. That no run used a value is not evidence, because a rare path may use it.
 
+use std::ops::Range;
+
 use camfort_interpreter::program::{Program, ProgramUnit};
 use camfort_semantics::flow::{FlowPosition, UnitFlow, ends_program, unit_flow};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
@@ -98,6 +100,32 @@ impl<'p> Liveness<'p> {
                 return true;
             }
             pending.extend(successors);
+        }
+        false
+    }
+
+    /// Returns whether anything may use the value that a variable has when control leaves some statements.
+    pub(crate) fn is_live_after(&self, statements: &Range<StatementId>, symbol: SymbolId) -> bool {
+        if !self.is_local(symbol) || self.unit.file.names.symbol(symbol).is_allocatable {
+            return true;
+        }
+        let inside = self.unit.statements().iter().filter(|&id| statements.contains(id));
+        let mut pending = Vec::from_iter(
+            inside.filter_map(|&id| self.flow.position(id)).flat_map(|position| self.successors(position)),
+        );
+        pending.retain(|&position| !statements.contains(&self.flow.statements[position]));
+
+        let mut visited = FxHashSet::default();
+        while let Some(position) = pending.pop() {
+            let id = self.flow.statements[position];
+            let is_use = |access: &DataAccess| access.variable.symbol == symbol && access.kind != AccessKind::Write;
+            if self.accesses_at(id).iter().any(is_use) {
+                return true;
+            }
+            let is_new = visited.insert(position);
+            if is_new && !self.overwrites(id, symbol) {
+                pending.extend(self.successors(position));
+            }
         }
         false
     }

@@ -2,11 +2,13 @@
 //!
 //! Entry point: [`Runner::valid_runs`]; result: two executions, which `differences` compares. `environment` decides
 //! which callees are executed. If a run halts, `remedies` chooses a measure, such as one of the `shortcuts`.
+//! `excerpts` finds the blocks that can be run in place of the whole procedure.
 
 mod constants;
 mod copies;
 pub(super) mod differences;
 mod environment;
+pub(super) mod excerpts;
 pub(super) mod loops;
 mod remedies;
 pub(super) mod shortcuts;
@@ -17,7 +19,7 @@ use camfort_interpreter::inputs::{Adjustments, Assumption, InputId, Inputs, Real
 use camfort_interpreter::probe::Slip;
 use camfort_interpreter::program::{Program, ProgramUnit, Site, UnitKey};
 use camfort_interpreter::trace::Trace;
-use camfort_interpreter::{Execution, Halt, HaltKind, Trial, run_procedure};
+use camfort_interpreter::{Excerpt, Execution, Halt, HaltKind, Trial, run_procedure};
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -57,6 +59,8 @@ fn step_limit(steps: u64) -> u64 {
 /// The state that all runs of one procedure share: the inputs, the shortcuts, the coverage and the budget.
 pub(crate) struct Runner<'p> {
     pub(crate) variant: Variant<'p>,
+    /// The statements that are run, if they are not the whole procedure.
+    pub(crate) excerpt: Option<[Excerpt; 2]>,
     assumptions: &'p [Assumption],
     pub(crate) inputs: Inputs,
     pub(crate) environments: [OtherVersion<'p>; 2],
@@ -105,6 +109,7 @@ impl<'p> Runner<'p> {
         });
         Runner {
             variant,
+            excerpt: None,
             assumptions,
             inputs: Inputs::default(),
             environments: [Old, New].map(|side| OtherVersion::new(variant, side)),
@@ -131,6 +136,22 @@ impl<'p> Runner<'p> {
         }
     }
 
+    /// Lets all runs execute only one excerpt, and drops the goals outside it.
+    pub(crate) fn restrict_to(&mut self, excerpt: [Excerpt; 2]) {
+        for (side, procedure) in Side::enumerate(self.variant.units) {
+            self.coverage[side].goals.retain(|site, _| excerpt[side].statements.contains(&site.statement));
+            // An internal procedure of only one version gets its goals back when a run reaches it.
+            self.tested_callees[side]
+                .retain(|&(_, id)| self.variant.counterpart(side, ProgramUnit { id, ..procedure }).is_some());
+        }
+        self.excerpt = Some(excerpt);
+    }
+
+    /// Returns whether a run has been long although its sizes could shrink, so that a full search would be slow.
+    pub(crate) fn has_long_runs(&self) -> bool {
+        self.longest_run > SHORT_RUN_STEPS || self.steps > SHORT_RUN_STEPS + USUAL_RUN_STEPS
+    }
+
     pub(crate) fn program(&self, side: Side) -> &'p Program<'p> {
         &self.variant.pair.programs[side]
     }
@@ -138,6 +159,11 @@ impl<'p> Runner<'p> {
     /// Returns whether so many runs have failed that further ones are unlikely to succeed.
     pub(crate) fn has_given_up(&self) -> bool {
         limits::reached!(MAX_FAILURES, self.failures >= MAX_FAILURES) || self.shortage.is_some()
+    }
+
+    pub(crate) fn give_up(&mut self, obstacle: Obstacle) {
+        self.obstacle = Some(obstacle);
+        self.failures = MAX_FAILURES;
     }
 
     /// Returns whether the rest of the budget is needed for the runs without which no procedure is the same.
@@ -171,6 +197,7 @@ impl<'p> Runner<'p> {
         let rest = self.budget.steps.saturating_sub(self.steps);
         let trial = Trial {
             environment: &self.environments[side],
+            excerpt: self.excerpt.as_ref().map(|excerpt| &excerpt[side]),
             inputs: &mut self.inputs,
             assumptions: self.assumptions,
             earlier_calls: earlier.map(|run| &run.calls[..]),
@@ -430,6 +457,7 @@ impl<'p> Runner<'p> {
         }
         let trial = Trial {
             environment: &self.environments[side],
+            excerpt: self.excerpt.as_ref().map(|excerpt| &excerpt[side]),
             // A wrong program must not teach anything about the inputs.
             inputs: &mut self.inputs.clone(),
             assumptions: self.assumptions,
@@ -481,6 +509,9 @@ impl<'p> Runner<'p> {
             false => Vec::from_iter(smaller.next().map(|_| "named sizes were reduced".to_owned())),
         };
 
+        if self.excerpt.is_some() {
+            clauses.push("only the statements around the edit were run".to_owned());
+        }
         let line = |site: Site| self.line(New, site).unwrap_or(0);
         clauses.extend(run.shortened_loop.map(|site| {
             format!("the loop in line {} was stopped after {} iterations", line(site), shortcuts::MAX_ITERATIONS)

@@ -6,7 +6,9 @@
 //!
 //! Entry point: [`Search::run`]; result: the findings and the [gaps](Search::gaps). `modes` lists the kinds of reals,
 //! `pursuit` repairs inputs, `outcome` records a scenario's result, and `slips` finds out which goals it has tested.
+//! `excerpts` repeats the search for the blocks around the edits, if the procedure is too long or gives no verdict.
 
+mod excerpts;
 mod modes;
 mod outcome;
 mod pursuit;
@@ -129,17 +131,25 @@ impl<'p> Search<'p> {
         (!is_plain_reversal([header, other_header])).then_some(site)
     }
 
-    /// Makes the few runs that show whether an unchanged procedure differs from itself.
-    pub(crate) fn run_unchanged(&mut self) {
+    /// Like [`Search::run`], with the few runs that show whether an unchanged procedure differs from itself.
+    pub(crate) fn run_unchanged(mut self) -> (Vec<Search<'p>>, u64) {
         for index in 0..UNCHANGED_RUNS {
             let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
             self.test(scenario);
         }
+        let steps = self.runner.steps;
+        (vec![self], steps)
     }
 
-    /// Makes all runs of a changed procedure.
-    pub(crate) fn run(&mut self) {
-        for index in 0..RANDOM_RUNS {
+    /// Makes the first run, which shows how long runs are.
+    fn start(&mut self) {
+        let scenario = self.in_mode(&Scenario::default(), 0);
+        self.test(scenario);
+    }
+
+    /// Makes all runs after the first.
+    fn finish(&mut self) {
+        for index in 1..RANDOM_RUNS {
             let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
             if index < 2 || !self.is_exhausted() {
                 self.test(scenario);
@@ -303,7 +313,11 @@ impl<'p> Search<'p> {
         let changed_by_calls =
             std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
 
-        for stress in self.runner.inputs.stresses(MAX_EMPTY_RUNS).into_iter().chain(changed_by_calls) {
+        // The statements before an excerpt may compute equal subscripts, as `j = max(i - 1, 1)` does.
+        let equal_subscripts = self.runner.excerpt.is_some().then_some(Stress::EqualSubscripts);
+
+        let stresses = self.runner.inputs.stresses(MAX_EMPTY_RUNS);
+        for stress in stresses.into_iter().chain(changed_by_calls).chain(equal_subscripts) {
             if self.is_settled() || self.is_confirmed() {
                 return;
             }
@@ -321,6 +335,7 @@ impl<'p> Search<'p> {
                     fails || comparison.has_exact_difference(),
                     "a callee that was not executed changes all that it may",
                 ),
+                Stress::EqualSubscripts => (fails || comparison.has_exact_difference(), "two subscripts are equal"),
                 Stress::Unallocated => (fails, "an assignment must allocate its target"),
             };
             if differs {

@@ -40,6 +40,13 @@ impl Search<'_> {
             return;
         }
 
+        // The statements before an excerpt may have made an alias, as `p => a` does, or have filled a new cache.
+        if self.runner.excerpt.is_some() && runs.iter().any(|run| run.has_invented_target || run.has_own_state) {
+            let reason = "the statements need a pointer or a new saved variable that earlier ones have set";
+            self.runner.give_up(Obstacle::new(Cause::NotModelled, reason));
+            return;
+        }
+
         self.runner.run_count += 1;
         let comparison = compare_runs(runs.each_ref());
         // After a fault, the other differences may be only its consequences.

@@ -54,28 +54,27 @@ pub(crate) fn judge(
         for side in [Old, New] {
             search.runner.coverage[side].goals.retain(|&site, _| tally.is_open(variant, side, site));
         }
-        if procedure.is_unchanged {
-            search.run_unchanged();
-        } else {
-            search.run();
-        }
-        if let Some(index) = search.runner.failed_assumption
-            && !search.runner.has_passed_assumptions
-        {
-            bail!(
-                "no inputs of '{}' satisfy the assumption '{}' together with the others; they may contradict each other",
-                result.procedure,
-                assumptions[index].text()
-            );
-        }
+        let (searches, steps) = if procedure.is_unchanged { search.run_unchanged() } else { search.run() };
+        result.steps += steps;
+        for mut search in searches {
+            if let Some(index) = search.runner.failed_assumption
+                && !search.runner.has_passed_assumptions
+            {
+                bail!(
+                    "no inputs of '{}' satisfy the assumption '{}' together with the others; they may contradict each other",
+                    result.procedure,
+                    assumptions[index].text()
+                );
+            }
 
-        add_runs(&mut result, &mut search);
-        tally.add_coverage(&search);
-        // With more steps, the runs might have closed the gaps.
-        if search.runner.is_spent() && !tally.gaps.is_empty() {
-            result.shortage.get_or_insert(Resource::Steps);
+            add_runs(&mut result, &mut search);
+            tally.add_coverage(&search);
+            // With more steps, the runs might have closed the gaps.
+            if search.runner.is_spent() && !tally.gaps.is_empty() {
+                result.shortage.get_or_insert(Resource::Steps);
+            }
+            tally.add_outcome(search);
         }
-        tally.add_outcome(search);
     }
 
     let obstacle = tally.main_obstacle(procedure, result.shortage);
@@ -203,7 +202,6 @@ fn no_valid_inputs(rejection: Option<Obstacle>) -> Obstacle {
 fn add_runs(result: &mut ProcedureResult, search: &mut Search<'_>) {
     let runner = &search.runner;
     result.runs += runner.run_count;
-    result.steps += runner.steps;
     result.differing_runs += search.differing_runs;
     result.shortage = result.shortage.or(runner.shortage);
     result.quotations.append(&mut search.quotations);

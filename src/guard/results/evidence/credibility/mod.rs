@@ -123,6 +123,7 @@ impl<'c> Critic<'c> {
             .or_else(|| self.fatal_call(difference))
             .or_else(|| self.shortened_loop())
             .or_else(|| self.invalid_argument())
+            .or_else(|| self.invented_state(difference))
     }
 
     /// Objects to a call or an input of one version on which a difference depends.

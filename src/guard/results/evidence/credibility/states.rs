@@ -2,14 +2,37 @@
 
 use camfort_interpreter::program::Site;
 use camfort_syntax::ConstructKind;
+use rustc_hash::FxHashSet;
 
 use super::Critic;
 use crate::results::cause::Cause;
 use crate::results::obstacle::Obstacle;
 use crate::results::runs::differences::Difference;
-use crate::side::Side::Old;
+use crate::side::Side::{New, Old};
 
 impl Critic<'_> {
+    /// Objects to a difference in an excerpt, unless it is one of plain arithmetic on the same inputs. An edit from
+    /// `a/dx` to `a*rdx` may rely on an earlier `rdx = 1/dx`.
+    pub(super) fn invented_state(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        self.runner.excerpt.as_ref()?;
+        let [old, new] = self
+            .direct_sources(difference)
+            .map(|sources| FxHashSet::from_iter(sources.inputs.iter().map(|input| input.element.key)));
+        let is_credible = match difference {
+            Difference::Rounding(..) => true,
+            Difference::Value(_, output) => {
+                output.value.data.type_().is_floating()
+                    && old == new
+                    && self.is_general()
+                    && self.runner.coverage[New].goals.values().all(|goal| !goal.has_condition)
+            }
+            Difference::Assigned(..) | Difference::Call(..) | Difference::Order(_) | Difference::Fault(..) => false,
+        };
+        let reason = "no run of the whole procedure tested the edit, and the statements around it differ for values \
+                      that the earlier statements may never produce";
+        (!is_credible).then(|| Obstacle::new(Cause::UnusualInputs, reason))
+    }
+
     /// Objects to a fault after a SELECT TYPE in which no guard matched. An invented object has its declared type, so
     /// `type is (dense); p => s%cells` leaves `p` without the target that it always has in the program.
     pub(super) fn unmatched_type(&self, difference: Difference<'_>) -> Option<Obstacle> {

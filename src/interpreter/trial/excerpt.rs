@@ -1,0 +1,97 @@
+//! Runs some statements without the rest of their procedure.
+//!
+//! The *state* consists of the variables of that procedure and of its host. They are inputs and outputs, like the
+//! variables of a module.
+
+use std::ops::Range;
+
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::{StatementId, UnitId};
+use rustc_hash::FxHashSet;
+
+use super::observe::{Observation, Root};
+use super::source::Source;
+use super::{Arguments, Machine, Result};
+use crate::hash::{hash_text, mix};
+use crate::machine::control::Flow;
+use crate::machine::memory::SlotId;
+use crate::program::{Declaration, Entity, ProgramUnit};
+use crate::value::Data;
+
+/// Consecutive statements and whole constructs, which control enters only at the start.
+#[derive(Clone, Debug)]
+pub struct Excerpt {
+    /// The tested procedure, or one of its internal procedures.
+    pub unit: UnitId,
+    /// The statements. Only IF, SELECT CASE and DO constructs may enclose them.
+    pub statements: Range<StatementId>,
+    /// The [qualified names](Entity::qualified_name) of the local variables whose values are not used afterwards.
+    pub dead_variables: FxHashSet<String>,
+}
+
+impl<'p> Machine<'p> {
+    pub(super) fn run_excerpt(&mut self, excerpt: &Excerpt, call: u64) -> Result<()> {
+        let unit = ProgramUnit { id: excerpt.unit, ..self.world.entry };
+        self.nested(|machine| {
+            machine.enter_procedure(machine.world.entry, None, Arguments::Midway)?;
+            if unit.host_procedure().is_some() {
+                machine.enter_procedure(unit, Some(machine.frame), Arguments::Midway)?;
+            }
+            let exit = machine.run_range(unit, excerpt.statements.clone())?;
+            // A RETURN in the last statements does the same as reaching their end.
+            let is_at_end = exit == Some(Flow::Return) && excerpt.statements.end == unit.body().end;
+            machine.observe_exit(if is_at_end { None } else { exit }, call);
+            machine.observe_roots(call)
+        })
+    }
+
+    /// Records the way in which control has left the excerpt as an output.
+    fn observe_exit(&mut self, exit: Option<Flow>, call: u64) {
+        let tree = &self.file.tree;
+        let text = match exit {
+            None | Some(Flow::After(_)) => "none".to_owned(),
+            Some(Flow::Return) => "RETURN".to_owned(),
+            Some(Flow::Jump(target)) => format!("GO TO {}", tree.statements[target].label.unwrap_or_default()),
+            Some(Flow::Leave(header, continues)) => {
+                let keyword = if continues { "CYCLE" } else { "EXIT" };
+                format!("{keyword} at depth {}", tree.constructs_around(header).count())
+            }
+        };
+        let source = Source::new("the jump", mix(hash_text("the jump"), call));
+        let mut observation = Observation::default();
+        observation.add(&source, Data::Text(text.as_bytes().into()), self.control, None);
+        self.world.execution.outputs.append(&mut observation.outputs);
+    }
+
+    /// Returns whether this is a run of an excerpt, and a variable is part of its state. The variables of a BLOCK in
+    /// the excerpt are not.
+    pub(super) fn is_in_state(&self, entity: Entity<'p>) -> bool {
+        let Some(excerpt) = self.world.excerpt else { return false };
+        let entry = self.world.entry;
+        let owners = [entry, self.program.signature(entry), ProgramUnit { id: excerpt.unit, ..entry }];
+        owners.iter().any(|owner| owner.file.id == entity.file.id && owner.scope() == entity.symbol().scope)
+    }
+
+    /// Invents a variable of the state. Earlier statements may have changed it, so its intent and its initial value do
+    /// not apply.
+    pub(super) fn invent_state(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>) -> Result<SlotId> {
+        let name = entity.qualified_name();
+        let source = Source::new(entity.name(), hash_text(&name));
+        let mut slot = if matches!(entity.symbol().kind, SymbolKind::Variable) {
+            let empty = self.entity_slot(entity, declaration)?;
+            let bounds = self.argument_bounds(entity, declaration, None, 0)?;
+            self.invent_with_bounds(empty, bounds, source.clone())?
+        } else {
+            self.invent_procedure(&source)
+        };
+        if entity.symbol().is_optional {
+            slot.presence = self.invent_status(&source.property("present", None));
+        }
+
+        let slot = self.add_slot(slot)?;
+        if !self.world.excerpt.is_some_and(|excerpt| excerpt.dead_variables.contains(&name)) {
+            self.world.roots.push(Root { source, slot, storage: None, is_global: false });
+        }
+        Ok(slot)
+    }
+}
