@@ -56,7 +56,7 @@ use self::account::Auditor;
 pub use self::account::ChangeRecord;
 pub use self::cause::Cause;
 use self::changes::files::{Files, ForeignFiles};
-use self::changes::versions::{ProgramPair, Surroundings};
+use self::changes::versions::{ProgramPair, Surroundings, with_internal_procedures};
 #[cfg(feature = "schema")]
 pub(crate) use self::evidence::witness::DifferenceRecord;
 use self::selection::ChangedProcedure;
@@ -74,6 +74,11 @@ use crate::side::Side::{New, Old};
 const EDITED_STEPS: u64 = 50_000_000;
 /// The number of further steps for their callers.
 const CALLER_STEPS: u64 = 10_000_000;
+/// The number of steps that a small procedure gets however many others have changed. A full search of a loop nest over
+/// three dimensions fits into it.
+const SMALL_PROCEDURE_STEPS: u64 = 5_000_000;
+/// The maximum number of executable statements in a small procedure.
+const MAX_SMALL_STATEMENTS: usize = 40;
 /// The memory of one run while procedures run in parallel.
 const PARALLEL_RUN_BYTES: usize = 100 << 20;
 
@@ -294,13 +299,14 @@ impl ResultComparer<'_> {
     ) -> anyhow::Result<()> {
         progress(ResultProgress::Planned(indices.len()));
         let share = |steps: u64, count: usize| EDITED_STEPS.min(steps / count.max(1) as u64);
-        let first = Budget { steps: share(*steps, indices.len()), bytes: PARALLEL_RUN_BYTES };
+        let first_share = share(*steps, indices.len());
+        let first = |index: usize| budget(&procedures[index], first_share, PARALLEL_RUN_BYTES);
         let assumptions = self.assumptions;
-        let run = |&index: &usize| (index, judge(&procedures[index], assumptions, first));
+        let run = |&index: &usize| (index, judge(&procedures[index], assumptions, first(index)));
         let error = self.driver.for_each(indices, run, |(index, result)| {
             progress(ResultProgress::Finished);
             result.map_or_else(ControlFlow::Break, |result| {
-                *steps = steps.saturating_sub(result.steps);
+                *steps = steps.saturating_sub(result.steps.min(first_share));
                 results.insert(index, result);
                 ControlFlow::Continue(())
             })
@@ -312,9 +318,9 @@ impl ResultComparer<'_> {
         let cut_short = Vec::from_iter(indices.iter().filter(|index| results[index].shortage.is_some()));
         progress(ResultProgress::Planned(cut_short.len()));
         for (position, &index) in cut_short.iter().copied().enumerate() {
-            let second = Budget { steps: share(*steps, cut_short.len() - position), bytes: runs::MAX_RUN_BYTES };
+            let second = budget(&procedures[index], share(*steps, cut_short.len() - position), runs::MAX_RUN_BYTES);
             // A second search starts from the beginning, so a slightly larger budget would mostly repeat the first.
-            if second.steps >= 2 * first.steps || results[&index].shortage == Some(Resource::Memory) {
+            if second.steps >= 2 * first(index).steps || results[&index].shortage == Some(Resource::Memory) {
                 let result = self.driver.install(|| judge(&procedures[index], assumptions, second))?;
                 *steps = steps.saturating_sub(result.steps);
                 results.insert(index, result);
@@ -323,6 +329,14 @@ impl ResultComparer<'_> {
         }
         Ok(())
     }
+}
+
+/// Returns the budget of a procedure, given its share of the steps.
+fn budget(procedure: &ChangedProcedure<'_>, share: u64, bytes: usize) -> Budget {
+    let unit = procedure.unit();
+    let statements = with_internal_procedures(unit).flat_map(ProgramUnit::statements);
+    let is_small = statements.filter(|&&id| unit.file.is_executable(id)).count() <= MAX_SMALL_STATEMENTS;
+    Budget { steps: if is_small { share.max(SMALL_PROCEDURE_STEPS) } else { share }, bytes }
 }
 
 /// Returns whether an edited callee has given other bits, or has no verdict yet. Its callers must then be run.
