@@ -366,6 +366,16 @@ fn code_for_an_argument_that_became_optional_is_left_to_reading() {
 mod long {
     use super::*;
 
+    /// An equal share of the budget would not even pay for starting the runs of one procedure.
+    #[test]
+    fn small_procedures_do_not_run_out_in_a_large_commit() {
+        let [old, new] = ["a + a", "2*a"].map(|value| {
+            let procedure = |index| format!("subroutine s{index}(a, b)\nif (a > b) b = {value}\nend\n");
+            String::from_iter((0..600).map(procedure))
+        });
+        assert_eq!(verdict(&document(&versions(&old, &new))), "same");
+    }
+
     #[test]
     fn runaway_code_is_not_compared() {
         for (body, reason) in [

@@ -1,5 +1,6 @@
 //! Objections to runs that start from a state which the program may never have.
 
+use camfort_interpreter::execution::{Element, Origin};
 use camfort_interpreter::program::Site;
 use camfort_syntax::ConstructKind;
 use rustc_hash::FxHashSet;
@@ -22,6 +23,7 @@ impl Critic<'_> {
             Difference::Rounding(..) => true,
             Difference::Value(_, output) => {
                 output.value.data.type_().is_floating()
+                    && !self.is_local_scalar(&output.element)
                     && old == new
                     && self.is_general()
                     && self.runner.coverage[New].goals.values().all(|goal| !goal.has_condition)
@@ -31,6 +33,13 @@ impl Critic<'_> {
         let reason = "no run of the whole procedure tested the edit, and the statements around it differ for values \
                       that the earlier statements may never produce";
         (!is_credible).then(|| Obstacle::new(Cause::UnusualInputs, reason))
+    }
+
+    /// Returns whether an output may be a mere temporary. From `d = a - b` to `d = b - a`, a later `d*d` is the same.
+    fn is_local_scalar(&self, element: &Element) -> bool {
+        let dummies = self.runner.variant.units[New].dummies();
+        let is_dummy = dummies.iter().flatten().any(|dummy| dummy.name() == &*element.variable);
+        element.subscripts.is_empty() && element.origin != Origin::Shared && !is_dummy
     }
 
     /// Objects to a fault after a SELECT TYPE in which no guard matched. An invented object has its declared type, so

@@ -75,38 +75,40 @@ fn has_same_state(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2]) -> bool {
         && !Side::enumerate(units).any(|(side, unit)| has_stale_bounds(variant, side, unit))
 }
 
-/// Returns whether a unit may change a variable that its declarations read. After `n = n - 1`, the array `a(n)` no
-/// longer has `n` elements.
+/// Returns whether the procedure may change a variable that the declarations of a unit read. After `n = n - 1`, the
+/// array `a(n)` no longer has `n` elements.
 fn has_stale_bounds(variant: &Variant<'_>, side: Side, unit: ProgramUnit<'_>) -> bool {
     let declarations = unit.file.tree.units[unit.id].first..unit.body().start;
     let program = &variant.pair.programs[side];
+    let units = running_units(variant.units[side]);
     mentions(unit, &declarations).into_iter().any(|Mention { variable, access, .. }| {
-        access == Access::Read && variable.symbol().intent != Some(Intent::In) && program.may_change(unit, variable)
+        access == Access::Read
+            && variable.symbol().intent != Some(Intent::In)
+            && units.iter().any(|&writer| program.may_change(writer, variable))
     })
 }
 
 /// Returns whether the edit may rely on bounds that earlier statements choose, and that the runs would have to guess.
 /// Whether `a = 0` equals `a(1:n) = 0` depends on the ALLOCATE statement.
 fn may_rely_on_bounds(variant: &Variant<'_>) -> bool {
-    let [old, new] = [Old, New].map(|side| {
-        let mut uses = BTreeMap::<&str, Vec<String>>::new();
-        let mut open_arrays = Vec::new();
+    let mut uses = [Old, New].map(|_| BTreeMap::<&str, Vec<_>>::new());
+    let mut open_arrays = FxHashSet::default();
+    for (side, unit) in Side::enumerate(variant.units) {
         for id in variant.changed_ids(side) {
-            let unit = variant.units[side];
+            // The reference is the same in `size(a)` and `ubound(a, 1)`.
             let words = statement_words(unit.file, [id]);
-            let inquiries = Vec::from_iter(BOUND_INQUIRIES.into_iter().filter(|&name| words.contains(name)));
+            let inquiries = BOUND_INQUIRIES.map(|name| words.contains(name));
             for Mention { variable, reference, .. } in mentions(unit, &(id..id + 1)) {
                 let text = unit.file.tree.excerpt(id, reference.span());
-                uses.entry(variable.name()).or_default().push(format!("{text} {}", inquiries.join(" ")));
+                uses[side].entry(variable.name()).or_default().push((text, inquiries));
                 if uses_deferred_bounds(variable, reference) {
-                    open_arrays.push(variable.name());
+                    open_arrays.insert(variable.name());
                 }
             }
         }
-        uses.values_mut().for_each(|texts| texts.sort_unstable());
-        (uses, open_arrays)
-    });
-    old.1.iter().chain(&new.1).any(|name| old.0.get(name) != new.0.get(name))
+        uses[side].values_mut().for_each(|texts| texts.sort_unstable());
+    }
+    open_arrays.iter().any(|name| uses[Old].get(name) != uses[New].get(name))
 }
 
 /// Returns whether a reference such as `a` or `a(2:)` may use a bound that the declaration leaves open.
