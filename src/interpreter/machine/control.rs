@@ -14,7 +14,7 @@ use super::memory::Slot;
 use super::references::Referent;
 use super::world::Event;
 use super::{Machine, Result, World};
-use crate::program::ProgramUnit;
+use crate::program::{File, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Data, Type, Value};
 
@@ -312,7 +312,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 labels[(order as i8 + 1) as usize]
             }
             StatementKind::Cycle(_) | StatementKind::Exit(_) => {
-                return leaving_flow(tree, id).map_or_else(|| self.not_modelled("this EXIT or CYCLE"), Ok);
+                return leaving_flow(self.file, id).map_or_else(|| self.not_modelled("this EXIT or CYCLE"), Ok);
             }
             _ => return self.not_modelled("an assigned GO TO or an alternate return"),
         };
@@ -453,12 +453,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 }
 
 /// Returns the place at which execution continues after an EXIT or CYCLE, or `None` for any other statement.
-pub(crate) fn leaving_flow(tree: &Tree, id: StatementId) -> Option<Flow> {
-    let kind = tree.statements[id].kind.executed_statement();
-    let (StatementKind::Cycle(name) | StatementKind::Exit(name)) = kind else { return None };
-    let is_meant = |construct: &&Construct| match name {
-        Some(name) => tree.statements[construct.headers[0]].construct_name.is_some_and(|label| label.name == name.name),
-        None => construct.kind == ConstructKind::Do,
-    };
-    Some(Flow::Leave(tree.constructs_around(id).find(is_meant)?.headers[0], matches!(kind, StatementKind::Cycle(_))))
+pub(crate) fn leaving_flow(file: &File, id: StatementId) -> Option<Flow> {
+    let continues = matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Cycle(_));
+    Some(Flow::Leave(file.left_construct(id)?.headers[0], continues))
 }

@@ -178,6 +178,19 @@ impl File {
         id..=construct.map_or(id, |construct| construct.last)
     }
 
+    /// Returns the construct to which an EXIT or CYCLE refers, or `None` for any other statement.
+    pub fn left_construct(&self, id: StatementId) -> Option<&Construct> {
+        let tree = &self.tree;
+        let kind = tree.statements[id].kind.executed_statement();
+        let (StatementKind::Cycle(name) | StatementKind::Exit(name)) = kind else { return None };
+        tree.constructs_around(id).find(|construct| match name {
+            Some(name) => {
+                tree.statements[construct.headers[0]].construct_name.is_some_and(|label| label.name == name.name)
+            }
+            None => construct.kind == ConstructKind::Do,
+        })
+    }
+
     /// Returns the name of the OpenMP lock routine that a CALL statement calls. Like a directive, such a call has no
     /// effect in a serial run.
     pub fn lock_routine(&self, id: StatementId) -> Option<&str> {

@@ -288,7 +288,7 @@ fn exits(unit: ProgramUnit<'_>, statements: &[StatementId]) -> Vec<Flow> {
         if may_jump(tree, id) {
             flows.extend(jumps.targets(id).map(Flow::Jump));
         }
-        flows.extend(leaving_flow(tree, id));
+        flows.extend(leaving_flow(unit.file, id));
         if let StatementKind::Return(_) = tree.statements[id].kind.executed_statement() {
             flows.push(Flow::Return);
         }

@@ -38,7 +38,7 @@ impl<'p> Liveness<'p> {
     }
 
     /// Returns whether a statement, with the construct that it heads, only changes local variables whose values reach
-    /// nothing but other such statements. A RETURN that is the last statement has no effect either.
+    /// nothing but other such statements. A final RETURN or CYCLE has no effect either.
     pub(crate) fn is_dead(&self, id: StatementId) -> bool {
         let file = self.unit.file;
         let kind = &self.unit.file.tree.statements[id].kind;
@@ -46,7 +46,31 @@ impl<'p> Liveness<'p> {
             let mut later = self.unit.statements().iter().filter(|&&other| other > id);
             file.tree.constructs_around(id).next().is_none() && !later.any(|&other| file.is_executable(other))
         };
-        matches!(kind, StatementKind::Return(None)) && is_last() || self.is_dead_given(id, &mut FxHashSet::default())
+        matches!(kind, StatementKind::Return(None)) && is_last()
+            || self.is_final_cycle(id)
+            || self.is_dead_given(id, &mut FxHashSet::default())
+    }
+
+    /// Returns whether a statement is a CYCLE after which only END IF statements follow in its loop.
+    fn is_final_cycle(&self, id: StatementId) -> bool {
+        let file = self.unit.file;
+        let (StatementKind::Cycle(_), Some(left)) = (&file.tree.statements[id].kind, file.left_construct(id)) else {
+            return false;
+        };
+        let mut inner = file.tree.constructs_around(id).take_while(|construct| construct.headers[0] > left.headers[0]);
+        let mut later = (id.index() + 1..=left.last.index()).map(StatementId::new);
+        inner.all(|construct| construct.kind == ConstructKind::If) && !later.any(|other| file.is_executable(other))
+    }
+
+    /// Returns whether an EXIT or CYCLE can neither skip another statement nor depend on it: that statement is outside
+    /// the loop, and changes none of its variables.
+    pub(crate) fn is_unrelated_jump(&self, jump: StatementId, other: StatementId) -> bool {
+        let Some(left) = self.unit.file.left_construct(jump) else { return false };
+        let extent = left.headers[0]..=left.last;
+        let in_loop = self.accesses.unit(self.unit.id).accesses_in(extent.clone());
+        let mut changes = self.accesses_at(other).iter().filter(|access| access.kind.may_change());
+        !extent.contains(&other)
+            && changes.all(|change| in_loop.iter().all(|access| access.variable.symbol != change.variable.symbol))
     }
 
     /// Returns whether a statement assigns a constant to a local variable that is undefined until then. Adding such a

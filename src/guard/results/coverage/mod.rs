@@ -78,7 +78,10 @@ impl Coverage {
                 goal.add_checks(file, statement);
             }
 
-            for &crossed in statement.crossed.iter().filter(|&&crossed| !liveness.is_dead(crossed)) {
+            for &crossed in &statement.crossed {
+                if liveness.is_dead(crossed) || liveness.is_unrelated_jump(crossed, id) {
+                    continue;
+                }
                 // The order shows only if both statements act, which a jump prevents.
                 let companion = if is_jump(file, id) || is_jump(file, crossed) { None } else { Some(id) };
                 let goal = self.goals.entry(file.site(crossed)).or_insert_with(Goal::moved);
