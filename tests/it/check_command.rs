@@ -69,7 +69,7 @@ fn only_safe_fixes_are_applied_by_default() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
     let outcome = folder.run(&["check", "--fix", "."]);
-    assert!(outcome.notes.ends_with("rewrites the comments\n1 file fixed\n"), "{}", outcome.notes);
+    assert!(outcome.notes.contains("2 errors; 1 file fixed\nhelp: if the code is right"), "{}", outcome.notes);
     // Only the safe part of a comment's fixes is applied.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
     // A missing `readOnce` may mean that the code should read an element twice.

@@ -89,7 +89,7 @@ fn a_missing_module_is_one_note() {
     for format in ["full", "concise", "github"] {
         let outcome = folder.run(&["lint", "-v", "--format", format]);
         assert_eq!(outcome.output.matches("F004").count(), 2, "{}", outcome.output);
-        assert!(outcome.notes.ends_with(" 2 notes\n"), "{}", outcome.notes);
+        assert!(outcome.notes.contains(", 2 notes;"), "{}", outcome.notes);
     }
 }
 
