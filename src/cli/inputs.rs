@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use anyhow::{Context, bail};
-use camfort_diagnostics::{Contents, Document, FindingCounts, Format, Location, Report};
+use camfort_diagnostics::{Contents, Document, FindingCounts, Format, Report};
 use camfort_inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
 use camfort_inputs::{
     FileValidation, InputFile, InputOptions, Inputs, Plan, data_path, is_complete, named_files, plan_text,
@@ -284,7 +284,7 @@ fn render_validations(
     let (mut outcome, mut coverage) = (FileOutcome::default(), DataCoverage::default());
     let (mut findings, mut texts) = (Vec::new(), None::<SourceTexts>);
     let mut unreached_reasons = Vec::new();
-    for (file, mut result) in files.iter().zip(results) {
+    for (file, result) in files.iter().zip(results) {
         let reasons =
             if result.has_plan && result.failure.is_none() { &mut unreached_reasons } else { &mut outcome.failures };
         reasons.extend(coverage.add(file, &result, is_approximate));
@@ -292,12 +292,7 @@ fn render_validations(
             (Some(bytes), Some(texts)) => _ = texts.add(SourceText::new(&file.path, bytes.clone())),
             (Some(bytes), None) => texts = Some(SourceTexts::new(&file.path, bytes.clone())),
             // The lines of a large file are not quoted.
-            (None, _) => {
-                for finding in &mut result.findings {
-                    let Location { path, start, .. } = &finding.location;
-                    finding.add_remark(format!("At {}:{}:{}", path.display(), start.line, start.column));
-                }
-            }
+            (None, _) => {}
         }
         findings.extend(result.findings);
     }

@@ -96,6 +96,7 @@ fn an_update_keeps_an_operator_that_is_only_not_checked() {
     assert_eq!(folder.text("a.f90"), text.replace("c(i) =", "!= stencil diff(dim=1, at=1/2) :: a\nc(i) ="));
     let printed = ran.output + &ran.notes;
     assert!(printed.contains("'far' and 'near'") && printed.contains("'! camfort: allow(S018)'"), "{printed}");
+    assert!(printed.contains("--> ./a.f90:"), "{printed}");
     let allowed = text.replace("!= stencil", "! camfort: allow(S018)\n!= stencil");
     assert_eq!(Folder::with(&[("a.f90", &allowed)]).run(&["check"]).status, 0);
 }

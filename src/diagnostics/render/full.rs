@@ -11,7 +11,7 @@ use camfort_source::{LineColumn, SourceText, SourceTexts};
 use super::piece::Piece;
 use super::quotation::{self, position_text, printable};
 use super::style::Palette;
-use crate::{Entry, Finding, Location, Mark, Report, Severity};
+use crate::{Entry, Finding, Location, Mark, Report, Severity, rules};
 
 /// The maximum number of lines shown of a long statement.
 const MAX_EXCERPT_LINES: u32 = 6;
@@ -39,7 +39,7 @@ pub fn render<E: Entry>(
     pieces
 }
 
-/// Renders one finding. `texts` is `None` for an unreadable file, which has no source lines to show.
+/// Renders one finding. Without `texts`, it has a location but no source lines.
 fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Palette, rule_url: Option<&str>) -> String {
     let level = match finding.severity {
         Severity::Error => Level::ERROR,
@@ -52,7 +52,8 @@ fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Pale
     }
     let mut group = Group::with_title(title);
     let excerpts = texts.map(|texts| excerpts(texts, finding)).unwrap_or_default();
-    if texts.is_some() {
+    // An unreadable file has no line to point at, and the message names it.
+    if texts.is_some() || finding.rule != &rules::UNREADABLE_FILE {
         let LineColumn { line, column } = finding.location.start;
         let path = quotation::path(&finding.location.path);
         group = group.element(Origin::path(path).line(line as usize).char_column(column as usize));
