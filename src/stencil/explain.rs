@@ -20,18 +20,23 @@ pub enum ExplainError {
     Operator(#[from] OperatorError),
 }
 
-/// Returns the page on the specifications of one comment, as Markdown whose paragraphs are not wrapped. The text may
+/// Returns the page on the specifications in some lines, as Markdown whose paragraphs are not wrapped. The text may
 /// omit the `!=`, the keyword and the arrays.
 ///
 /// # Errors
 ///
 /// If a specification is invalid, or uses a region variable.
 pub fn specification_page(text: &str) -> Result<String, ExplainError> {
-    let comment = completed_comment(text);
-    let comment = CommentText { text: comment.as_bytes(), start: 0, has_own_line: true, statements_before: 0 };
+    let lines = comment_lines(text);
+    let comments = Vec::from_iter(lines.iter().map(|line| CommentText {
+        text: line.as_bytes(),
+        start: 0,
+        has_own_line: true,
+        statements_before: 0,
+    }));
     let mut paragraphs = Vec::new();
     let mut used_words = Vec::new();
-    for specification in specification_texts(&[comment]) {
+    for specification in specification_texts(&comments) {
         let line = parse(&specification.text)?.line;
         paragraphs.push(format!("## `{line}`"));
         let wording = match line {
@@ -54,14 +59,19 @@ pub fn specification_page(text: &str) -> Result<String, ExplainError> {
     Ok(paragraphs.join("\n\n"))
 }
 
-/// Returns a whole comment, from its marker on.
-fn completed_comment(text: &str) -> String {
-    // In fixed form, a comment may begin with `c=` or `*=`.
-    let text = ["c=", "C=", "*="].iter().find_map(|start| text.strip_prefix(start)).unwrap_or(text);
-    let text = text.trim_start_matches(['!', '=', '<', '>', ' ']);
+/// Completes a comment, and returns each of its lines from the marker on.
+fn comment_lines(text: &str) -> Vec<String> {
+    let text = without_marker(text);
     let keyword = if recognise(format!("={text}").as_bytes()).is_some() { "" } else { "stencil " };
     let arrays = if text.contains("::") { "" } else { " :: a" };
-    format!("={keyword}{text}{arrays}")
+    let comment = format!("{keyword}{text}{arrays}");
+    comment.lines().map(|line| format!("={}", without_marker(line))).collect()
+}
+
+fn without_marker(text: &str) -> &str {
+    // In fixed form, a comment may begin with `c=` or `*=`.
+    let text = ["c=", "C=", "*="].iter().find_map(|start| text.strip_prefix(start)).unwrap_or(text);
+    text.trim_start_matches(['!', '=', '<', '>', ' ', '\t'])
 }
 
 /// Returns the paragraphs that say what a specification demands of its statement.

@@ -17,6 +17,8 @@ fn the_terms_of_the_output_are_explained() {
     assert_explains("symbolic-offset", 0, "not known at compile time");
     assert_explains("no-neighbour", 0, "--all");
     assert_explains("not compared", 0, "G015");
+    assert_explains("could not be compared", 0, "G004");
+    assert_explains("could not be specified", 0, "--why");
     assert_explains("along=", 0, "## `along=`");
     assert_explains("pointwize", 2, "did you mean 'pointwise'?");
 }
@@ -30,6 +32,17 @@ fn a_whole_specification_is_explained() {
     assert_explains("value - 2*diff2(dim=3)", 0, "offset in dim 3 -1 0 +1 weight -2 4 -2");
     assert_explains("c= access atMost, centered(depth=2, dim=2) :: h", 0, "at most the offsets (any, -2..2)");
     assert_explains("region :: up = backward(depth=1, dim=1)", 0, "`up` stands for the offsets -1..0");
+}
+
+#[test]
+fn every_line_of_a_comment_is_explained() {
+    for comment in [
+        "!= stencil diff(dim=1) + &\n    != & diff2(dim=2) :: a",
+        "c= stencil diff(dim=1) + &\r\nc= & diff2(dim=2) :: a",
+        "!= stencil pointed :: b\n\t!= stencil diff2(dim=2) :: a",
+    ] {
+        assert_explains(comment, 0, "offset in dim 2 -1 0 +1 weight 1 -2 1");
+    }
 }
 
 #[test]

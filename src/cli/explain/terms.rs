@@ -24,6 +24,9 @@ const TERMS: &[(&[&str], &str)] = &[
     (&["array computation", "computation"],
         "A statement whose array reads `infer` examines, such as an assignment to an element in a loop. It includes \
         the reads that reach it through scalars."),
+    (&["could not be specified", "without a specification"],
+        "An array whose reads no specification describes, as in `a(map(i))`. `check --require` demands no comment \
+        for it. `infer --why` gives the reason, and also lists the arrays that are left alone."),
     (&["scheme"],
         "An assignment that combines two elements of an array with an operator, or three or more in any way. `infer \
         --annotate schemes` comments only these."),
@@ -40,7 +43,7 @@ const TERMS: &[(&[&str], &str)] = &[
     (&["change of meaning", "changes of meaning"],
         "A specification that `infer --update` replaced or deleted, because the code contradicts it. Review each \
         one."),
-    (&["analysed"],
+    (&["analysed", "could not be parsed"],
         "The share of the lines that were understood. The rest could not be parsed, needs a missing file or macro, \
         or lies in preprocessor branches that no configuration reaches."),
     (&["configuration", "branch", "branches"],
@@ -61,28 +64,41 @@ const TERMS: &[(&[&str], &str)] = &[
         less certain or harmless."),
     (&["baseline"],
         "A file of known findings, which later runs hide. `--write-baseline` writes it."),
+    (&["allow"],
+        "The comment `! camfort: allow(S018)` above a statement accepts its findings of that rule."),
     (&["base"],
         "The older version with which `guard` compares: the last commit, unless you pass `--base`."),
-    (&["unaffected"],
+    (&["unaffected", "unchanged and unaffected"],
         "An unchanged file that `guard` did not need to compare."),
     (&["layout"],
         "The number, order and bounds of the dimensions of an array."),
+    (&["shape", "rank", "extent", "bound"],
+        "The array `a(0:9,3)` has the rank 2 and the shape (10, 3). Its first dimension has the bounds 0 and 9, and \
+        the extent 10."),
+    (&["halo", "ghost cell"],
+        "The elements around the computed part of an array, such as `a(0)` and `a(n+1)`, which its stencils read."),
     (&["use", "stale", "up to date", "changed unexpectedly"],
         "A use is a place that names an array. After a change of layout, it is up to date if it follows the new \
         layout, stale if it still follows the old one (G002), and changed unexpectedly if it follows neither \
         (G003)."),
+    (&["could not be compared"],
+        "A use that `guard` cannot judge after a change of layout (G004), such as one in an OpenACC directive. It may \
+        be stale, and `--fix-code` does not repair it, so read it."),
     (&["read", "range", "formula", "stencil formula"],
         "Without running the code, `guard` compares the offsets that a statement reads (G008), the range of \
         elements that it writes (G009), and its formula if it reads a neighbour (G010)."),
     (&["assumed", "pair"],
         "`guard` takes an old and a new name for the same procedure or variable. Read these pairs, because a wrong \
-        variable can look like a renamed one."),
-    (&["same", "same results", "bit for bit", "bitwise"],
+        variable can look like a renamed one. In `shapes`, a check is assumed if it became a precondition."),
+    (&["same", "same results", "bit for bit", "bitwise", "invented input"],
         "Both versions of a procedure gave the same bits in every run on invented inputs. This is a test, and not a \
         proof."),
     (&["same up to rounding", "up to rounding", "rounding", "algebraic"],
         "Both versions agree in exact arithmetic, but may round differently (G014). `--same-results=algebraic` \
         accepts this."),
+    (&["assume"],
+        "A relation between inputs that `--same-results` may rely on, such as `assume = [\"dzi == 1/dz\"]` under \
+        `[guard]` in `camfort.toml`."),
     (&["differ"],
         "On some invented input, the versions of a procedure gave different values (G012), or assigned other \
         elements or made other calls (G013)."),
@@ -108,6 +124,8 @@ const TERMS: &[(&[&str], &str)] = &[
     (&["obligation"],
         "A condition that a statement needs, such as a subscript within its bounds. `shapes` tries to prove or \
         refute it."),
+    (&["degenerate", "only if degenerate"],
+        "A check that holds only if an array has a special shape, such as equal extents or an extent of 1."),
     (&["precondition", "assumption"],
         "A condition that the callers of a procedure must satisfy, such as `1 <= k <= n` for `x(k)`."),
     (&["undecided"],
