@@ -76,6 +76,9 @@ impl ObligationChecker<'_> {
         if let Some(counter) = self.counter_with_unknown_range(statement, &deciding) {
             return Err(Gap::Opaque(counter));
         }
+        if let Some(input) = inputs.iter().copied().find(|&input| self.is_from_finished_loop(input, statement)) {
+            return Err(Gap::Opaque(input));
+        }
         if inputs.is_empty() {
             return Err(Gap::Unreached);
         }
@@ -147,9 +150,21 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns an unmodelled value on the path that is computed from a deciding variable, as in `if (is_valid(n))`.
+    /// Whether an unknown callee returns counts too, if such a variable selects the call: `if (n > 50) call die()`.
     fn unknown_test(&mut self, reached: &Condition, deciding: &BTreeSet<SymbolicVariable>) -> Option<SymbolicVariable> {
         let mut variables = self.store.dependency_closure(std::slice::from_ref(reached)).into_iter();
-        variables.find(|&variable| self.store.inputs_of(variable).iter().any(|read| deciding.contains(read)))
+        variables.find(|&variable| {
+            let call_condition = self.exits.call_conditions.get(&variable);
+            self.store.inputs_of(variable).iter().any(|read| deciding.contains(read))
+                || call_condition.is_some_and(|test| test.any_variable(&mut |tested| deciding.contains(&tested)))
+        })
+    }
+
+    /// Returns whether an input was read in a loop that ends before the statement. The path condition may then lack the
+    /// test that ended the loop, as after `10 read *, n; if (n > 50) go to 10`.
+    fn is_from_finished_loop(&self, input: SymbolicVariable, statement: &CheckedStatement) -> bool {
+        let region = self.store.variables.info(input).region;
+        self.store.regions[region].parent.is_some() && !statement.enclosing_loops.contains(&region)
     }
 
     /// Returns a deciding loop counter that may not take all the values that the path condition allows.
