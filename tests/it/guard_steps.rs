@@ -49,8 +49,19 @@ fn steps_import_only_earlier_steps() {
 }
 
 /// The folders of `src/guard/results`, in the order that its `mod.rs` documents.
-const RESULT_STEPS: [&str; 9] =
-    ["changes", "selection", "coverage", "runs", "evidence", "search", "verdict", "acceptance", "account"];
+const RESULT_STEPS: [&str; 11] = [
+    "term",
+    "changes",
+    "equality",
+    "selection",
+    "coverage",
+    "runs",
+    "evidence",
+    "search",
+    "verdict",
+    "acceptance",
+    "account",
+];
 
 #[test]
 fn steps_of_the_results_import_no_later_step() {

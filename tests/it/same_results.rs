@@ -51,6 +51,15 @@ fn a_value_that_is_no_longer_finite_is_not_rounding() {
 }
 
 #[test]
+fn a_wrong_constant_is_blamed_and_not_the_clean_up_around_it() {
+    let body = "do i = 1, n\nt = b(i) + share*a(i)\nb(i) = t*t\nend do";
+    let old = kernel(&format!("real(8) share, t\ndata share /0.25d0/\n{body}"));
+    let new = kernel(&format!("double precision :: t\nreal(8), parameter :: share = -0.25d0\n{body}"));
+    let output = guard(&versions(&old, &new), &["--same-results", "--format", "concise"]).output;
+    assert!(output.lines().any(|line| line.contains("G012") && line.contains("'share'")), "{output}");
+}
+
+#[test]
 fn only_a_new_syntax_error_fails() {
     let (right, wrong) = ("b = (a + c)*b", "b = (a + c*b");
     for options in [&[][..], &["--same-results"]] {
@@ -203,17 +212,17 @@ fn a_variable_that_is_set_between_two_calls_is_observed_alike() {
 
 #[test]
 fn a_shortcut_is_reported() {
-    let program = |product: &str| {
-        format!(
-            "subroutine step(a, c)\ninteger, parameter :: nx = 900000\nreal :: a(nx)\na = {product}\nc = fraction(c)\nend\n"
-        )
-    };
-    let folder = versions(&program("c*a"), &program("(-a)*(-c)"));
-    assert_eq!(
-        document(&folder)["results"][0]["reason"],
-        "named sizes were reduced and unchanged code was skipped in line 5"
-    );
-    assert!(guard(&folder, &["--same-results"]).notes.contains("1 took a shortcut"));
+    for (size, reason) in [
+        (9, "unchanged code was skipped in line 4"),
+        (900_000, "named sizes were reduced and only the statements around the edit were run"),
+    ] {
+        let [old, new] = ["c*a", "(-a)*(-c)"].map(|product| {
+            format!("subroutine step(a, c)\nparameter (nx = {size}); real a(nx)\na = {product}\nc = fraction(c)\nend\n")
+        });
+        let folder = versions(&old, &new);
+        assert_eq!(document(&folder)["results"][0]["reason"], reason);
+        assert!(guard(&folder, &["--same-results"]).notes.contains("1 took a shortcut"));
+    }
 }
 
 #[test]
@@ -352,6 +361,9 @@ fn the_advice_names_the_case_that_no_run_had() {
     let text = findings_text("b(1) = c", "b(1) = c\nif (c*c < 0) b(1) = 0");
     assert!(text.contains("G015") && text.contains("describe inputs for which the condition is true"), "{text}");
     let text = findings_text("if (c*c < 0) then\nb(1) = 0\nend if", "if (c*c < 0) then\nb(1) = 1\nend if");
+    assert!(text.contains("G015") && text.contains("b(1) was 0.0 and is now 1.0"), "{text}");
+    // Here even the statements around the edit do not test it.
+    let text = findings_text("if (c*c < 0) then\nb = a\nend if", "if (c*c < 0) then\nb = min(a, 1d30)\nend if");
     assert!(text.contains("for which `if (c*c < 0) then` goes the other way"), "{text}");
 }
 

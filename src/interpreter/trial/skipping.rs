@@ -24,6 +24,10 @@ use crate::program::{Entity, ProgramUnit};
 use crate::trace::Trace;
 use crate::value::{Data, Type, Value};
 
+/// The cost of standing in for one reference, in steps. It keeps an endless loop around skipped code from taking
+/// several times as long as any other run of the same length.
+const STEPS_PER_REFERENCE: usize = 10;
+
 /// A variable or component that skipped code mentions.
 struct Mention<'p> {
     statement: StatementId,
@@ -136,6 +140,7 @@ impl<'p> Machine<'p> {
             return Ok(None);
         }
 
+        self.spend(STEPS_PER_REFERENCE * references.len())?;
         for (number, mention) in (1..).zip(mentions) {
             self.statement = mention.statement;
             let referent = self.modelled_part(mention.parts);

@@ -94,7 +94,9 @@ impl Correspondence {
             let verb = ["become", "replaced"][side];
             let doubt =
                 format!("'{name}' may have {verb} {}, and the statements do not agree on which", rivals.join(" or "));
-            if rivals.len() > 1 {
+            // The runs need no partner for a local variable, such as a work array that is split into scalars.
+            let mut candidates = scores.keys().filter(|places| places[side] == *place).flatten();
+            if rivals.len() > 1 && !candidates.all(is_local) {
                 self.doubts.insert(place.last().unqualified_name().to_owned(), doubt);
             }
         }

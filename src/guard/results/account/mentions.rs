@@ -60,8 +60,8 @@ impl<'p> Auditor<'_, 'p> {
             let member = unit.declared(name).filter(|member| member.common_block() == Some(block))?;
             let (id, _) = member.declaration().common?;
             let meanings = Meanings::new(unit, New, self.primary);
-            let writer = meanings.writer(id);
-            Some((writer.offset_in_common(member), writer.entity_type(member)))
+            let normaliser = meanings.normaliser(id);
+            Some((normaliser.offset_in_common(member), normaliser.entity_type(member)))
         });
         BTreeSet::from_iter(storages).len() <= 1
     }

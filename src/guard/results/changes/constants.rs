@@ -1,6 +1,7 @@
 //! The types of terms, and the terms for literals and named constants.
 
 use camfort_interpreter::program::{Declaration, Entity};
+use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::{
     DerivedTypeTable, ExpressionContext, ExpressionType, SymbolKind, TypeCategory, TypeComponent, TypeKind,
 };
@@ -105,8 +106,16 @@ impl<'m> Normaliser<'_, 'm> {
     /// Returns the intrinsic type of an entity.
     pub(crate) fn variable_type(&self, entity: Entity<'m>) -> Option<ExpressionType> {
         let type_ = entity.symbol().type_?.intrinsic()?;
+        // An associate name has no declaration that could show a default kind.
+        if type_.kind == TypeKind::Unknown
+            && self.depth < MAX_DECLARATION_DEPTH
+            && let Some((header, selector)) = selector_of(&entity.file.tree, &entity.file.names, entity.id)
+            && let Some(designator) = forms::as_reference(selector)
+        {
+            return self.inside(entity.file, header).reference_type(designator).or(Some(type_));
+        }
         Some(self.with_default_kind(type_, Declared::Entity(entity.file.id, entity.id, false), || {
-            let home = self.program().home(entity);
+            let home = self.program().home(Entity { id: canonical_symbol(&entity.file.names, entity.id), ..entity });
             let is_data = matches!(home.symbol().kind, SymbolKind::Variable | SymbolKind::Parameter(_));
             let is_imported = home.symbol().use_associated && home.symbol().declaration_span.is_none();
             (is_data && !is_imported).then(|| typed_declaration(home))

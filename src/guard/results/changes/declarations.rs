@@ -71,12 +71,12 @@ impl<'m> Normaliser<'_, 'm> {
         hash
     }
 
-    /// Returns the writer for a declaring statement.
+    /// Returns the normaliser for a declaring statement.
     pub(crate) fn inside(&self, file: &'m File, id: StatementId) -> Self {
         Normaliser { file, id, depth: self.depth + 1, ..*self }
     }
 
-    /// Returns the term for the writer's statement, which is not executable.
+    /// Returns the term for the normaliser's statement, which is not executable.
     pub(super) fn statement(&self) -> Term {
         self.form((), |holes| holes.statement_text(&self.file.tree.statements[self.id].kind))
     }
@@ -166,7 +166,7 @@ impl<'m> Normaliser<'_, 'm> {
         statements.iter().flat_map(|&id| self.inside(file, id).initialisers_of(entity.name())).collect()
     }
 
-    /// Returns the terms for the values that the writer's statement gives a name.
+    /// Returns the terms for the values that the normaliser's statement gives a name.
     pub(super) fn initialisers_of(&self, name: &str) -> Vec<Term> {
         let kind = &self.file.tree.statements[self.id].kind;
         if let StatementKind::Data(_) = kind {
@@ -273,19 +273,19 @@ impl<'m> Normaliser<'_, 'm> {
     /// Returns the text of all parts of a declared type that [`Normaliser::type_text`] lacks.
     fn type_parameters(&self, file: &'m File, declaration: &Declaration<'_>) -> String {
         let (Some(id), Some(type_spec)) = (declaration.statement, declaration.type_spec) else { return String::new() };
-        let writer = self.inside(file, id);
-        let is_unknown = |value: &Expression| writer.context().integer_constant(value).is_none();
+        let normaliser = self.inside(file, id);
+        let is_unknown = |value: &Expression| normaliser.context().integer_constant(value).is_none();
         if let TypeSpecKind::Derived(_, None) | TypeSpecKind::Class(_, None) = type_spec.kind {
             return String::new();
         }
         let TypeSpecKind::Intrinsic { kind, length, .. } = &type_spec.kind else {
             let alone = TypeDeclaration { type_spec: type_spec.clone(), attributes: Vec::new(), entities: Vec::new() };
-            return writer.declaration_text(alone);
+            return normaliser.declaration_text(alone);
         };
 
         // In `character(8) :: a*4`, the length after the name wins. Constant lengths are already in `type_text`.
         let mut text = match declaration.length.or(length.as_ref()) {
-            Some(Length::Expression(length)) if is_unknown(length) => format!("{:?}", writer.expression(length)),
+            Some(Length::Expression(length)) if is_unknown(length) => format!("{:?}", normaliser.expression(length)),
             Some(Length::Assumed) => "*".to_owned(),
             Some(Length::Deferred) => ":".to_owned(),
             Some(Length::Expression(_)) | None => String::new(),
@@ -293,12 +293,12 @@ impl<'m> Normaliser<'_, 'm> {
         if let Some(KindSelector::Kind(kind)) = kind
             && is_unknown(kind)
         {
-            text += &format!(" kind={:?}", writer.expression(kind));
+            text += &format!(" kind={:?}", normaliser.expression(kind));
         }
         text
     }
 
-    /// Describes a declaration that was put together from parts of the writer's statement.
+    /// Describes a declaration that was put together from parts of the normaliser's statement.
     pub(super) fn declaration_text(&self, declaration: TypeDeclaration) -> String {
         let kind = StatementKind::TypeDeclaration(Box::new(declaration));
         format!("{:?}", self.form((), |holes| holes.statement_text(&kind)))
@@ -307,15 +307,15 @@ impl<'m> Normaliser<'_, 'm> {
     /// Returns the text of each dimension in a declaration.
     pub(super) fn bounds(&self, file: &'m File, declaration: &Declaration<'_>) -> Vec<String> {
         let (Some(id), Some(shape)) = (declaration.statement, declaration.shape) else { return Vec::new() };
-        let writer = self.inside(file, id);
+        let normaliser = self.inside(file, id);
         let mut texts = Vec::new();
         for dimension in &shape.dimensions {
             let (lower, upper) = match dimension {
-                DimensionSpec::Explicit(lower, upper) => (lower, writer.bound(upper)),
+                DimensionSpec::Explicit(lower, upper) => (lower, normaliser.bound(upper)),
                 DimensionSpec::Colon(lower) => (lower, String::new()),
                 DimensionSpec::Star(lower) => (lower, "*".to_owned()),
             };
-            texts.push(format!("{}:{upper}", lower.as_ref().map_or("1".to_owned(), |lower| writer.bound(lower))));
+            texts.push(format!("{}:{upper}", lower.as_ref().map_or("1".to_owned(), |lower| normaliser.bound(lower))));
         }
         texts
     }

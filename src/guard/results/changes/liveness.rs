@@ -62,6 +62,14 @@ impl<'p> Liveness<'p> {
         inner.all(|construct| construct.kind == ConstructKind::If) && !later.any(|other| file.is_executable(other))
     }
 
+    /// Returns whether no path passes both of two statements, as when a GO TO chooses between them.
+    pub(crate) fn are_exclusive(&self, ids: [StatementId; 2]) -> bool {
+        let control = &self.flow.control;
+        let blocks = ids.map(|id| self.flow.position(id).map(|position| control.block_of[position]));
+        let [Some(one), Some(other)] = blocks else { return false };
+        !control.reachable_from(&[one]).contains(other.index()) && !control.blocks_reaching(one).contains(other.index())
+    }
+
     /// Returns whether an EXIT or CYCLE can neither skip another statement nor depend on it: that statement is outside
     /// the loop, and changes none of its variables.
     pub(crate) fn is_unrelated_jump(&self, jump: StatementId, other: StatementId) -> bool {

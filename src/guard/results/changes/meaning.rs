@@ -80,7 +80,7 @@ impl<'m> Meanings<'m> {
         self.labels.iter().find(|numbers| numbers[0] == label).map_or(label, |numbers| numbers[1])
     }
 
-    pub(crate) fn writer(&self, id: StatementId) -> Normaliser<'_, 'm> {
+    pub(crate) fn normaliser(&self, id: StatementId) -> Normaliser<'_, 'm> {
         Normaliser { meanings: self, file: self.unit.file, id, depth: 0 }
     }
 
@@ -98,7 +98,7 @@ impl<'m> Meanings<'m> {
     }
 
     pub(crate) fn expression(&self, id: StatementId, expression: &Expression) -> u64 {
-        self.writer(id).expression(expression).fingerprint()
+        self.normaliser(id).expression(expression).fingerprint()
     }
 
     /// Returns the last name of each reference in a statement, with a hash of the declarations on the way to it.
@@ -111,7 +111,7 @@ impl<'m> Meanings<'m> {
             {
                 names.insert((
                     file.text(last.name.name),
-                    self.writer(id).declarations(Entity { file, id: symbol }, reference),
+                    self.normaliser(id).declarations(Entity { file, id: symbol }, reference),
                 ));
             }
         });
@@ -135,7 +135,7 @@ impl<'m> Meanings<'m> {
         std::mem::discriminant(kind).hash(hasher);
         match kind {
             Kind::Assignment { target, .. } | Kind::Do { control: DoControl::Counted { variable: target, .. }, .. } => {
-                self.writer(id).reference(target).hash(hasher)
+                self.normaliser(id).reference(target).hash(hasher)
             }
             Kind::If { action, .. } | Kind::Where { action, .. } => self.add_frame(id, &action.kind, hasher),
             Kind::IfThen(_) | Kind::ElseIf(..) | Kind::Do { control: DoControl::While(_), .. } => {}
@@ -146,9 +146,9 @@ impl<'m> Meanings<'m> {
 
     fn add_kind(&self, id: StatementId, kind: &StatementKind, hasher: &mut FxHasher) {
         if let StatementKind::Unparsed(_) = kind {
-            (self.unit.file.source_text(id), self.writer(id).implied(kind)).hash(hasher);
+            (self.unit.file.source_text(id), self.normaliser(id).implied(kind)).hash(hasher);
         } else if !matches!(kind, StatementKind::End { .. } | StatementKind::Continue) {
-            self.writer(id).action(kind).hash(hasher);
+            self.normaliser(id).action(kind).hash(hasher);
         }
     }
 }

@@ -246,14 +246,13 @@ impl<'m> Normaliser<'_, 'm> {
             self.meanings.reordered_values.update(|count| count + 1);
         }
         // After `a(10)` has become `a(0:11)`, the section `a(1:10)` denotes the elements of the old `a`.
-        for (old, &Axis { position, .. }) in
-            axes.iter().enumerate().filter(|_| change.is_resized() || change.rank() > change.old_rank)
+        if let Some(list) = list
+            && (change.is_resized() || change.rank() > change.old_rank)
         {
-            if list
-                .and_then(|list| list.items.get(position))
-                .is_some_and(|item| self.spans(item, layout.old_bounds.get(old)))
-            {
-                terms[position] = whole_dimension();
+            for (old, &Axis { position, .. }) in axes.iter().enumerate() {
+                if list.items.get(position).is_some_and(|item| self.spans(item, layout.old_bounds.get(old))) {
+                    terms[position] = whole_dimension();
+                }
             }
         }
         let location = Location::from_span(&self.file.tree.source.texts, span);

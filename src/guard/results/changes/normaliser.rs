@@ -174,6 +174,7 @@ impl<'m> Normaliser<'_, 'm> {
         formats
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "a form keeps all parts of any other expression")]
     pub(crate) fn expression(&self, expression: &Expression) -> Term {
         match &expression.kind {
             ExpressionKind::Literal(literal) => self.literal(literal),

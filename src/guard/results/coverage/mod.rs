@@ -84,6 +84,9 @@ impl Coverage {
                 }
                 // The order shows only if both statements act, which a jump prevents.
                 let companion = if is_jump(file, id) || is_jump(file, crossed) { None } else { Some(id) };
+                if companion.is_some() && liveness.are_exclusive([id, crossed]) {
+                    continue;
+                }
                 let goal = self.goals.entry(file.site(crossed)).or_insert_with(Goal::moved);
                 goal.checks.push(Check::new(Target::Statement(companion)));
             }

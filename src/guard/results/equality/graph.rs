@@ -11,6 +11,7 @@ define_index_type! {
 }
 
 /// A flow graph.
+#[derive(Clone)]
 pub(super) struct Graph {
     pub(super) steps: IndexVec<StepId, Step>,
 }
@@ -21,6 +22,7 @@ impl Graph {
 }
 
 /// A node of a flow graph.
+#[derive(Clone)]
 pub(super) struct Step {
     pub(super) action: Action,
     pub(super) successors: Vec<StepId>,
@@ -31,6 +33,7 @@ pub(super) struct Step {
 }
 
 /// The things that a step can do.
+#[derive(Clone)]
 pub(super) enum Action {
     /// Goes on to the only successor.
     Skip,
@@ -51,6 +54,7 @@ pub(super) enum Action {
 }
 
 /// An action that may read and change all variables that are not [local](Storage::Local) or an [input](Storage::Input).
+#[derive(Clone)]
 pub(super) struct Effect {
     pub(super) term: Term,
     /// The variables in the term that it may change.

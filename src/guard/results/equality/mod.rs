@@ -16,7 +16,9 @@ mod lowering;
 mod pruning;
 mod simulation;
 
-use self::graph::Variables;
+use camfort_interpreter::program::ProgramUnit;
+
+use self::graph::{Graph, Variables};
 use super::changes::statements::running_units;
 use super::changes::variant::Variant;
 use crate::side::Side::{New, Old};
@@ -42,11 +44,20 @@ pub(crate) fn prove(variant: &Variant<'_>) -> Option<Equality> {
         let old_graph = lowering::lower(variant, [old, new], Old, &mut variables, &mut equality.inlined[Old])?;
         let new_graph = lowering::lower(variant, [old, new], New, &mut variables, &mut equality.inlined[New])?;
         let graphs = [old_graph, new_graph].map(|graph| pruning::prune(graph, &variables));
-        if let Err(failure) = simulation::simulate(&graphs, &variables) {
-            let lines = [Old, New].map(|side| graphs[side].steps[failure.steps[side]].line);
-            tracing::debug!("'{}' is not proved equal: {:?} in the lines {lines:?}", new.path(), failure.kind);
+        // Tests are combined only in a second attempt, because one version may assign a temporary between them.
+        let is_proved = are_equal(new, graphs.clone(), &variables)
+            || are_equal(new, graphs.map(|graph| pruning::combine_tests(graph, &variables)), &variables);
+        if !is_proved {
             return None;
         }
     }
     Some(equality)
+}
+
+fn are_equal(unit: ProgramUnit<'_>, graphs: [Graph; 2], variables: &Variables) -> bool {
+    let graphs = graphs.map(pruning::add_joins);
+    let Err(failure) = simulation::simulate(&graphs, variables) else { return true };
+    let lines = [Old, New].map(|side| graphs[side].steps[failure.steps[side]].line);
+    tracing::debug!("'{}' is not proved equal: {:?} in the lines {lines:?}", unit.path(), failure.kind);
+    false
 }

@@ -1,5 +1,6 @@
-//! Removes dead code from a graph, and marks the points where paths join.
+//! Removes dead code from a graph, combines its tests, and marks the points where paths join.
 
+use camfort_syntax::BinaryOperator::And;
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
 
@@ -27,8 +28,39 @@ pub(super) fn prune(mut graph: Graph, variables: &Variables) -> Graph {
         }
         order = reachable_steps(&mut graph);
     }
-    add_joins(&mut graph, &order);
     graph
+}
+
+/// Turns `if (a) go to 10; if (b) go to 10` into `if (a .or. b) go to 10`, and nested tests into `.and.`.
+pub(super) fn combine_tests(mut graph: Graph, variables: &Variables) -> Graph {
+    for id in reachable_steps(&mut graph) {
+        if let Some(step) = [0, 1].into_iter().find_map(|edge| combined_test(&graph, id, edge, variables)) {
+            graph.steps[id] = step;
+        }
+    }
+    graph
+}
+
+/// Combines a branch with the one at the end of an edge, if they have another successor in common.
+fn combined_test(graph: &Graph, id: StepId, edge: usize, variables: &Variables) -> Option<Step> {
+    let (first, [next, common]) = oriented_branch(&graph.steps[id], edge)?;
+    let inner = &graph.steps[next];
+    let (second, successors) = oriented_branch(inner, inner.successors.iter().position(|&step| step != common)?)?;
+
+    // Fortran may evaluate both operands, so `i <= n` does not protect `a(i)`, nor does `present(x)` protect `x`.
+    let mut may_fail = second.has_risk();
+    second.walk_variables(&mut |key| may_fail |= variables.storage(key) == Storage::Aliased);
+    if may_fail || successors[1] != common {
+        return None;
+    }
+    let action = Action::Branch(Term::binary(And, &first, &second)?);
+    Some(Step { action, successors: successors.to_vec(), ..graph.steps[id] })
+}
+
+/// Returns the condition under which a branch takes an edge, and its successors with the end of that edge first.
+fn oriented_branch(step: &Step, edge: usize) -> Option<(Term, [StepId; 2])> {
+    let (Action::Branch(condition), &[yes, no]) = (&step.action, &step.successors[..]) else { return None };
+    Some(if edge == 0 { (condition.clone(), [yes, no]) } else { (condition.negated(), [no, yes]) })
 }
 
 /// Redirects all edges past the steps that do nothing, and returns the reachable steps in postorder.
@@ -116,7 +148,8 @@ fn bypass(graph: &Graph, id: StepId, live: &IndexVec<StepId, FixedBitSet>, varia
 }
 
 /// Puts a join before each step with several predecessors. Every cycle then has one.
-fn add_joins(graph: &mut Graph, reachable: &[StepId]) {
+pub(super) fn add_joins(mut graph: Graph) -> Graph {
+    let reachable = reachable_steps(&mut graph);
     let mut predecessor_counts: IndexVec<StepId, usize> = index_vec![0; graph.steps.len()];
     for &successor in reachable.iter().flat_map(|&id| &graph.steps[id].successors) {
         predecessor_counts[successor] += 1;
@@ -126,4 +159,5 @@ fn add_joins(graph: &mut Graph, reachable: &[StepId]) {
         let step = std::mem::replace(&mut graph.steps[id], join);
         graph.steps.push(step);
     }
+    graph
 }

@@ -26,8 +26,9 @@ pub(super) fn changed_object(variant: &Variant<'_>) -> Option<Obstacle> {
             LazyCell::new(|| [(old, Old), (new, New)].map(|(unit, side)| Meanings::new(unit, side, variant.pair)));
         for changed in variant.changed_statements(New, new).iter() {
             let Some(partner) = changed.partner else { continue };
-            let [before, after] = [(old, Old, partner), (new, New, changed.id)]
-                .map(|(unit, side, id)| meanings[side].writer(id).whole_objects(&unit.file.tree.statements[id].kind));
+            let [before, after] = [(old, Old, partner), (new, New, changed.id)].map(|(unit, side, id)| {
+                meanings[side].normaliser(id).whole_objects(&unit.file.tree.statements[id].kind)
+            });
             // If one version has no whole object, the edit may have spelt out its components, which the runs test.
             let is_same_use = old.file.source_text(partner) == new.file.source_text(changed.id)
                 || !before.is_empty() && !after.is_empty();
@@ -38,7 +39,7 @@ pub(super) fn changed_object(variant: &Variant<'_>) -> Option<Obstacle> {
             }
 
             let [before, after] =
-                [(Old, partner), (New, changed.id)].map(|(side, id)| meanings[side].writer(id).unchecked_sizes());
+                [(Old, partner), (New, changed.id)].map(|(side, id)| meanings[side].normaliser(id).unchecked_sizes());
             let is_resized =
                 before.into_iter().zip(after).any(|sizes| matches!(sizes, (Some(old), Some(new)) if old != new));
             if is_resized && old.file.source_text(partner).eq_ignore_ascii_case(new.file.source_text(changed.id)) {
@@ -87,7 +88,7 @@ fn polymorphic_calls(
     let mut calls = Vec::new();
     for id in ids {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-            let dispatches = meanings.writer(id).bindings(reference).into_iter();
+            let dispatches = meanings.normaliser(id).bindings(reference).into_iter();
             calls.extend(dispatches.filter(|dispatch| !dispatch.overriders.is_empty()).map(|dispatch| (id, dispatch)));
         });
     }

@@ -171,6 +171,11 @@ impl Term {
         rules::binary(operator, left, right)
     }
 
+    /// Returns the opposite of a condition.
+    pub(crate) fn negated(&self) -> Term {
+        rules::not(self)
+    }
+
     /// Converts a number or a logical value as an assignment does. The kind must be known.
     pub(crate) fn converted(&self, type_: ExpressionType) -> Term {
         debug_assert!(type_.kind != TypeKind::Unknown && type_.category != TypeCategory::Character);
@@ -279,6 +284,11 @@ impl Term {
             }
             _ => false,
         }
+    }
+
+    /// Returns whether any operation on the variables in the term [may fail](Term::may_fail).
+    pub(crate) fn has_risk(&self) -> bool {
+        self.has_variables() && (self.may_fail() || self.operands().iter().any(Term::has_risk))
     }
 
     /// Calls `visit` with each occurrence of a variable.

@@ -8,6 +8,9 @@ use camfort_syntax::intrinsics::{self, ResultType};
 
 use super::{LOGICAL, Operator, Term, integers, reals};
 
+/// The limit on the operands that are regrouped. Each `k = k*k` would double their number otherwise.
+const MAX_REGROUPED: usize = 16;
+
 /// Returns the normal form of an operation on normal operands, unless the operation is normal as it is.
 pub(super) fn rewrite(operator: &Operator, operands: &[Term], type_: Option<ExpressionType>) -> Option<Term> {
     match (operator, operands) {
@@ -59,10 +62,32 @@ pub(super) fn binary(operator: BinaryOperator, left: &Term, right: &Term) -> Opt
 
 /// Returns an operation, with the operands of a commutative one in a fixed order.
 fn ordered(operator: BinaryOperator, mut operands: [Term; 2], type_: ExpressionType) -> Term {
+    let is_associative = operator == And || operator == Multiply && type_.category == TypeCategory::Integer;
+    if is_associative && let Some(term) = regrouped(operator, &operands, type_) {
+        return term;
+    }
     if matches!(operator, Add | Multiply | Equal | And | Or | Equivalent | NotEquivalent) {
         operands.sort_by_key(Term::fingerprint);
     }
     Term::verbatim(Operator::Binary(operator), operands.into(), Some(type_))
+}
+
+/// Sorts all operands of a chain such as `nx*ny*nz`, if they have one kind.
+fn regrouped(operator: BinaryOperator, operands: &[Term], type_: ExpressionType) -> Option<Term> {
+    let operator = Operator::Binary(operator);
+    let mut chain = operands.to_vec();
+    while let Some(position) = chain.iter().position(|term| *term.operator() == operator) {
+        let inner = chain.swap_remove(position);
+        chain.extend_from_slice(inner.operands());
+        if chain.len() > MAX_REGROUPED {
+            return None;
+        }
+    }
+    if chain.iter().any(|term| term.complete_type() != Some(type_)) {
+        return None;
+    }
+    chain.sort_by_key(Term::fingerprint);
+    chain.into_iter().reduce(|left, right| Term::verbatim(operator.clone(), vec![left, right], Some(type_)))
 }
 
 /// Makes the conversion in `x*i` explicit (Fortran 2023, 10.1.5.2.1). A compiler need not convert a real to a complex

@@ -61,8 +61,8 @@ impl<'c, 'p> Collector<'c, 'p> {
         })
     }
 
-    pub(super) fn writer(&self, id: StatementId) -> Normaliser<'c, 'p> {
-        self.meanings.writer(id).inside(self.file, id)
+    pub(super) fn normaliser(&self, id: StatementId) -> Normaliser<'c, 'p> {
+        self.meanings.normaliser(id).inside(self.file, id)
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement is compared as text")]
@@ -107,7 +107,7 @@ impl<'c, 'p> Collector<'c, 'p> {
     pub(super) fn add_text(&mut self, id: StatementId) {
         let tree = &self.file.tree;
         let kind = &tree.statements[id].kind;
-        let writer = self.writer(id);
+        let normaliser = self.normaliser(id);
         let position = if let StatementKind::Entry { .. } = kind {
             // No run starts at an ENTRY, so all that follows it must stay as it is.
             let rest = self.unit.statements().iter().filter(|&&later| later > id && self.file.is_executable(later));
@@ -116,7 +116,7 @@ impl<'c, 'p> Collector<'c, 'p> {
             Vec::from_iter(tree.constructs_around(id).map(|construct| u64::from(id.raw() - construct.headers[0].raw())))
         };
         let text = String::from_utf8_lossy(self.file.source_text(id)).replace(' ', "");
-        let fact = self.add(Aspect::Statement, &text, id, (writer.statement(), writer.implied(kind), position));
+        let fact = self.add(Aspect::Statement, &text, id, (normaliser.statement(), normaliser.implied(kind), position));
         fact.acts_alone = true;
     }
 
@@ -138,7 +138,7 @@ impl<'c, 'p> Collector<'c, 'p> {
     pub(super) fn attribute_text(&self, id: StatementId, attribute: Attribute) -> String {
         let type_spec = TypeSpec { kind: TypeSpecKind::TypeStar, span: self.file.tree.statements[id].span };
         let alone = TypeDeclaration { type_spec, attributes: vec![attribute], entities: Vec::new() };
-        self.writer(id).declaration_text(alone)
+        self.normaliser(id).declaration_text(alone)
     }
 }
 

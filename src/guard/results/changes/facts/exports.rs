@@ -69,7 +69,7 @@ impl<'p> Collector<'_, 'p> {
         for &id in self.unit.statements() {
             let kind = &file.tree.statements[id].kind;
             if let StatementKind::Use { .. } | StatementKind::Implicit(_) = kind {
-                inherited.insert(self.writer(id).statement().fingerprint());
+                inherited.insert(self.normaliser(id).statement().fingerprint());
             }
             if let StatementKind::Use { module, has_only, items, .. } = kind {
                 let listed = items.iter().flat_map(|item| item.remote.iter().chain([&item.local]));
@@ -83,8 +83,13 @@ impl<'p> Collector<'_, 'p> {
         let any_name = access.is_public_by_default.then_some(whole_modules);
         for (name, is_public) in Vec::from_iter(names.into_iter().map(|name| (name, access.is_public(name)))) {
             let origin = file.names.origin_in_module(self.unit.name(), name).map(|origin| (origin.module, origin.name));
-            self.add(Aspect::Visibility, name, first, (is_public, origin, self.writer(first).specifics(name, &[])))
-                .key += " exported";
+            self.add(
+                Aspect::Visibility,
+                name,
+                first,
+                (is_public, origin, self.normaliser(first).specifics(name, &[])),
+            )
+            .key += " exported";
         }
         self.add(Aspect::Visibility, "*", first, any_name);
         // A submodule sees private names too, and its file has this word.

@@ -86,9 +86,9 @@ impl<'p> Collector<'_, 'p> {
         let has_descriptor =
             dimensions.is_some_and(|dimensions| matches!(dimensions.first(), Some(DimensionSpec::Colon(_)) | None));
         let is_data = matches!(symbol.kind, SymbolKind::Variable);
-        let writer = self.writer(self.file.tree.units[self.unit.id].first);
+        let normaliser = self.normaliser(self.file.tree.units[self.unit.id].first);
         Convention {
-            type_: if is_data { writer.type_text(entity.file, type_) } else { String::new() },
+            type_: if is_data { normaliser.type_text(entity.file, type_) } else { String::new() },
             descriptor: if has_descriptor { symbol.shape.as_ref().map(|shape| shape.rank) } else { None },
             attributes: [symbol.is_value, symbol.is_pointer, symbol.is_allocatable],
         }
@@ -100,7 +100,7 @@ impl<'p> Collector<'_, 'p> {
         }
         let name = self.file.text(generic.identifier().name);
         // Enough arguments of unknown types bring in the kinds and ranks of all dummy arguments.
-        let specifics = self.writer(id).specifics(name, &[None; u8::MAX as usize]);
+        let specifics = self.normaliser(id).specifics(name, &[None; u8::MAX as usize]);
         let fact = self.add(Aspect::Declaration, name, id, specifics);
         fact.subject.word = matches!(generic, GenericSpec::Name(_)).then(|| name.to_owned());
     }
@@ -120,14 +120,18 @@ impl<'p> Collector<'_, 'p> {
         let id = tree.units[body.id].first;
         let Some(heading) = tree.subprogram(body.id) else { return };
         let name = body.name();
-        let writer = self.writer(id);
+        let normaliser = self.normaliser(id);
         let linkage = self.linkage(id, heading);
         let mut declarations = Vec::new();
         for entity in arguments(body) {
             let statements = self.file.declaring_statements(entity.symbol().scope, entity.symbol().name);
             // A call may name a dummy argument, as in `f(n=3)`, but never the result variable.
             let keyword = entity.symbol().is_dummy.then_some(entity.name());
-            declarations.push((keyword, writer.entity(entity, true), self.other_attributes(entity.name(), statements)));
+            declarations.push((
+                keyword,
+                normaliser.entity(entity, true),
+                self.other_attributes(entity.name(), statements),
+            ));
         }
         for &statement in body.statements().iter().filter(|&&statement| body.file.is_executable(statement)) {
             self.add_text(statement);
@@ -153,19 +157,19 @@ impl<'p> Collector<'_, 'p> {
         let describe =
             |unit| Vec::from_iter(arguments(unit).map(|entity| (self.convention(entity), self.role(entity))));
         let conventions = describe(body);
-        let procedure = writer.program().external(self.file, name);
+        let procedure = normaliser.program().external(self.file, name);
         let is_true =
             procedure.is_some_and(|procedure| describe(procedure) == conventions && keeps_inputs(body, procedure));
         let is_implicit = linkage.is_empty() && conventions.iter().all(|(convention, _)| convention.is_implicit());
         // A body that agrees with its procedure is right, whichever declarations the two now have.
         let fact = self.add(Aspect::Interface, name, id, ((!is_true).then_some(&declarations), &linkage));
-        if writer.meanings.side == New {
+        if normaliser.meanings.side == New {
             // The procedure may have come to agree with an unchanged interface.
             fact.values.insert(FxBuildHasher.hash_one((Some(&declarations), &linkage)));
         }
         fact.subject.word = Some(name.to_owned());
         // A new interface for a procedure that agrees with it is right. Without one, the calls pass other things.
-        fact.acts_alone = !is_implicit && (!is_true || writer.meanings.side == Old);
+        fact.acts_alone = !is_implicit && (!is_true || normaliser.meanings.side == Old);
         fact.may_move = true;
     }
 
@@ -176,7 +180,7 @@ impl<'p> Collector<'_, 'p> {
         if symbol.is_dummy {
             return format!("{} {}", entity.name(), symbol.intent == Some(Intent::Out));
         }
-        self.writer(self.file.tree.units[self.unit.id].first).bounds(entity.file, &entity.declaration()).concat()
+        self.normaliser(self.file.tree.units[self.unit.id].first).bounds(entity.file, &entity.declaration()).concat()
     }
 }
 

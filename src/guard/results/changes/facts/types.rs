@@ -32,15 +32,15 @@ impl<'p> Collector<'_, 'p> {
         for component in type_.own_components() {
             self.add_component(id, &component);
         }
-        let writer = self.writer(header);
+        let normaliser = self.normaliser(header);
         // A component may move between a type and its parent.
-        for component in writer.program().ancestry(type_).into_iter().flat_map(DerivedType::own_components) {
+        for component in normaliser.program().ancestry(type_).into_iter().flat_map(DerivedType::own_components) {
             self.add_default(type_, id, &component);
         }
         let implicit_calls = (self.add_bindings(type_, id), self.count_finalised_components(id));
 
         let parent =
-            names.derived_type(id).and_then(|table| table.parent).map(|parent| writer.type_name(self.file, parent));
+            names.derived_type(id).and_then(|table| table.parent).map(|parent| normaliser.type_name(self.file, parent));
         let others = attributes.iter().filter(|attribute| !is_covered(attribute));
         let others = Vec::from_iter(others.map(|attribute| self.attribute_text(header, attribute.clone())));
         let parameters = Vec::from_iter(parameters.iter().map(|parameter| self.file.text(parameter.name)));
@@ -48,7 +48,7 @@ impl<'p> Collector<'_, 'p> {
         let has_fixed_storage = attributes.iter().any(|attribute| matches!(attribute, Attribute::Bind(_)))
             || type_.statements().any(|(_, kind)| matches!(kind, StatementKind::Sequence));
         let storage =
-            has_fixed_storage.then(|| writer.contents(self.file, Some(SymbolType::plain(BaseType::Derived(id)))));
+            has_fixed_storage.then(|| normaliser.contents(self.file, Some(SymbolType::plain(BaseType::Derived(id)))));
         self.add(Aspect::Behaviour, type_.name(), header, (parent, others, parameters, storage, implicit_calls))
             .may_move = true;
     }
@@ -60,10 +60,10 @@ impl<'p> Collector<'_, 'p> {
         else {
             return;
         };
-        let writer = self.writer(id);
+        let normaliser = self.normaliser(id);
         let path = format!("{}%{name}", owner.name());
-        self.add(Aspect::Visibility, &path, id, writer.contents(file, component.type_));
-        self.add(Aspect::Declaration, &path, id, writer.component(file, table, component)).subject.word =
+        self.add(Aspect::Visibility, &path, id, normaliser.contents(file, component.type_));
+        self.add(Aspect::Declaration, &path, id, normaliser.component(file, table, component)).subject.word =
             Some(name.to_owned());
         // An assignment of the whole object copies an allocatable component, but shares the target of a pointer.
         let is_pointer = component.attributes.pointer;
@@ -100,13 +100,13 @@ impl<'p> Collector<'_, 'p> {
             return;
         };
         let file = owner.file;
-        let writer = self.writer(heir.header()).inside(file, id);
+        let normaliser = self.normaliser(heir.header()).inside(file, id);
         let side = self.meanings.side;
         let path = format!("{}%{name}", owner.name());
         let is_pointer = component.attributes.pointer;
 
-        let values = writer.initialisers_of(name);
-        let type_ = (!is_pointer).then(|| writer.declared_type(file, component.type_, declaration));
+        let values = normaliser.initialisers_of(name);
+        let type_ = (!is_pointer).then(|| normaliser.declared_type(file, component.type_, declaration));
         let has_layout = self.meanings.pair.surroundings.layouts.get(side, &path, || Some(file)).is_some();
         let fact = self.add(Aspect::InitialValue, &path, id, (&values, &type_));
         fact.key = format!("{}%{name}", heir.name());
@@ -123,7 +123,7 @@ impl<'p> Collector<'_, 'p> {
     /// procedures, and of its bindings for operators, assignment and input/output.
     fn add_bindings(&mut self, type_: DerivedType<'p>, id: TypeId) -> BTreeSet<String> {
         let file = self.file;
-        let writer = self.writer(type_.header());
+        let normaliser = self.normaliser(type_.header());
         let mut implicit_calls = BTreeSet::new();
         let mut seen = BTreeSet::new();
         for (generation, table) in file.names.ancestors(id).enumerate() {
@@ -141,7 +141,7 @@ impl<'p> Collector<'_, 'p> {
                     continue;
                 }
 
-                let dispatches = writer.dispatches(SymbolType::plain(BaseType::Derived(id)), name);
+                let dispatches = normaliser.dispatches(SymbolType::plain(BaseType::Derived(id)), name);
                 // `a + b` and `a = b` do not name their bindings, so no word would lead to their uses.
                 if !name.bytes().all(is_name_byte) {
                     implicit_calls.insert(format!("{name} {dispatches:?}"));
@@ -167,6 +167,9 @@ impl<'p> Collector<'_, 'p> {
         let ranks = procedure.and_then(|procedure| procedure.interface).map(|interface| {
             (interface.is_elemental, interface.dummies.first().and_then(|dummy| Some(dummy.shape.as_ref()?.rank)))
         });
-        format!("{} {ranks:?}", self.writer(self.file.tree.units[self.unit.id].first).procedure_named(self.unit, name))
+        format!(
+            "{} {ranks:?}",
+            self.normaliser(self.file.tree.units[self.unit.id].first).procedure_named(self.unit, name)
+        )
     }
 }

@@ -29,17 +29,17 @@ impl<'p> Collector<'_, 'p> {
         let name = entity.name();
         let statements = self.file.declaring_statements(symbol.scope, symbol.name);
         let id = statements.last().copied().unwrap_or(self.file.tree.units[self.unit.id].first);
-        let writer = self.writer(id);
+        let normaliser = self.normaliser(id);
 
         if let Some(access) = &self.access
             && !matches!(symbol.kind, SymbolKind::Module)
         {
-            let meaning = writer.entity(entity, !self.has_layout(entity));
+            let meaning = normaliser.entity(entity, !self.has_layout(entity));
             self.add(
                 Aspect::Visibility,
                 name,
                 id,
-                (access.is_public(name), meaning, writer.contents(self.file, symbol.type_)),
+                (access.is_public(name), meaning, normaliser.contents(self.file, symbol.type_)),
             );
             if matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::Namelist) {
                 self.add(Aspect::Declaration, name, id, meaning).subject.word = Some(name.to_owned());
@@ -66,7 +66,7 @@ impl<'p> Collector<'_, 'p> {
             SymbolKind::Parameter(_) if symbol.shape.is_some() => _ = self.add_initial_value(Aspect::Table, entity, id),
             // A caller that declares `real f` for a double precision function reads half of the result.
             SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure if symbol.type_.is_some() => {
-                self.add(Aspect::Interface, name, id, writer.entity_type(entity)).key = format!("result of {name}");
+                self.add(Aspect::Interface, name, id, normaliser.entity_type(entity)).key = format!("result of {name}");
             }
             _ => {}
         }
@@ -78,7 +78,7 @@ impl<'p> Collector<'_, 'p> {
         if array.symbol().shape.is_some()
             && let Some(moved) = pair.surroundings.correspondence.pair(*side, path, &array.qualified_name())
             && moved.places.iter().any(|place| place.lifetime == Some(Lifetime::Constant))
-            && !self.writer(id).initialisers(array).is_empty()
+            && !self.normaliser(id).initialisers(array).is_empty()
         {
             let fact = self.add_initial_value(Aspect::Table, array, id);
             fact.key = format!("moved {}", moved.identity);
@@ -110,19 +110,19 @@ impl<'p> Collector<'_, 'p> {
     fn add_initial_value(&mut self, aspect: Aspect, entity: Entity<'p>, id: StatementId) -> &mut Fact<'p> {
         let symbol = entity.symbol();
         let declaration = entity.declaration();
-        let writer = self.writer(id);
+        let normaliser = self.normaliser(id);
         let has_layout = self.has_layout(entity);
         // The bounds decide which elements `data a(2,1) /5/` sets, but mean nothing for `a = 0`.
-        let bounds = declaration.has_data.then(|| writer.bounds(self.file, &declaration));
+        let bounds = declaration.has_data.then(|| normaliser.bounds(self.file, &declaration));
 
         // A pointer without an initial target must not be used, and is null in static storage.
-        let values = if declaration.is_nullified { Vec::new() } else { writer.initialisers(entity) };
+        let values = if declaration.is_nullified { Vec::new() } else { normaliser.initialisers(entity) };
 
         // With an attribute such as `bind(c, name='g')`, code may read the variable without its name.
         let statements = self.file.declaring_statements(symbol.scope, symbol.name);
         let needs_name = declaration.statement.is_some() && self.other_attributes(entity.name(), statements).is_empty();
 
-        let fact = self.add(aspect, entity.name(), id, (&values, writer.entity_type(entity), bounds));
+        let fact = self.add(aspect, entity.name(), id, (&values, normaliser.entity_type(entity), bounds));
         fact.subject.word = needs_name.then(|| entity.name().to_owned());
         if !symbol.is_pointer || values.is_empty() {
             fact.initial = Some(Initial { holder: Holder::Variable(entity), component: None, has_layout });
@@ -133,11 +133,11 @@ impl<'p> Collector<'_, 'p> {
     fn add_common_member(&mut self, member: Entity<'p>, id: StatementId) {
         let meanings = self.meanings;
         let block = member.common_block().unwrap_or_default();
-        let fact = self.add(Aspect::CommonOffset, member.name(), id, self.writer(id).entity_type(member));
+        let fact = self.add(Aspect::CommonOffset, member.name(), id, self.normaliser(id).entity_type(member));
         fact.key += " type";
         fact.subject.word = Some(block.to_owned());
 
-        let mut place = self.writer(id).offset_in_common(member);
+        let mut place = self.normaliser(id).offset_in_common(member);
         if is_in_header(member) {
             self.add(Aspect::CommonOffset, member.name(), id, (block, place)).subject.word = Some(block.to_owned());
             place = member.name().to_owned();
@@ -164,7 +164,7 @@ impl<'p> Collector<'_, 'p> {
         let types = symbol.type_.map(|type_| names.contained_types(type_)).unwrap_or_default();
         let is_finalised = types.iter().any(|&type_| !names.final_procedures(type_).is_empty());
         let is_out = symbol.intent == Some(Intent::Out);
-        let is_unused = || !self.writer(id).program().may_use(self.unit, variable);
+        let is_unused = || !self.normaliser(id).program().may_use(self.unit, variable);
 
         if is_finalised && !symbol.use_associated {
             // A local object is finalised even if no statement uses it, so adding or deleting one has an effect.

@@ -48,7 +48,7 @@ impl<'l> Lowering<'_, 'l> {
     }
 
     fn go_to_if(&mut self, condition: Term, point: Point) {
-        self.require(Term::new(Operator::Not, vec![condition], None), point);
+        self.require(condition.negated(), point);
     }
 
     /// Returns the point that follows a statement, given the constructs around it that have not been left.
@@ -97,15 +97,8 @@ impl<'l> Lowering<'_, 'l> {
         is_inside.then_some(Point::Statement(target))
     }
 
-    /// Returns the construct to which an EXIT or a CYCLE belongs.
-    fn named_construct(&self, name: Option<Identifier>) -> Option<&'l Construct> {
-        let tree = self.tree();
-        tree.constructs_around(self.frame().statement).find(|construct| match name {
-            Some(name) => {
-                tree.statements[construct.headers[0]].construct_name.is_some_and(|given| given.name == name.name)
-            }
-            None => construct.kind == ConstructKind::Do,
-        })
+    fn left_construct(&self) -> Option<&'l Construct> {
+        self.frame().unit.file.left_construct(self.frame().statement)
     }
 
     pub(super) fn statement(&mut self, id: StatementId) {
@@ -176,8 +169,8 @@ impl<'l> Lowering<'_, 'l> {
             Kind::GoTo(label) => self.go_to(self.labelled(*label)?),
             Kind::ComputedGoTo(labels, selector) => self.computed_go_to(labels, selector)?,
             Kind::ArithmeticIf(value, labels) => self.arithmetic_if(value, *labels)?,
-            Kind::Cycle(name) => self.go_to(Point::Repeat(self.named_construct(*name)?.headers[0])),
-            Kind::Exit(name) => self.go_to(self.exit_point(self.named_construct(*name)?)),
+            Kind::Cycle(_) => self.go_to(Point::Repeat(self.left_construct()?.headers[0])),
+            Kind::Exit(_) => self.go_to(self.exit_point(self.left_construct()?)),
             Kind::Return(None) => self.go_to(Point::End),
             Kind::Return(Some(_)) | Kind::Stop { .. } => {
                 self.opaque_action(kind)?;

@@ -178,8 +178,10 @@ impl<'l> Lowering<'_, 'l> {
         for call in calls {
             let keywords = call.reference.arguments().map(|argument| argument.keyword.map(|keyword| keyword.name));
             let index = actual_index(&dummy.symbol().name, Some(position), keywords)?;
-            let value =
-                self.meanings.writer(call.statement).expression(call.reference.arguments().nth(index)?.expression()?);
+            let value = self
+                .meanings
+                .normaliser(call.statement)
+                .expression(call.reference.arguments().nth(index)?.expression()?);
             let is_constant =
                 matches!(value.operator(), Operator::Integer(_) | Operator::Logical(_) | Operator::Real(_));
             if !is_constant || constant.is_some_and(|earlier| earlier != value) {

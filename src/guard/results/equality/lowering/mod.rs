@@ -63,10 +63,6 @@ pub(super) fn lower<'l>(
     Some(Graph { steps: lowering.steps })
 }
 
-fn may_fail(term: &Term) -> bool {
-    term.has_variables() && (term.may_fail() || term.operands().iter().any(may_fail))
-}
-
 struct Lowering<'a, 'l> {
     variant: &'l Variant<'l>,
     meanings: &'a Meanings<'l>,
@@ -143,7 +139,7 @@ impl<'a, 'l> Lowering<'a, 'l> {
 
     /// Returns the normaliser for the current statement.
     fn normaliser(&self) -> Normaliser<'a, 'l> {
-        Normaliser { file: self.frame().unit.file, ..self.meanings.writer(self.frame().statement) }
+        Normaliser { file: self.frame().unit.file, ..self.meanings.normaliser(self.frame().statement) }
     }
 
     fn usage(&mut self, unit: ProgramUnit<'l>) -> Rc<Usage<'l>> {
@@ -194,7 +190,7 @@ impl<'a, 'l> Lowering<'a, 'l> {
                 _ => matches!(action, Action::Effect(_)),
             };
         }
-        let is_kept = matches!(&action, Action::Assign { value, .. } if self.is_in_new_statement() && may_fail(value));
+        let is_kept = matches!(&action, Action::Assign { value, .. } if self.is_in_new_statement() && value.has_risk());
         self.steps[self.open_step] = Step { action, successors, is_kept, line: self.line() };
     }
 

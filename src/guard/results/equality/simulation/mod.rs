@@ -13,7 +13,6 @@ use rustc_hash::FxHashMap;
 use self::invariant::Invariant;
 use self::values::{Symbols, Values};
 use super::graph::{Action, Graph, StepId, Variables};
-use crate::results::term::{Operator, Term};
 use crate::side::Side::{self, New, Old};
 
 /// The limit on the meetings of all walks, times the number of variables. It allows about a second.
@@ -126,7 +125,7 @@ impl<'s> Simulation<'s> {
             [Action::Branch(old), Action::Branch(new)] => {
                 let [old, new] = [values[Old].evaluate(old), values[New].evaluate(new)];
                 meeting.is_negated = old != new;
-                if meeting.is_negated && old != Term::new(Operator::Not, vec![new], None) {
+                if meeting.is_negated && old != new.negated() {
                     return Err(FailureKind::OtherCondition);
                 }
             }
