@@ -90,7 +90,7 @@ impl Inputs {
         let role = self.roles.get(&input.variable);
         let chosen = self.scenario.pinned.get(&id).or_else(|| self.scenario.uniform.get(&input.variable));
         match (self.scenario.stress, chosen) {
-            (Some(Stress::EmptyLoop(axis)), _) if axis == id => return 0,
+            (Some(Stress::EmptyLoop(axis, bound)), _) if axis == id => return bound,
             (Some(Stress::Unallocated), _) if role.is_some_and(|role| role.is_assigned_whole) => return 0,
             (Some(Stress::EqualSubscripts), _) if matches!(self.class(id), Class::Subscript(_)) => return 2,
             (_, Some(&value)) => return value,
@@ -348,10 +348,15 @@ impl Inputs {
         }
     }
 
-    /// Returns the unusual conditions that the inputs allow, with at most `max_axes` empty loops.
-    pub fn stresses(&self, max_axes: usize) -> Vec<Stress> {
+    /// Returns a stress for each variable axis, which gives it an upper `bound` of at most 0.
+    pub fn empty_loops(&self, bound: i64) -> impl Iterator<Item = Stress> {
         let variable_axes = self.long_axes().into_iter().filter(|&(axis, _)| self.true_value(axis).is_none());
-        let mut stresses = Vec::from_iter(variable_axes.take(max_axes).map(|(axis, _)| Stress::EmptyLoop(axis)));
+        variable_axes.map(move |(axis, _)| Stress::EmptyLoop(axis, bound))
+    }
+
+    /// Returns the other stresses that would change some input.
+    pub fn stresses(&self) -> Vec<Stress> {
+        let mut stresses = Vec::new();
         let is_plain = |id: InputId| match self.table[id].kind {
             InputKind::Integer => self.class(id) == Class::Other && !self.is_switch(id),
             kind => kind == InputKind::Text,

@@ -42,8 +42,8 @@ impl Reals {
 /// The unusual conditions that a program may or may not meet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Stress {
-    /// An upper bound of loops is 0.
-    EmptyLoop(InputId),
+    /// An upper bound of loops has this value, which is at most 0.
+    EmptyLoop(InputId, i64),
     /// The integers that are neither sizes nor switches are so large that their sums overflow, and strings are long.
     LargeValues,
     /// A callee that is not executed changes everything that it may change, apart from sizes.
@@ -98,7 +98,7 @@ pub struct Scenario {
 impl Scenario {
     /// Returns whether the scenario chooses the value of an input.
     pub(crate) fn is_pinned(&self, input: InputId) -> bool {
-        self.pinned.contains_key(&input) || self.stress == Some(Stress::EmptyLoop(input))
+        self.pinned.contains_key(&input) || matches!(self.stress, Some(Stress::EmptyLoop(axis, _)) if axis == input)
     }
 
     /// Invents a real. `variable` and `key` are hashes of the variable's name and of the element, and `constants`

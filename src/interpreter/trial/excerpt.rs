@@ -84,6 +84,8 @@ impl<'p> Machine<'p> {
         } else {
             self.invent_procedure(&source)
         };
+        // The host may pass one of its own targets, which then has two names.
+        self.world.execution.has_invented_target |= entity.symbol().is_dummy && entity.symbol().is_target;
         if entity.symbol().is_optional {
             slot.presence = self.invent_status(&source.property("present", None));
         }

@@ -70,17 +70,6 @@ impl<'p> Liveness<'p> {
         !control.reachable_from(&[one]).contains(other.index()) && !control.blocks_reaching(one).contains(other.index())
     }
 
-    /// Returns whether an EXIT or CYCLE can neither skip another statement nor depend on it: that statement is outside
-    /// the loop, and changes none of its variables.
-    pub(crate) fn is_unrelated_jump(&self, jump: StatementId, other: StatementId) -> bool {
-        let Some(left) = self.unit.file.left_construct(jump) else { return false };
-        let extent = left.headers[0]..=left.last;
-        let in_loop = self.accesses.unit(self.unit.id).accesses_in(extent.clone());
-        let mut changes = self.accesses_at(other).iter().filter(|access| access.kind.may_change());
-        !extent.contains(&other)
-            && changes.all(|change| in_loop.iter().all(|access| access.variable.symbol != change.variable.symbol))
-    }
-
     /// Returns whether a statement assigns a constant to a local variable that is undefined until then. Adding such a
     /// statement can only define values that were undefined.
     pub(crate) fn is_initialisation(&self, id: StatementId) -> bool {
@@ -155,7 +144,7 @@ impl<'p> Liveness<'p> {
                 return true;
             }
             let is_new = visited.insert(position);
-            if is_new && !self.overwrites(id, symbol) {
+            if is_new && !self.overwrites(position, symbol) {
                 pending.extend(self.successors(position));
             }
         }
@@ -248,7 +237,7 @@ impl<'p> Liveness<'p> {
             if accesses.iter().any(is_use) && !self.is_dead_given(id, followed) {
                 return false;
             }
-            if is_allocatable || !self.overwrites(id, symbol) {
+            if is_allocatable || !self.overwrites(position, symbol) {
                 pending.extend(self.successors(position));
             }
         }
@@ -262,13 +251,17 @@ impl<'p> Liveness<'p> {
         let clauses = self.directives.all.iter().flat_map(|directive| &directive.clauses);
         let mut values =
             clauses.filter(|clause| !clause.lists_variables).map(|clause| file.tree.source.texts.bytes(clause.span));
+        // `len(name)` is not an access, but depends on the last assignment to an allocatable string.
+        let may_change_length = variable.is_allocatable && variable.type_.is_some_and(|type_| type_.is_character());
         self.accesses.is_confined(self.unit.id, symbol)
             && !variable.is_saved
+            && !may_change_length
             && !values.any(|text| contains_word(&text.to_ascii_lowercase(), file.text(variable.name).as_bytes()))
     }
 
     /// Returns whether a statement always assigns the whole of a variable.
-    fn overwrites(&self, id: StatementId, symbol: SymbolId) -> bool {
+    fn overwrites(&self, position: FlowPosition, symbol: SymbolId) -> bool {
+        let id = self.flow.statements[position];
         let tree = &*self.unit.file.tree;
         let names = &self.unit.file.names;
         let (StatementKind::Assignment { target, .. }
@@ -283,6 +276,8 @@ impl<'p> Liveness<'p> {
             && target.parts.len() == 1
             && target.arguments().all(is_colon)
             && !tree.is_masked(id)
+            // The procedure of a defined assignment may read the old value.
+            && self.flow.effects.implicit_in(position..=position).next().is_none()
     }
 
     fn successors(&self, position: FlowPosition) -> Vec<FlowPosition> {

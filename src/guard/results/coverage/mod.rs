@@ -79,12 +79,9 @@ impl Coverage {
             }
 
             for &crossed in &statement.crossed {
-                if liveness.is_dead(crossed) || liveness.is_unrelated_jump(crossed, id) {
-                    continue;
-                }
                 // The order shows only if both statements act, which a jump prevents.
                 let companion = if is_jump(file, id) || is_jump(file, crossed) { None } else { Some(id) };
-                if companion.is_some() && liveness.are_exclusive([id, crossed]) {
+                if liveness.is_dead(crossed) || companion.is_some() && liveness.are_exclusive([id, crossed]) {
                     continue;
                 }
                 let goal = self.goals.entry(file.site(crossed)).or_insert_with(Goal::moved);

@@ -12,7 +12,18 @@ use crate::side::Side::{self, New, Old};
 /// Returns the values of the long real literals that only one version has, in the procedure or in an edited module.
 pub(super) fn one_sided_literals(variant: &Variant<'_>) -> Vec<f64> {
     let [old, new] = [Old, New].map(|side| long_literals(variant, side));
-    old.symmetric_difference(&new).map(|&bits| f64::from_bits(bits)).collect()
+    let literals = old.symmetric_difference(&new).map(|&bits| f64::from_bits(bits));
+    // Two close literals in one version, as in `1.234567 - 1.2345675`, are meant to differ.
+    literals.filter(|&literal| count_close(&old, literal) <= 1 && count_close(&new, literal) <= 1).collect()
+}
+
+fn count_close(literals: &BTreeSet<u64>, value: f64) -> usize {
+    literals.iter().filter(|&&bits| is_close(f64::from_bits(bits), value)).count()
+}
+
+/// Returns whether two positive numbers agree in the six digits that single precision keeps.
+fn is_close(one: f64, other: f64) -> bool {
+    (one - other).abs() <= 1e-6 * other
 }
 
 /// Returns the bits of the long literals in one version.
@@ -32,10 +43,10 @@ fn long_literals(variant: &Variant<'_>, side: Side) -> BTreeSet<u64> {
     literals
 }
 
-/// Returns the value of a literal, unless it is close to a number of four digits. `9.81` is not rounded from anything,
-/// and `0.9999999` is meant to differ from 1.
+/// Returns the value of a literal, unless it is a multiple of a half or close to a number of four digits. Neither
+/// `9.81` nor the date `2451544.5` is rounded from anything, and `0.9999999` is meant to differ from 1.
 fn long_value(literal: &str) -> Option<f64> {
     let value: f64 = literal.split('_').next()?.replace('d', "e").parse().ok()?;
     let short: f64 = format!("{value:.3e}").parse().ok()?;
-    ((value - short).abs() > 1e-6 * value).then_some(value)
+    ((2.0 * value).fract() != 0.0 && !is_close(short, value)).then_some(value)
 }

@@ -10,6 +10,7 @@ pub(super) mod differences;
 mod environment;
 pub(super) mod excerpts;
 pub(super) mod loops;
+mod mentions;
 mod remedies;
 pub(super) mod shortcuts;
 

@@ -37,6 +37,8 @@ use super::runs::loops::is_plain_reversal;
 use crate::rules;
 use crate::side::Side::{self, New, Old};
 
+/// The number of runs that even a long procedure gets as a whole: one with positive reals, and one with signed ones.
+const FIRST_RUNS: u64 = 2;
 const RANDOM_RUNS: u64 = MODES.len() as u64;
 const MAX_STEERED_RUNS: usize = 120;
 /// The number of steered runs after which a statement is given up, unless they came closer to it.
@@ -126,9 +128,9 @@ impl<'p> Search<'p> {
 
         // The counter of a reversed loop has the same values, in another order.
         let other = goal.counterpart?;
-        let header = (self.runner.program(side).file(site.file)?, site.statement);
-        let other_header = (self.runner.program(side.other()).file(other.file)?, other.statement);
-        (!is_plain_reversal([header, other_header])).then_some(site)
+        let header = (self.runner.variant.unit_at(side, site)?, site.statement);
+        let other_header = (self.runner.variant.unit_at(side.other(), other)?, other.statement);
+        (!is_plain_reversal(self.runner.program(side), [header, other_header])).then_some(site)
     }
 
     /// Like [`Search::run`], with the few runs that show whether an unchanged procedure differs from itself.
@@ -141,17 +143,19 @@ impl<'p> Search<'p> {
         (vec![self], steps)
     }
 
-    /// Makes the first run, which shows how long runs are.
+    /// Makes the first runs, which show how long runs are.
     fn start(&mut self) {
-        let scenario = self.in_mode(&Scenario::default(), 0);
-        self.test(scenario);
+        for index in 0..FIRST_RUNS {
+            let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
+            self.test(scenario);
+        }
     }
 
-    /// Makes all runs after the first.
+    /// Makes all further runs.
     fn finish(&mut self) {
-        for index in 1..RANDOM_RUNS {
+        for index in FIRST_RUNS..RANDOM_RUNS {
             let scenario = self.in_mode(&Scenario { seed: index, ..Scenario::default() }, index as usize);
-            if index < 2 || !self.is_exhausted() {
+            if !self.is_exhausted() {
                 self.test(scenario);
             }
         }
@@ -313,11 +317,13 @@ impl<'p> Search<'p> {
         let changed_by_calls =
             std::iter::repeat_n(Stress::ChangedByCalls, if self.runner.has_opaque_calls { count } else { 0 });
 
-        // The statements before an excerpt may compute equal subscripts, as `j = max(i - 1, 1)` does.
-        let equal_subscripts = self.runner.excerpt.is_some().then_some(Stress::EqualSubscripts);
-
-        let stresses = self.runner.inputs.stresses(MAX_EMPTY_RUNS);
-        for stress in stresses.into_iter().chain(changed_by_calls).chain(equal_subscripts) {
+        let inputs = &self.runner.inputs;
+        let mut stresses = Vec::from_iter(inputs.empty_loops(0).take(MAX_EMPTY_RUNS).chain(inputs.stresses()));
+        // Earlier statements may give an excerpt a negative bound, or equal subscripts, as `j = max(i - 1, 1)` does.
+        if self.runner.excerpt.is_some() {
+            stresses.extend(inputs.empty_loops(-1).take(MAX_EMPTY_RUNS).chain([Stress::EqualSubscripts]));
+        }
+        for stress in stresses.into_iter().chain(changed_by_calls) {
             if self.is_settled() || self.is_confirmed() {
                 return;
             }
@@ -327,7 +333,7 @@ impl<'p> Search<'p> {
             let fails = fault(&runs[New]).is_some();
             let (differs, condition) = match stress {
                 // Code that peels off the first level assumes that there is one, as the programs that run it do.
-                Stress::EmptyLoop(_) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
+                Stress::EmptyLoop(..) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
                 Stress::LargeValues => {
                     (fails || comparison.has_exact_difference(), "integers are very large or strings are long")
                 }

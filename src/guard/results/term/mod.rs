@@ -278,7 +278,8 @@ impl Term {
         use Operator::*;
         match self.operator() {
             Index | Component(_) | Load(_) | Inquiry(..) | Transformational(_) | Assignment { .. } => true,
-            Elemental("acos" | "asin" | "exp" | "log" | "log10" | "sqrt", _) => true,
+            Elemental("acos" | "acosh" | "asin" | "atanh" | "exp" | "gamma" | "log" | "log10" | "sqrt", _) => true,
+            Binary(BinaryOperator::Power) => !matches!(self.operands()[1].operator(), Integer(0..)),
             Binary(BinaryOperator::Divide) | Elemental("mod" | "modulo", _) => {
                 !matches!(self.operands().last().map(Term::operator), Some(Integer(1..) | Real(1..)))
             }

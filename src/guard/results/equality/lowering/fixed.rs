@@ -2,7 +2,7 @@
 //!
 //! All uses of such a name must be in one unit, so it is local or private.
 
-use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_interpreter::{Holder, initial_values};
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::visit::Access;
@@ -173,15 +173,28 @@ impl<'l> Lowering<'_, 'l> {
         }
     }
 
+    /// Returns whether an expression may come from a macro, or from another file with its own `#if` lines.
+    fn may_depend_on_build(&self, file: &'l File, id: StatementId, expression: &Expression) -> bool {
+        let program = self.meanings.normaliser(id).program();
+        let mut may_depend = file.tree.is_from_macro(id);
+        visit::walk_subexpressions(expression, &mut |operand| {
+            let symbol =
+                forms::as_reference(operand).and_then(|name| file.names.symbol_at(id, name.parts[0].name.name));
+            may_depend |= symbol.is_some_and(|id| program.home(Entity { file, id }).file.id != file.id);
+        });
+        may_depend
+    }
+
     fn passed_constant(&self, dummy: Entity<'l>, position: usize, calls: &[Mention<'l>]) -> Option<Term> {
         let mut constant = None;
         for call in calls {
             let keywords = call.reference.arguments().map(|argument| argument.keyword.map(|keyword| keyword.name));
             let index = actual_index(&dummy.symbol().name, Some(position), keywords)?;
-            let value = self
-                .meanings
-                .normaliser(call.statement)
-                .expression(call.reference.arguments().nth(index)?.expression()?);
+            let actual = call.reference.arguments().nth(index)?.expression()?;
+            if self.may_depend_on_build(dummy.file, call.statement, actual) {
+                return None;
+            }
+            let value = self.meanings.normaliser(call.statement).expression(actual);
             let is_constant =
                 matches!(value.operator(), Operator::Integer(_) | Operator::Logical(_) | Operator::Real(_));
             if !is_constant || constant.is_some_and(|earlier| earlier != value) {

@@ -14,12 +14,12 @@ use std::ops::Range;
 use camfort_interpreter::Excerpt;
 use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_semantics::flow::Jumps;
-use camfort_semantics::names::SymbolKind;
-use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::visit::Access;
 use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Intent, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 
 use self::split::{Ranges, Splitter};
+use super::mentions::{Mention, mentions};
 use crate::results::changes::liveness::Liveness;
 use crate::results::changes::meaning::Meanings;
 use crate::results::changes::statements::{running_units, statement_words};
@@ -39,7 +39,9 @@ pub(crate) fn find_excerpts(variant: &Variant<'_>) -> Option<Vec<[Excerpt; 2]>> 
         // An internal procedure of only one version is run through its calls, which have changed.
         let Some(old) = variant.counterpart(New, new) else { continue };
         let units = [old, new];
-        if !has_same_state(variant, units) {
+        // Whether `w(i + 7) = y` may cross `x = w(j)` depends on how earlier statements have computed `j`.
+        let has_other_order = variant.changed_statements(New, new).iter().any(|moved| !moved.crossed.is_empty());
+        if has_other_order || !has_same_state(variant, units) {
             return None;
         }
 
@@ -151,22 +153,14 @@ fn dead_variables(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2], ranges: &R
     &dead - &live
 }
 
-/// A reference to a variable.
-struct Mention<'p> {
-    variable: Entity<'p>,
-    reference: &'p Reference,
-    access: Access,
-}
-
-/// Returns the references to variables in some statements of a unit's file.
-fn mentions<'p>(ProgramUnit { file, .. }: ProgramUnit<'p>, range: &Range<StatementId>) -> Vec<Mention<'p>> {
-    let mut mentions = Vec::new();
-    for id in (range.start.index()..range.end.index()).map(StatementId::new) {
-        walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
-            let symbol = file.names.symbol_at(id, reference.parts[0].name.name);
-            mentions.extend(symbol.map(|id| Mention { variable: Entity { file, id }, reference, access }));
-        });
-    }
-    mentions.retain(|mention| matches!(mention.variable.symbol().kind, SymbolKind::Variable));
-    mentions
+/// Returns the names of the variables that the rest of an excerpt's unit may change, or tests before it enters the
+/// excerpt. Invented values need not be possible for them.
+pub(crate) fn constrained_variables<'p>(unit: ProgramUnit<'p>, range: &Range<StatementId>) -> FxHashSet<&'p str> {
+    let body = unit.body();
+    let outside = [body.start..range.start, range.end..body.end].map(|part| mentions(unit, &part));
+    let changed =
+        outside.into_iter().flatten().filter(|mention| !matches!(mention.access, Access::Read | Access::Output));
+    let headers = unit.file.tree.constructs_around(range.start).flat_map(|construct| &construct.headers);
+    let tested = headers.filter(|&&id| id < range.start).flat_map(|&id| mentions(unit, &(id..id + 1)));
+    changed.chain(tested).map(|mention| mention.variable.name()).collect()
 }
