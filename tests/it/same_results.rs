@@ -60,6 +60,27 @@ fn a_wrong_constant_is_blamed_and_not_the_clean_up_around_it() {
 }
 
 #[test]
+fn an_edit_in_one_copy_of_a_module_leaves_the_other_copies_alone() {
+    let module =
+        |arguments, factor| format!("module m\ncontains\nsubroutine f({arguments})\nx = {factor}*x\nend\nend\n");
+    let caller = |arguments| format!("subroutine step(k, x)\nuse m\ncall f({arguments})\nend\n");
+    let folder = Folder::with(&[
+        ("old/full/m.f90", &module("k, x", 2)),
+        ("old/full/step.f90", &caller("k, x")),
+        ("old/simple/m.f90", &module("k, x", 3)),
+        ("old/simple/step.f90", &caller("k, x")),
+        ("new/full/m.f90", &module("x", 2)),
+        ("new/full/step.f90", &caller("x")),
+        ("new/simple/m.f90", &module("k, x", 3)),
+        ("new/simple/step.f90", &caller("k, x")),
+    ]);
+    let result = folder.run(&["guard", "--same-results", "--base", "old", "--format", "json", "new"]);
+    let document: Value = serde_json::from_str(&result.output).unwrap();
+    let needs_no_run = document["results"].as_array().unwrap().iter().all(|result| result["runs"] == 0);
+    assert!(result.status == 0 && needs_no_run, "{document:#}");
+}
+
+#[test]
 fn only_a_new_syntax_error_fails() {
     let (right, wrong) = ("b = (a + c)*b", "b = (a + c*b");
     for options in [&[][..], &["--same-results"]] {

@@ -84,6 +84,11 @@ impl Files {
         files
     }
 
+    /// Returns each file of one version that the other has too, with its path there.
+    pub(crate) fn other_paths(&self, side: Side) -> impl Iterator<Item = (PathBuf, PathBuf)> {
+        self.pairs.iter().filter_map(move |pair| pair.paths[side].clone().zip(pair.paths[side.other()].clone()))
+    }
+
     /// Adds the changed templates and included files, and counts the foreign files.
     fn add_other_texts(&mut self, versions: &Versions) {
         let known = FxHashSet::from_iter(

@@ -27,5 +27,6 @@ pub(super) mod signature;
 pub(super) mod statements;
 pub(super) mod text;
 mod types;
+mod unused;
 pub(super) mod variant;
 pub(super) mod versions;

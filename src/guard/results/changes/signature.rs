@@ -10,6 +10,7 @@ use camfort_interpreter::{DummyRole, Extent};
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::DimensionSpec;
 
+use super::unused::is_unused;
 use super::versions::ProgramPair;
 use crate::align::correspondence::VariablePair;
 use crate::align::dimensions;
@@ -130,7 +131,7 @@ impl<'p> Signature<'p> {
             }
             None if is_size() => Fate::Size,
             None if side == New && dummy.symbol().is_optional && is_new() => Fate::Absent,
-            None if !self.pair.programs[side].may_use(unit, dummy) => Fate::Unused,
+            None if is_unused(&self.pair.programs[side], unit, dummy) => Fate::Unused,
             None => Fate::Unmatched,
         }
     }

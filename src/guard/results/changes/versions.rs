@@ -27,6 +27,8 @@ use crate::snapshot::{plain_name, unqualified_name};
 pub(crate) struct Surroundings {
     /// The edited files of each version, in which a moved procedure is looked for.
     edited_paths: [Vec<PathBuf>; 2],
+    /// For the files of each version, their paths in the other one.
+    other_paths: [FxHashMap<PathBuf, PathBuf>; 2],
     /// The files of each version whose changed procedures get a verdict.
     pub(crate) named_paths: [FxHashSet<PathBuf>; 2],
     /// The module arrays and components that have a new layout whose elements could not be matched.
@@ -109,6 +111,7 @@ impl Surroundings {
             correspondence,
             unconfirmed_arguments: OnceLock::new(),
             named_paths: [&versions.old, &versions.new].map(|program| program.paths().into_iter().collect()),
+            other_paths: [Old, New].map(|side| sources.other_paths(side).collect()),
             edited_paths,
             layouts,
         };
@@ -210,7 +213,17 @@ impl<'p> ProgramPair<'p> {
     ) -> Option<ProgramUnit<'p>> {
         let other = &self.programs[side.other()];
         let unit_path = unit.path();
-        let pair = self.surroundings.correspondence.unit(side, &unit_path, &unit.file.tree.source.texts.root().path);
+        let file_path = &unit.file.tree.source.texts.root().path;
+        let pair = self.surroundings.correspondence.unit(side, &unit_path, file_path);
+
+        // A project may hold several copies of a module, so the pair may be that of a namesake in another file.
+        if !pair.is_some_and(|pair| file_path.ends_with(&pair.files[side])) {
+            let same_file = self.surroundings.other_paths[side].get(file_path).and_then(|path| other.file_at(path));
+            if let Some(kept) = same_file.into_iter().flat_map(units).find(|candidate| candidate.path() == unit_path) {
+                return Some(kept);
+            }
+        }
+
         let path = pair.map_or(&unit_path, |pair| &pair.paths[side.other()]);
         let paired_file = pair.and_then(|pair| {
             let mut paths = self.surroundings.edited_paths[side.other()].iter();
