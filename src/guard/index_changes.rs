@@ -6,7 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_project::workspace::Side::{New, Old};
 use camfort_project::workspace::program::SourceFile;
+use camfort_project::workspace::words::WordScanner;
 use camfort_project::workspace::{Driver, Project};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -14,10 +16,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::align::correspondence::Correspondence;
 use crate::compare::ProgramComparison;
 use crate::record::RecordedVersions;
-use crate::record::words::WordScanner;
 use crate::rules::{RANGE_CHANGED, READS_CHANGED};
 use crate::scope::Scope;
-use crate::side::Side::{New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, names_in, names_in_list, names_in_sum, renamed_text};
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, UseKind, plain_name, unqualified_name};

@@ -14,8 +14,7 @@
 //!
 //! Each step is a module, and imports only the modules before it in this list:
 //!
-//! 1. [`rules`], [`base`], `side` and `message`: the G rules, the source of the old version, the enum of the two
-//!    versions, and the text of a finding.
+//! 1. [`rules`], [`base`] and `message`: the G rules, the source of the old version, and the text of a finding.
 //! 2. [`snapshot`]: the recorded data and its algebra.
 //! 3. `record`: builds the snapshots from files.
 //! 4. `align`: finds what was renamed or moved, and matches the units, statements and dimensions of the two versions.
@@ -41,7 +40,6 @@ mod record;
 pub mod results;
 pub mod rules;
 mod scope;
-mod side;
 pub mod snapshot;
 #[cfg(test)]
 mod tests;
@@ -63,7 +61,6 @@ pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseC
 pub use layout::repair::{NewSubscript, UseRepair};
 pub use message::Message;
 pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};
-pub use record::words::WordCache;
 pub use record::{
     Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions, affected, outlines,
 };

@@ -10,12 +10,12 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::Finding;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::words::WordCache;
 use rustc_hash::FxHashSet;
 
 use crate::compare::ProgramComparison;
 use crate::findings::GuardOutcome;
 use crate::record::affected::Reach;
-use crate::record::words::WordCache;
 use crate::snapshot::Snapshot;
 
 /// The files that a run of `guard` compares.

@@ -3,9 +3,10 @@
 use std::path::Path;
 
 use camfort_project::analysis::Session;
+use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Project, SourceOptions};
 
-use super::record::{affected::retain_affected_uses, words::FileWords};
+use super::record::affected::retain_affected_uses;
 use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {

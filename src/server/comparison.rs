@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
-use camfort_guard::WordCache;
 use camfort_guard::affected::Reach;
 use camfort_guard::base;
 use camfort_guard::{self as guard, GuardOptions, ProgramRecorder};
+use camfort_project::workspace::words::WordCache;
 use camfort_project::workspace::{Driver, SourceOptions};
 
 use super::settings::GuardSettings;

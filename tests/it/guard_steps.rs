@@ -3,10 +3,9 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 15] = [
+const STEPS: [&str; 14] = [
     "rules",
     "base",
-    "side",
     "message",
     "snapshot",
     "record",

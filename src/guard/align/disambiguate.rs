@@ -9,10 +9,10 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name};
 
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.

@@ -12,13 +12,13 @@ use std::sync::Arc;
 
 use camfort_diagnostics::edit::differences;
 use camfort_diagnostics::fingerprint::fnv1a;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffOp};
 
 use super::correspondence::{Correspondence, UnitPair};
 use super::disambiguate::without_file;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::renamed_text;
 use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, plain_name, unqualified_name};
 

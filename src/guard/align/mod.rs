@@ -12,11 +12,11 @@ use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::correspondence::Correspondence;
 use self::dimensions::LayoutChange;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::plus_scaled;
 use crate::snapshot::{
     ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, plain_name, subscripts_text, unqualified_name,

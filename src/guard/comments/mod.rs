@@ -18,18 +18,18 @@ use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Fix, Location, Note};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::program::Program;
+use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
 use camfort_source::LineColumn;
+use camfort_stencil::{Check, CheckOptions, rules};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::file_comments::{CommentLocation, FileComments};
 use self::out_of_date::UseOutcomes;
 use self::region_variables::{CommentUpdate, RegionUpdate, region_updates};
 use crate::compare::ProgramComparison;
-use crate::record::words::FileWords;
 use crate::rules::SPECIFICATION_OUT_OF_DATE;
 use crate::snapshot::{Snapshot, UnitSnapshot};
-use camfort_stencil::{Check, CheckOptions, rules};
 
 /// The context for checking the comments of a program.
 pub struct CommentChecker<'c> {

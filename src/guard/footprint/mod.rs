@@ -21,6 +21,7 @@ mod pairing;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use camfort_project::workspace::Side::Old;
 use camfort_stencil::computations::RootKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -32,7 +33,6 @@ use crate::align::disambiguate::without_file;
 use crate::layout::ChangedArrays;
 use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
-use crate::side::Side::Old;
 use crate::snapshot::affine::{
     SymbolicSubscript, TextualSum, names_in, names_in_list, plus_scaled, renamed_text, shifted,
 };

@@ -1,5 +1,6 @@
 //! Finds the procedure and the dummy array that an actual argument is passed to, in each version.
 
+use camfort_project::workspace::Side;
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
@@ -8,7 +9,6 @@ use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::nearest_file;
 use crate::message::{Message, message, quoted};
-use crate::side::Side;
 use crate::snapshot::{
     ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, plain_name, subscripts_text,
 };

@@ -11,6 +11,7 @@
 //! real number, is a counter, or comes from an unknown procedure. The sizes of the shifted arrays are never opaque,
 //! because they are not indices.
 
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -19,7 +20,6 @@ use super::calls::ProceduresByName;
 use super::subscripts::LoopChange;
 use crate::align::AlignedVersions;
 use crate::message::{Message, message, quoted};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{names_in, names_in_list};
 use crate::snapshot::{
     ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, host_name,

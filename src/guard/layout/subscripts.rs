@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use camfort_diagnostics::counts::counted;
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashMap;
 
 use super::BoundsPair;
@@ -10,7 +11,6 @@ use super::array_report::{Cause, Doubt, UseClass};
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum};
 use crate::snapshot::atom::Atom;
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};

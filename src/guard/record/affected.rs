@@ -8,9 +8,9 @@
 
 use std::sync::Arc;
 
+use camfort_project::workspace::words::FileWords;
 use rustc_hash::FxHashSet;
 
-use super::words::FileWords;
 use crate::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, outermost_name, unqualified_name};
 
 /// The amount of analysis that a file needs.
@@ -48,16 +48,14 @@ pub(crate) fn relevance_of_files(
     let mut relevances = vec![Relevance::None; unchanged_files.len()];
 
     // A module re-exports the modules that it uses, so a file that mentions an affected module is affected too.
-    let mut defined_names = changed_words.defined.clone();
+    let mut providers = changed_words.clone();
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
         for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
-            if *relevance < Relevance::SharesNames && !words.all.is_disjoint(&defined_names) {
+            if *relevance < Relevance::SharesNames && words.uses(&providers) {
                 *relevance = Relevance::SharesNames;
-                let previous_count = defined_names.len();
-                defined_names.extend(&words.modules);
-                has_grown |= defined_names.len() > previous_count;
+                has_grown |= providers.add_modules(words);
             }
         }
     }
@@ -65,11 +63,9 @@ pub(crate) fn relevance_of_files(
     // Add the files that define a name which a changed file mentions. The other users stay only if they are wanted.
     for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
         let is_user = *relevance == Relevance::SharesNames;
-        let is_mentioned = !words.defined.is_disjoint(&changed_words.all);
+        let is_mentioned = changed_words.uses(words);
         *relevance = match (is_mentioned, reach) {
-            (true, Reach::Definitions) if !is_user && words.defined.is_disjoint(&edited_words.all) => {
-                Relevance::Mentioned
-            }
+            (true, Reach::Definitions) if !is_user && !edited_words.uses(words) => Relevance::Mentioned,
             (true, _) => Relevance::SharesNames,
             (false, Reach::Definitions) => Relevance::None,
             (false, Reach::Users) => *relevance,
@@ -77,17 +73,17 @@ pub(crate) fn relevance_of_files(
     }
 
     // Name resolution needs the modules that the compared files use, directly or through other modules.
-    let mut mentioned_names = changed_words.all.clone();
+    let mut mentioned_names = changed_words.clone();
     let compared_files =
         relevances.iter().zip(unchanged_files).filter(|(relevance, _)| **relevance >= Relevance::Mentioned);
-    compared_files.for_each(|(_, words)| mentioned_names.extend(&words.all));
+    compared_files.for_each(|(_, words)| mentioned_names.add(words));
     let mut has_grown = true;
     while has_grown {
         has_grown = false;
         for (relevance, words) in relevances.iter_mut().zip(unchanged_files) {
-            if *relevance == Relevance::None && !words.modules.is_disjoint(&mentioned_names) {
+            if *relevance == Relevance::None && mentioned_names.uses_module(words) {
                 *relevance = Relevance::ModulesOnly;
-                mentioned_names.extend(&words.all);
+                mentioned_names.add(words);
                 has_grown = true;
             }
         }
@@ -101,7 +97,7 @@ pub(crate) fn relevance_of_files(
 pub(crate) fn retain_affected_uses(units: &mut [UnitSnapshot], changed_words: &FileWords) {
     let unit_names: FxHashSet<String> = units.iter().map(|unit| outermost_name(&unit.name).to_owned()).collect();
     let is_concerned = |array_use: &ArrayUse| match &array_use.role {
-        UseKind::Argument(procedure, _) if changed_words.defines(procedure) => true,
+        UseKind::Argument(procedure, _) if changed_words.defines(unqualified_name(procedure)) => true,
         // The bounds may depend on a changed file.
         UseKind::Allocate => true,
         _ => {

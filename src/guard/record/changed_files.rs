@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use camfort_project::workspace::program::{SourceFile, Versions};
+use camfort_project::workspace::words::{FileWords, WordCache, WordScanner};
 use camfort_project::workspace::{Driver, Project};
+use camfort_source::{SourceText, is_name_byte};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::affected::{Reach, Relevance, relevance_of_files};
-use super::words::{FileWords, WordCache, WordScanner};
 
 /// Returns the amount of analysis that each unchanged file needs, keyed by its name. Also returns the words of both
 /// versions of the other files, which count as defining the `wanted_words` too.
@@ -30,12 +31,15 @@ pub(super) fn file_relevance(
         let changed_files = program.files.iter().filter(|file| !unchanged_names.contains(&file.name));
         Vec::from_iter(changed_files.filter_map(|file| program.read(file)))
     });
-    // A changed file may give new bounds to an array that it does not declare. The users of that array count too.
-    let mut changed_words = FileWords::reallocated_arrays(&changed_texts[0], &changed_texts[1]);
+    let mut changed_words = FileWords::default();
     for (texts, scanner) in changed_texts.iter().zip(&scanners) {
         for file_words in driver.map(texts, |text| scanner.words(text)) {
             changed_words.add(&file_words);
         }
+    }
+    // A changed file may give new bounds to an array that it does not declare. The users of that array count too.
+    for array in reallocated_arrays(&changed_texts) {
+        changed_words.add_defined(&String::from_utf8_lossy(array));
     }
     wanted_words.iter().for_each(|word| changed_words.add_defined(word));
 
@@ -78,4 +82,34 @@ fn unchanged_files(
         is_unchanged.then(|| (file.name.clone(), words))
     };
     driver.map(&new.files, scan).into_iter().flatten()
+}
+
+/// Returns the names of the arrays that two versions of the changed files may allocate in different ways. Their users
+/// need not mention anything else that these files define.
+fn reallocated_arrays([old_files, new_files]: &[Vec<SourceText>; 2]) -> FxHashSet<&[u8]> {
+    let mut arrays = FxHashSet::default();
+    // The array is followed by its bounds in `allocate(a(n))`, but not in `call create(a, n)`.
+    for (keyword, has_subscripts) in [("allocate(", true), ("call ", false)] {
+        let old = statements_after(keyword, old_files);
+        let new = statements_after(keyword, new_files);
+        let [removed, added] = [old.difference(&new), new.difference(&old)]
+            .map(|statements| FxHashSet::from_iter(statements.flat_map(|text| names_with(has_subscripts, text))));
+        arrays.extend(removed.intersection(&added));
+    }
+    arrays
+}
+
+/// Returns the plain text after a keyword, for each statement of some files that has it.
+fn statements_after<'t>(keyword: &str, files: &'t [SourceText]) -> FxHashSet<&'t [u8]> {
+    let statements = files.iter().flat_map(|text| text.plain().statements());
+    let start =
+        |text: &[u8]| Some(text.windows(keyword.len()).position(|part| part == keyword.as_bytes())? + keyword.len());
+    statements.filter_map(|statement| Some(&statement[start(statement)?..])).collect()
+}
+
+/// Returns either the names that are followed by a parenthesis, or the others.
+fn names_with(has_subscripts: bool, text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let parts = text.split_inclusive(|&byte| !is_name_byte(byte)).filter_map(<[u8]>::split_last);
+    let names = parts.filter(move |&(&next, _)| (next == b'(') == has_subscripts).map(|(_, name)| name);
+    names.filter(|name| name.first().is_some_and(u8::is_ascii_alphabetic))
 }

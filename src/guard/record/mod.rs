@@ -13,7 +13,6 @@ pub(crate) mod outline;
 mod specifics;
 pub(crate) mod spelling;
 mod units;
-pub(crate) mod words;
 mod written;
 
 use std::collections::BTreeSet;
@@ -26,8 +25,11 @@ use camfort_diagnostics::rules::SYNTAX;
 use camfort_diagnostics::{Finding, Registry, Rule, Severity, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
+use camfort_project::workspace::words::WordCache;
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup, analyse_branches};
 use camfort_source::Configuration;
+use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
+use camfort_stencil::slips::{self, SlipKey};
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
@@ -38,14 +40,11 @@ use self::lexical_mentions::add_lexical_mentions;
 use self::outline::{add_outlines, record_outlines};
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
 use self::units::record_units;
-use self::words::WordCache;
 use self::written::{uncompiled_lines, unexpanded_source};
 use crate::rules;
 use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::written::UnexpandedSource;
 use crate::snapshot::{Snapshot, UnitSnapshot};
-use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
-use camfort_stencil::slips::{self, SlipKey};
 
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]

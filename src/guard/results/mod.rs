@@ -45,7 +45,9 @@ use camfort_diagnostics::counts::counted;
 use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{Program, ProgramUnit};
+use camfort_project::workspace::Side::{New, Old};
 use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::words::WordCache;
 use camfort_project::workspace::{Driver, OtherFiles, Project};
 use camfort_source::join_with_and;
 
@@ -67,8 +69,6 @@ use self::verdict::judgement::judge;
 use self::verdict::unpaired;
 pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
 use crate::compare::ProgramComparison;
-use crate::record::words::WordCache;
-use crate::side::Side::{New, Old};
 
 /// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
 const EDITED_STEPS: u64 = 50_000_000;

@@ -2,10 +2,10 @@
 
 use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::program::Site;
+use camfort_project::workspace::Side;
 
 use super::cause::Cause;
 use super::wording::last_name;
-use crate::side::Side;
 
 /// A reason why a procedure is not compared.
 #[derive(Clone, Debug)]

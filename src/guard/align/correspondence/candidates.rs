@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 
 use camfort_diagnostics::edit::differences;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffTag};
@@ -11,7 +12,6 @@ use similar::{Algorithm, DiffTag};
 use super::common::block_of;
 use super::declarations::Declarations;
 use super::{Place, SizeArgument, is_within};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Designator, Lifetime, StatementOutline, Step, UnitOutline, text_of};
 
 /// The evidence for one pair. Earlier fields count more than later ones.

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{CommonMember, UnitOutline};
 use crate::snapshot::{Provenance, unqualified_name};
 

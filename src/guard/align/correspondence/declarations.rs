@@ -1,10 +1,10 @@
 //! Knows what the changed files of each version declare, and so which variables and components only one version has.
 
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Place;
 use super::common::CommonBlocks;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline};
 
 /// The declarations in the changed files of both versions. Whatever neither has is the same in both.

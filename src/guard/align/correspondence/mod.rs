@@ -19,13 +19,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::Path;
 
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashMap;
 
 pub(crate) use self::common::StaleMember;
 use self::declarations::Declarations;
 pub use self::report::PairRecord;
 pub(crate) use self::units::{UnitPair, Unpaired};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of, text_of};
 use crate::snapshot::{MentionKind, Snapshot, plain_name};
 

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::counts::counted;
+use camfort_project::workspace::Side::{self, New, Old};
 use serde::Serialize;
 
 use super::{Correspondence, Place, VariablePair};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Lifetime, text_of};
 use crate::snapshot::plain_name;
 

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 use std::path::Path;
 
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::take_best_pairs;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::UnitOutline;
 use crate::snapshot::plain_name;
 

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::join_with_and;
 
 use super::candidates::{Candidates, Evidence};
 use super::common::{CommonBlocks, StaleMember, block_of};
 use super::declarations::Declarations;
 use super::{Correspondence, Place, VariablePair, take_best_pairs};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Lifetime, UnitOutline, text_of};
 
 impl Correspondence {

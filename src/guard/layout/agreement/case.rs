@@ -1,12 +1,13 @@
 //! Compares two arrays that meet, for one declaration or allocation of each.
 
+use camfort_project::workspace::Side::{self, New, Old};
+
 use super::shapes::{Origin, Shape};
 use super::sizes::{Relation, SizeContext};
 use super::{Meeting, ShapeComparer};
 use crate::layout::allocations;
 use crate::layout::shape::AxisChange;
 use crate::message::{Message, fortran, message, quoted};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{
     SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, names_in, names_in_list, names_in_sum, plus_scaled,
 };

@@ -14,6 +14,8 @@ mod sizes;
 use std::cell::OnceCell;
 use std::cmp::Ordering;
 
+use camfort_project::workspace::Side::{self, New, Old};
+
 use self::case::{Case, Outcome};
 pub(super) use self::shapes::Site;
 use self::shapes::{Shape, Shapes, in_terms_of_caller};
@@ -24,7 +26,6 @@ use super::edited_values::EditedValues;
 use super::shape::{AxisChange, ShapeChange};
 use super::subscripts::LoopChange;
 use crate::message::Message;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, unqualified_name};
 

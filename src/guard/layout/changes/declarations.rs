@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use camfort_project::workspace::Side;
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -10,7 +11,6 @@ use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
-use crate::side::Side;
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_list, names_in_sum};
 use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::substituted_subscript;

@@ -6,6 +6,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use camfort_project::workspace::Side::{self, New, Old};
+
 use super::ChangedArrays;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::{LayoutChange, candidate_mappings, extent};
@@ -14,7 +16,6 @@ use crate::layout::loops::UnitLoops;
 use crate::layout::ranges::{clearances, range_in_loops};
 use crate::layout::repair::NewSubscript;
 use crate::message::{message, quoted};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in_list, plus_scaled};
 use crate::snapshot::footprints::range_ends;
 use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripts_text, unqualified_name};

@@ -15,6 +15,7 @@ mod written;
 
 use std::collections::BTreeMap;
 
+use camfort_project::workspace::Side::{New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::declarations::{BoundNames, DeclarationPair, add_declarations};
@@ -28,7 +29,6 @@ use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair};
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
-use crate::side::Side::{New, Old};
 use crate::snapshot::affine::{is_zero, names_in_list};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, unqualified_name};
 

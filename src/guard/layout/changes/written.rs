@@ -1,8 +1,8 @@
 //! Decides whether bounds that differ after preprocessing were edited, or were only read in other configurations.
 
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashSet;
 
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::names_in;
 use crate::snapshot::written::{UnexpandedSource, WrittenBounds};
 

@@ -2,6 +2,7 @@
 //!
 //! Their dimensions must correspond, which the layouts show, and their extents must still agree.
 
+use camfort_project::workspace::Side::New;
 use rustc_hash::FxHashMap;
 
 use super::{ComparedStatement, UseContext};
@@ -11,7 +12,6 @@ use crate::layout::calls::Dummy;
 use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
-use crate::side::Side::New;
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, plain_name, subscripts_text, unqualified_name,

@@ -8,6 +8,7 @@ mod repairs;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use camfort_project::workspace::Side::New;
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -25,7 +26,6 @@ use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::message::{Message, message, quoted};
-use crate::side::Side::New;
 use crate::snapshot::affine::{SymbolicSubscript, is_zero, renamed_sum, replace_references};
 use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
 

@@ -1,5 +1,7 @@
 //! Checks that the subscripts of a use stay within new bounds.
 
+use camfort_project::workspace::Side::New;
+
 use super::ComparedStatement;
 use crate::align::dimensions::LayoutChange;
 use crate::layout::agreement::SizeContext;
@@ -7,7 +9,6 @@ use crate::layout::array_report::{Cause, Doubt, UseClass};
 use crate::layout::ranges::{clearances, range_in_loops};
 use crate::layout::subscripts::{UsePair, UseVerdict};
 use crate::message::{Message, fortran, message, quoted};
-use crate::side::Side::New;
 use crate::snapshot::ArrayUse;
 use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, names_in_sum};
 use crate::snapshot::footprints::range_ends;

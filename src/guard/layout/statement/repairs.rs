@@ -1,10 +1,11 @@
 //! Decides whether new subscripts restore the meaning of a stale use.
 
+use camfort_project::workspace::Side::New;
+
 use super::{ComparedStatement, UseContext};
 use crate::layout::array_report::UseClass;
 use crate::layout::repair::{NewSubscript, UseRepair};
 use crate::layout::subscripts::UseVerdict;
-use crate::side::Side::New;
 use crate::snapshot::affine::names_in_sum;
 use crate::snapshot::{ArrayUse, StatementSnapshot, UseKind};
 

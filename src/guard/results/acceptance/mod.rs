@@ -11,13 +11,13 @@ use std::path::PathBuf;
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::rules::UNUSED_ALLOW;
 use camfort_diagnostics::{Finding, Location, Registry, Rule, Suppressions};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashSet;
 
 use super::changes::statements::statement_words;
 use super::selection::dependents::Reading;
 use crate::rules;
-use crate::side::Side::{self, New, Old};
 
 /// The rules of `--same-results`.
 pub static GATE_RULES: [&Rule; 4] =

@@ -11,12 +11,13 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::execution::Budget;
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{File, Program, ProgramUnit};
+use camfort_project::workspace::Side::{New, Old};
+use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Driver, OtherFiles, Project};
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashSet;
 
 use super::Allowances;
-use crate::record::words::FileWords;
 use crate::results::changes::files::FilePair;
 use crate::results::changes::meaning::Meanings;
 use crate::results::changes::statements::{ChangedStatement, running_units};
@@ -27,7 +28,6 @@ use crate::results::verdict::judgement::judge;
 use crate::results::verdict::{OTHER_TEST, ProcedureResult, Verdict};
 use crate::results::wording::location;
 use crate::rules;
-use crate::side::Side::{New, Old};
 
 /// A range of bytes in the new version of a file, and the text that the old version has in its place.
 type Reversal = (Range<usize>, Vec<u8>);

@@ -1,6 +1,7 @@
 //! Judges the changed facts: each is harmless by a named rule, is tested through its users, or is an error.
 
 use camfort_diagnostics::{Finding, Location, paths};
+use camfort_project::workspace::Side::{self, Old};
 use rustc_hash::FxHashSet;
 
 use super::record::Reason;
@@ -12,7 +13,6 @@ use crate::results::changes::text::ChangedText;
 use crate::results::verdict::OtherChange;
 use crate::results::wording::last_name;
 use crate::rules;
-use crate::side::Side::{self, Old};
 
 impl Auditor<'_, '_> {
     /// Returns the reason for each line with a changed fact, and the verdicts on the facts that no run has tested.

@@ -6,6 +6,8 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::paths;
 use camfort_interpreter::program::ProgramUnit;
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::words::FileWords;
 use camfort_source::form::guess_form;
 use camfort_source::{BranchModel, PrescanOptions, SourceText, Span, contains_word, is_conditional_line};
 use camfort_syntax::{StatementId, UnitKind};
@@ -13,7 +15,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::record::{ChangeRecord, Reason};
 use super::{Auditor, FactReasons, Reading, untested_text};
-use crate::record::words::FileWords;
 use crate::results::cause::Cause;
 use crate::results::changes::files::file_name;
 use crate::results::changes::statements::running_units;
@@ -22,7 +23,6 @@ use crate::results::changes::variant::Variant;
 use crate::results::changes::versions::is_procedure;
 use crate::results::verdict::{OtherChange, Verdict};
 use crate::results::wording::last_name;
-use crate::side::Side::{self, New, Old};
 
 /// The directives of the C preprocessor whose whole effect shows in the statements of each configuration.
 const EXPANDED_DIRECTIVES: [&str; 9] = ["define", "elif", "else", "endif", "if", "ifdef", "ifndef", "include", "undef"];

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use camfort_diagnostics::paths;
 use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_project::workspace::ModuleSearch;
+use camfort_project::workspace::Side::New;
+use camfort_project::workspace::words::FileWords;
 use camfort_source::SourceText;
 use camfort_syntax::UnitKind;
 
 use super::Auditor;
-use crate::record::words::FileWords;
 use crate::results::changes::meaning::Meanings;
 use crate::results::changes::versions::{is_procedure, units};
-use crate::side::Side::New;
 
 impl<'p> Auditor<'_, 'p> {
     /// Returns the plain text of each statement with a lower-case word. An included file counts once.

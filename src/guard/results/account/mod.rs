@@ -16,8 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Location, paths};
-
 use camfort_project::workspace::Project;
+use camfort_project::workspace::Side;
 use camfort_source::SourceText;
 
 pub use self::record::ChangeRecord;
@@ -32,7 +32,6 @@ use super::selection::dependents::{Dependents, Reading};
 use super::selection::paths::PathSelection;
 use super::verdict::{OTHER_TEST, OtherChange, ProcedureResult};
 use crate::rules;
-use crate::side::Side;
 
 /// All that the earlier steps have found out about a change.
 pub(super) struct Auditor<'a, 'p> {

@@ -4,6 +4,7 @@
 //! callee. Only a plain assignment counts: a namelist need not set a variable.
 
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, UnitKey};
+use camfort_project::workspace::Side::New;
 use camfort_semantics::flow::may_jump;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_source::{contains_word, is_conditional_line};
@@ -15,7 +16,6 @@ use super::Auditor;
 use crate::results::changes::facts::Subject;
 use crate::results::changes::statements::{callees_at, is_jump, statement_words};
 use crate::results::changes::versions::{is_procedure, units};
-use crate::side::Side::New;
 
 /// The maximum number of procedures that are followed.
 const MAX_PROCEDURES: usize = 100;

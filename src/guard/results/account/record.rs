@@ -3,11 +3,11 @@
 use std::fmt;
 
 use camfort_diagnostics::paths;
+use camfort_project::workspace::Side;
 use serde::Serialize;
 
 use crate::results::cause::Cause;
 use crate::results::changes::text::{ChangedText, Item};
-use crate::side::Side;
 
 /// The three ways in which a changed line is accounted for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use camfort_project::workspace::Side::{New, Old};
 use camfort_source::{Configuration, MacroOverride, MacroSetting, limits};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::text::Item;
-use crate::side::Side::{New, Old};
 
 /// The maximum number of configurations that are added for the changed conditions of one text.
 const MAX_CONFIGURATIONS: usize = 64;

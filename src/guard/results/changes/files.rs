@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::paths;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::{SourceFile, Versions};
+use camfort_project::workspace::words::{FileWords, WordCache, WordScanner};
 use camfort_project::workspace::{Driver, discovery};
 use camfort_source::SourceText;
 use rustc_hash::FxHashSet;
 
 use super::text::ChangedText;
-use crate::record::words::{FileWords, WordCache, WordScanner};
-use crate::side::Side::{self, New, Old};
 
 /// The extensions of templates whose names begin like that of the file that a build makes from them: `grid.F90.in`.
 const TEMPLATE_EXTENSIONS: [&str; 9] = ["cmake", "in", "j2", "jinja", "m4", "src", "templ", "template", "tmpl"];

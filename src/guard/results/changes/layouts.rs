@@ -5,6 +5,7 @@ use std::sync::Arc;
 use camfort_diagnostics::Location;
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_interpreter::{Axis, Layout, Margins};
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::correspondence::Place;
@@ -12,7 +13,6 @@ use crate::align::dimensions::{BoundsChange, LayoutChange, extent};
 use crate::align::disambiguate::without_file;
 use crate::compare::ProgramComparison;
 use crate::layout::array_report::{ArrayReport, UseClass};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, is_zero};
 use crate::snapshot::outline::Lifetime;
 use crate::snapshot::{DeclarationKind, unqualified_name};

@@ -7,6 +7,7 @@ use std::cell::{Cell, RefCell};
 use std::hash::{Hash, Hasher};
 
 use camfort_interpreter::program::{Entity, FileId, ProgramUnit};
+use camfort_project::workspace::Side;
 use camfort_semantics::flow::{Jumps, may_jump};
 use camfort_semantics::names::{SymbolId, TypeId};
 use camfort_syntax::*;
@@ -15,7 +16,6 @@ use rustc_hash::{FxHashMap, FxHashSet, FxHasher};
 use super::normaliser::Normaliser;
 use super::versions::ProgramPair;
 use crate::results::term::Term;
-use crate::side::Side;
 
 /// Something whose declaration has a hash.
 #[derive(Clone, PartialEq, Eq, Hash)]

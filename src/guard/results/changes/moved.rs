@@ -6,6 +6,7 @@
 use camfort_diagnostics::Location;
 use camfort_interpreter::Axis;
 use camfort_interpreter::program::Entity;
+use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::names::SymbolKind;
 use camfort_source::Span;
 use camfort_syntax::*;
@@ -15,7 +16,6 @@ use super::meaning::Meanings;
 use super::normaliser::Normaliser;
 use super::signature::{Fate, Signature};
 use crate::results::term::{Key, Operator, Origin, Term, fingerprint};
-use crate::side::Side::{New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
 use crate::snapshot::outline::{Designator, Lifetime, Step, path_of, text_of};
 

@@ -3,12 +3,12 @@
 use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::program::{File, Program, ProgramUnit};
 use camfort_interpreter::{Holder, Move, initial_values};
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashMap;
 
 use super::signature::Signature;
 use super::versions::units;
 use crate::align::correspondence::{Correspondence, Place, VariablePair};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::{Lifetime, Step, text_of};
 
 /// Withdraws the pairs whose initial values differ. `files` are the edited files of each version.

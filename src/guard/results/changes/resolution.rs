@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
+use camfort_project::workspace::Side::New;
 use camfort_semantics::names::{
     BaseType, OperatorName, PassedObject, SpecificBinding, SpecificName, SpecificProcedure, SymbolKind, SymbolType,
 };
@@ -13,7 +14,6 @@ use camfort_syntax::*;
 
 use super::normaliser::Normaliser;
 use super::statements::statement_words;
-use crate::side::Side::New;
 
 /// The names of the generic interfaces for defined input/output.
 const DEFINED_TRANSFERS: [&str; 4] = ["read(formatted)", "read(unformatted)", "write(formatted)", "write(unformatted)"];

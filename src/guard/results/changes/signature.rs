@@ -6,7 +6,7 @@
 use camfort_interpreter::hash::{hash_text, mix};
 use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_interpreter::{DummyRole, Extent};
-
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::DimensionSpec;
 
@@ -14,7 +14,6 @@ use super::unused::is_unused;
 use super::versions::ProgramPair;
 use crate::align::correspondence::VariablePair;
 use crate::align::dimensions;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::affine::{SymbolicSubscript, TextualSum, shifted, sum_of};
 use crate::snapshot::atom::Atom;
 use crate::snapshot::outline::Lifetime;

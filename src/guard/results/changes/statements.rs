@@ -6,10 +6,9 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
-use camfort_syntax::print::{Style, statement_text};
-
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::names::SymbolKind;
-
+use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
@@ -19,7 +18,6 @@ use super::meaning::Meanings;
 use super::operands::{ChangedOperand, OperandCounts, changed_operands};
 use super::signature::Signature;
 use super::versions::{ProgramPair, with_internal_procedures};
-use crate::side::Side::{self, New, Old};
 
 /// The maximum number of statements that are tested because one moved statement has crossed them.
 const MAX_CROSSED: usize = 4;

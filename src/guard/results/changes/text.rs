@@ -6,11 +6,11 @@ use std::ops::Range;
 use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::{Configuration, LineColumn, SourceText};
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 
 use super::conditions::{Conditions, distinguishing_configurations};
-use crate::side::Side::{self, New, Old};
 
 /// A statement, a directive or a line for a preprocessor.
 #[derive(Clone, Debug)]

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use camfort_interpreter::program::{Entity, ProgramUnit, Site};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::names::ExpressionContext;
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
@@ -14,7 +15,6 @@ use super::statements::{
     ChangedStatement, UnitChanges, callees_at, control_statements, running_units, statement_words,
 };
 use super::versions::{ProgramPair, with_internal_procedures};
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::plain_name;
 
 /// Both versions of a procedure in one configuration.

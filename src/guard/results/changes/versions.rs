@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
 use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
 use camfort_syntax::UnitKind;
@@ -15,12 +16,9 @@ use super::layouts::Layouts;
 use super::moves::check_initial_values;
 use super::statements::UnitChanges;
 use crate::align::correspondence::{Correspondence, VariablePair};
-
 use crate::align::disambiguate::without_file;
 use crate::compare::ProgramComparison;
 use crate::snapshot::outline::Lifetime;
-
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::{plain_name, unqualified_name};
 
 /// The properties of a change that hold in all configurations.

@@ -13,6 +13,7 @@ use camfort_interpreter::inputs::{InputId, Inputs, Scenario};
 use camfort_interpreter::probe::Probes;
 use camfort_interpreter::program::{File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
+use camfort_project::workspace::Side::{self, New};
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
@@ -23,7 +24,6 @@ use super::changes::liveness::Liveness;
 use super::changes::statements::is_jump;
 use super::changes::variant::Variant;
 use super::changes::versions::with_internal_procedures;
-use crate::side::Side::{self, New};
 
 /// The number of nodes before a condition that are searched for inputs that can change it.
 const CONDITION_SEARCH: usize = 200;

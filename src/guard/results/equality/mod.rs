@@ -17,11 +17,11 @@ mod pruning;
 mod simulation;
 
 use camfort_interpreter::program::ProgramUnit;
+use camfort_project::workspace::Side::{New, Old};
 
 use self::graph::{Graph, Variables};
 use super::changes::statements::running_units;
 use super::changes::variant::Variant;
-use crate::side::Side::{New, Old};
 
 /// The evidence that a procedure has kept its results, provided that its callees have.
 #[derive(Clone, Debug, Default)]

@@ -6,6 +6,7 @@ use camfort_diagnostics::{Finding, Location, Note};
 use camfort_interpreter::Execution;
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::{SourceForm, Span};
 use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::walk_references;
@@ -18,7 +19,6 @@ use crate::results::changes::statements::{ChangedStatement, most_similar, runnin
 use crate::results::changes::variant::Variant;
 use crate::results::changes::versions::ProgramPair;
 use crate::results::wording::location;
-use crate::side::Side::{self, New, Old};
 
 /// The number of characters of an old statement that a finding shows.
 const MAX_EXCERPT: usize = 200;

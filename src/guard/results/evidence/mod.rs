@@ -9,6 +9,7 @@ pub(super) mod witness;
 
 use camfort_diagnostics::Finding;
 use camfort_interpreter::Execution;
+use camfort_project::workspace::Side::New;
 use rustc_hash::FxHashSet;
 
 use self::blame::{MarkedEdit, Suspects};
@@ -18,7 +19,6 @@ use super::obstacle::Obstacle;
 use super::runs::Runner;
 use super::runs::differences::Difference;
 use crate::rules;
-use crate::side::Side::New;
 
 /// The strength of the evidence for a finding. A stronger one replaces a weaker one at the same place.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -9,6 +9,7 @@ use camfort_interpreter::execution::{Agreement, Call, CallKind, Input, Output, O
 use camfort_interpreter::program::{File, Site};
 use camfort_interpreter::trace::{Step, Trace};
 use camfort_interpreter::value::{Data, Fingerprint};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::{Span, join_with_and};
 use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
@@ -19,7 +20,6 @@ use crate::results::runs::Runner;
 use crate::results::runs::differences::{Difference, changed_argument, subject};
 use crate::results::wording::{heading, last_name, listed, location, spelling};
 use crate::rules;
-use crate::side::Side::{self, New, Old};
 
 /// The maximum numbers of inputs that a message lists, and of reals among them.
 const MAX_INPUTS: usize = 6;

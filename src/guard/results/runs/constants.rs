@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{ExpressionKind, Literal, LiteralKind};
 
 use crate::results::changes::variant::Variant;
 use crate::results::changes::versions::{is_procedure, units, with_internal_procedures};
-use crate::side::Side::{self, New, Old};
 
 /// Returns the values of the long real literals that only one version has, in the procedure or in an edited module.
 pub(super) fn one_sided_literals(variant: &Variant<'_>) -> Vec<f64> {

@@ -4,6 +4,7 @@
 //! `n = alive; call drop_last(); total = sum(mass(1:n))`, so such a callee is executed.
 
 use camfort_interpreter::program::{Entity, Program, ProgramUnit};
+use camfort_project::workspace::Side;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Intent, StatementId, StatementKind};
@@ -11,7 +12,6 @@ use rustc_hash::FxHashSet;
 
 use crate::results::changes::statements::callees_at;
 use crate::results::changes::variant::Variant;
-use crate::side::Side;
 
 /// The integers that the added, removed and moved assignments to integers read.
 #[derive(Default)]

@@ -5,11 +5,11 @@ use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Trace;
 use camfort_interpreter::value::Data;
 use camfort_interpreter::{Execution, Halt, HaltKind};
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashSet;
 
 use crate::results::cause::Cause;
 use crate::results::obstacle::Obstacle;
-use crate::side::Side::{self, New, Old};
 
 /// The maximum number of differences of each kind that are taken from one run.
 const MAX_DIFFERENCES: usize = 4;

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use camfort_interpreter::program::{Component, Entity, File, Program, ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{DummyRole, Environment, Layout, Move};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::names::SymbolKind;
 use camfort_source::contains_word;
 use camfort_syntax::print::{Style, expression_text, statement_text};
@@ -18,7 +19,6 @@ use crate::results::changes::moves::Moves;
 use crate::results::changes::statements::{called_names, callees_at};
 use crate::results::changes::variant::Variant;
 use crate::results::changes::versions::with_internal_procedures;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::unqualified_name;
 
 /// The maximum number of executable statements in an unchanged callee that is inlined.

@@ -21,6 +21,7 @@ use camfort_interpreter::probe::Slip;
 use camfort_interpreter::program::{Program, ProgramUnit, Site, UnitKey};
 use camfort_interpreter::trace::Trace;
 use camfort_interpreter::{Excerpt, Execution, Halt, HaltKind, Trial, run_procedure};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -31,7 +32,6 @@ use super::changes::variant::Variant;
 use super::coverage::{Coverage, deciding_inputs};
 use super::obstacle::Obstacle;
 use super::wording::location;
-use crate::side::Side::{self, New, Old};
 
 /// The number of times that a scenario is repeated while its sizes are being learnt.
 const MAX_REPAIRS: usize = 24;

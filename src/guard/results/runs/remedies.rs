@@ -3,11 +3,11 @@
 use camfort_interpreter::execution::Resource;
 use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
 use camfort_interpreter::{Execution, HaltKind};
+use camfort_project::workspace::Side::{self, New, Old};
 
 use super::environment::Inlining;
 use super::shortcuts;
 use super::{MAX_RUN_BYTES, MAX_RUN_STEPS, Runner, USUAL_RUN_STEPS};
-use crate::side::Side::{self, New, Old};
 
 /// The number of scenarios that a statement must reject before it is skipped.
 const MAX_REJECTIONS: usize = 3;

@@ -4,6 +4,7 @@
 
 use camfort_interpreter::program::{File, ProgramUnit, Site};
 use camfort_interpreter::{Environment, Execution};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::names::ExpressionContext;
 use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::*;
@@ -13,7 +14,6 @@ use super::environment::OtherVersion;
 use super::loops::{repeats_work, statements_of};
 use crate::results::changes::statements::{is_jump, statement_words};
 use crate::results::changes::variant::Variant;
-use crate::side::Side::{self, New, Old};
 
 /// The number of iterations after which a time loop stops.
 pub(crate) const MAX_ITERATIONS: u32 = 4;

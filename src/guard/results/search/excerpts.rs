@@ -3,11 +3,11 @@
 //! The whole procedure comes first, because its runs have only states that its own statements can produce.
 
 use camfort_interpreter::execution::Budget;
+use camfort_project::workspace::Side::{self, New, Old};
 
 use super::Search;
 use crate::results::cause::Cause;
 use crate::results::runs::excerpts::find_excerpts;
-use crate::side::Side::{self, New, Old};
 
 /// The result of searching the excerpts of a procedure.
 enum Outcome<'p> {

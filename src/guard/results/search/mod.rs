@@ -22,6 +22,7 @@ use camfort_diagnostics::{Finding, Note};
 use camfort_interpreter::execution::Budget;
 use camfort_interpreter::inputs::{Assumption, Comparisons, InputId, Inputs, Reals, Scenario, Stress};
 use camfort_interpreter::program::Site;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::limits;
 use rustc_hash::FxHashSet;
 
@@ -35,7 +36,6 @@ use super::runs::Runner;
 use super::runs::differences::{compare_runs, fault, have_other_scalars};
 use super::runs::loops::is_plain_reversal;
 use crate::rules;
-use crate::side::Side::{self, New, Old};
 
 /// The number of runs that even a long procedure gets as a whole: one with positive reals, and one with signed ones.
 const FIRST_RUNS: u64 = 2;

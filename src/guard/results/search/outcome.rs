@@ -7,6 +7,7 @@ use camfort_interpreter::execution::Hazard;
 use camfort_interpreter::inputs::{Reals, Scenario};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::{Execution, Halt, HaltKind};
+use camfort_project::workspace::Side::{self, New, Old};
 
 use super::Search;
 use super::slips::{Influences, SlipTest};
@@ -17,7 +18,6 @@ use crate::results::obstacle::Obstacle;
 use crate::results::runs::differences::{RunComparison, compare_runs, fault};
 use crate::results::wording::last_name;
 use crate::rules;
-use crate::side::Side::{self, New, Old};
 
 /// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
 const MAX_UNCONFIRMED: usize = 4;

@@ -6,12 +6,12 @@ use camfort_interpreter::inputs::Scenario;
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::Step;
 use camfort_interpreter::{Execution, HaltKind};
+use camfort_project::workspace::Side;
 
 use crate::results::changes::statements::is_jump;
 use crate::results::coverage::goal::Gap;
 use crate::results::coverage::{deciding_inputs, decision_in_the_way, obstacle};
 use crate::results::runs::Runner;
-use crate::side::Side;
 
 /// The maximum number of repairs in one pursuit, and of those for one statement.
 const MAX_REPAIRS: usize = 32;

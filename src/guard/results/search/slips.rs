@@ -7,12 +7,12 @@ use camfort_interpreter::Execution;
 use camfort_interpreter::probe::{ExpressionId, OperandRole, Slip};
 use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::{Step, Trace};
+use camfort_project::workspace::Side::{self, Old};
 use rustc_hash::FxHashSet;
 
 use crate::results::coverage::goal::{Goal, Score, Target, Weight};
 use crate::results::runs::Runner;
 use crate::results::runs::differences::{Roots, compare_runs};
-use crate::side::Side::{self, Old};
 
 /// The number of slips that may fail to show before a check is given up: in runs in which its statement reached an
 /// output, and in other runs.

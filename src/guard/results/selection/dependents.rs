@@ -6,19 +6,19 @@
 use std::collections::BTreeSet;
 
 use camfort_interpreter::program::{Entity, File, Program};
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Driver, FileView, Project};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_source::{Configuration, is_name_byte};
 use camfort_syntax::{StatementKind, UseItem};
 use rustc_hash::FxHashSet;
 
-use crate::record::words::FileWords;
 use crate::results::changes::facts::{Aspect, ChangedFact, changed_facts};
 use crate::results::changes::files::{FilePair, Files};
 use crate::results::changes::statements::statement_words;
 use crate::results::changes::versions::{ProgramPair, Surroundings};
 use crate::results::wording::last_name;
-use crate::side::Side::{self, New, Old};
 
 /// The number of files whose facts are compared in one task.
 const BATCH: usize = 4;

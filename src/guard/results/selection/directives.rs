@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use camfort_diagnostics::Location;
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_project::workspace::Side::{New, Old};
 use camfort_source::{Span, contains_word};
 use camfort_syntax::StatementId;
 use camfort_syntax::directives::{Clause, DirectiveId, DirectiveLeaf, Directives, ParsedDirective};
 
 use crate::results::cause::Cause;
 use crate::results::obstacle::Obstacle;
-use crate::side::Side::{New, Old};
 
 /// The directives that order threads, or keep all but one from running a block.
 const SYNCHRONISING_DIRECTIVES: &[&str] = &[

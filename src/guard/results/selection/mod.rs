@@ -13,6 +13,7 @@ pub(super) mod paths;
 use std::cell::LazyCell;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
+use camfort_project::workspace::Side::{New, Old};
 use camfort_syntax::directives::Directives;
 use camfort_syntax::{Intent, UnitKind};
 use rustc_hash::FxHashMap;
@@ -31,7 +32,6 @@ use super::changes::versions::{ProgramPair, is_procedure, units};
 use super::equality::{Equality, prove};
 use super::obstacle::Obstacle;
 use super::wording::location;
-use crate::side::Side::{New, Old};
 
 /// The procedures that are run. All policies but the first serve to test the runs themselves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -5,6 +5,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use camfort_interpreter::program::ProgramUnit;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::StatementId;
 use camfort_syntax::visit::walk_references;
 
@@ -14,7 +15,6 @@ use crate::results::changes::resolution::Dispatch;
 use crate::results::changes::statements::{called_names, running_units};
 use crate::results::changes::variant::Variant;
 use crate::results::obstacle::Obstacle;
-use crate::side::Side::{self, New, Old};
 
 /// Returns the obstacle for a statement that treats a whole object differently. If `a = b` loses its defined
 /// assignment, both may share the target of a pointer, and yet all values agree. They also agree if the `n` in

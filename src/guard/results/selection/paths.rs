@@ -8,17 +8,17 @@ use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::paths;
 use camfort_interpreter::program::ProgramUnit;
+use camfort_project::workspace::Side::{New, Old};
 use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::words::FileWords;
 use camfort_syntax::StatementKind;
 use camfort_syntax::print::{Style, statement_text};
 use rustc_hash::FxHashSet;
 
 use super::dependents::{DependentSearch, versions_of};
-use crate::record::words::FileWords;
 use crate::results::changes::files::FilePair;
 use crate::results::changes::text::ChangedText;
 use crate::results::changes::versions::{is_procedure, units};
-use crate::side::Side::{New, Old};
 
 /// The part of a change that the named paths select.
 pub(crate) struct PathSelection {

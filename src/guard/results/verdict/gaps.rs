@@ -1,6 +1,7 @@
 //! Explains why the runs did not test a changed statement, and what would test it.
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit, Site};
+use camfort_project::workspace::Side::{self, New};
 use camfort_source::{Span, contains_word};
 use camfort_syntax::{StatementId, StatementKind};
 
@@ -10,7 +11,6 @@ use crate::results::evidence::blame::excerpt;
 use crate::results::obstacle::Obstacle;
 use crate::results::runs::Runner;
 use crate::results::wording::location;
-use crate::side::Side::{self, New};
 
 /// Returns the advice for a gap that other inputs may close. `case` is a clause.
 fn other_inputs(case: &str) -> String {

@@ -6,8 +6,8 @@ use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::inputs::Assumption;
 use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::join_with_and;
-
 use rustc_hash::FxHashSet;
 
 use super::gaps::{gap_obstacle, newly_optional_argument};
@@ -21,7 +21,6 @@ use crate::results::search::Search;
 use crate::results::selection::ChangedProcedure;
 use crate::results::wording::{listed, location};
 use crate::rules;
-use crate::side::Side::{self, New, Old};
 
 fn position(variant: &Variant<'_>, side: Side, site: Site) -> Option<Position> {
     let file = variant.pair.programs[side].file(site.file)?;

@@ -18,12 +18,10 @@ use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location, Note, paths};
 use camfort_interpreter::execution::Resource;
 use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::LineColumn;
-
 use rustc_hash::FxHashMap;
 use serde::Serialize;
-
-use crate::snapshot::affine::renamed_text;
 
 pub(super) use self::not_compared::OTHER_TEST;
 pub(super) use self::other_changes::OtherChange;
@@ -34,7 +32,7 @@ use super::obstacle::Obstacle;
 use super::selection::ChangedProcedure;
 use super::wording::{heading, listed, location, spelling};
 use crate::rules;
-use crate::side::Side::{self, New, Old};
+use crate::snapshot::affine::renamed_text;
 
 /// The reason why an edited procedure needs no run.
 const NORMAL_FORM: &str = "both versions have the same normal form";

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::Finding;
 use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_project::workspace::Side::New;
 use camfort_source::join_with_and;
 use camfort_syntax::StatementId;
 use camfort_syntax::visit::walk_references;
@@ -14,7 +15,6 @@ use crate::results::evidence::blame::{Edit, excerpt};
 use crate::results::obstacle::Obstacle;
 use crate::results::wording::{heading, location, spelling};
 use crate::rules;
-use crate::side::Side::New;
 
 /// The advice if nothing that the user could supply would let the runs decide.
 pub(crate) const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";

@@ -1,6 +1,8 @@
 //! Withholds the verdicts that the correspondence cannot support: those of procedures whose arguments were reordered
 //! without all callers following, and of procedures that may replace deleted ones.
 
+use camfort_project::workspace::Side::{New, Old};
+
 use super::not_compared::not_compared;
 use super::{ProcedureResult, Verdict};
 use crate::results::cause::Cause;
@@ -9,7 +11,6 @@ use crate::results::obstacle::Obstacle;
 use crate::results::selection::ChangedProcedure;
 use crate::results::selection::dependents::Reading;
 use crate::results::wording::listed;
-use crate::side::Side::{New, Old};
 
 /// Withdraws the verdict "same" from each procedure whose arguments were reordered, unless it has callers and all of
 /// them are the same. `results` has an entry for each of the `procedures`.

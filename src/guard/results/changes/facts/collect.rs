@@ -3,6 +3,7 @@
 use std::hash::{BuildHasher, Hash};
 
 use camfort_interpreter::program::{DerivedType, File, ProgramUnit};
+use camfort_project::workspace::Side;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
@@ -12,7 +13,6 @@ use crate::results::changes::declarations::declared_entities;
 use crate::results::changes::meaning::Meanings;
 use crate::results::changes::normaliser::Normaliser;
 use crate::results::changes::versions::{ProgramPair, is_procedure};
-use crate::side::Side;
 
 /// The facts about one version of a unit, as far as they have been collected.
 pub(super) struct Collector<'c, 'p> {

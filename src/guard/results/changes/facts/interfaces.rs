@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 
 use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_project::workspace::Side::{New, Old};
 use camfort_semantics::names::{ScopeKind, SymbolKind};
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
 use super::Aspect;
 use super::collect::Collector;
-use crate::side::Side::{New, Old};
 
 /// The way in which an argument or a result is passed.
 #[derive(PartialEq, Hash)]

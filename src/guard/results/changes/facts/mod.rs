@@ -19,13 +19,13 @@ use camfort_diagnostics::Location;
 use camfort_interpreter::program::File;
 use camfort_interpreter::value::Data;
 use camfort_interpreter::{Holder, initial_values};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::StatementId;
 use rustc_hash::FxBuildHasher;
 
 use self::collect::Collector;
 use super::versions::{ProgramPair, units};
 use crate::results::wording::location;
-use crate::side::Side::{self, New, Old};
 
 /// The property of an entity that a fact states.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

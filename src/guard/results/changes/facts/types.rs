@@ -5,6 +5,7 @@ use std::hash::BuildHasher;
 
 use camfort_interpreter::Holder;
 use camfort_interpreter::program::{Component, DerivedType};
+use camfort_project::workspace::Side::New;
 use camfort_semantics::names::{BaseType, SymbolType, TypeId};
 use camfort_source::is_name_byte;
 use camfort_syntax::{Attribute, StatementKind};
@@ -13,7 +14,6 @@ use rustc_hash::FxBuildHasher;
 use super::collect::{Collector, is_covered};
 use super::{Aspect, Initial};
 use crate::results::changes::statements::statement_words;
-use crate::side::Side::New;
 
 impl<'p> Collector<'_, 'p> {
     pub(super) fn add_type(&mut self, type_: DerivedType<'p>) {

@@ -1,6 +1,7 @@
 //! Inlines the *helpers*: the callees that the other version does not call, or calls with other arguments.
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
+use camfort_project::workspace::Side;
 use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
@@ -11,7 +12,6 @@ use super::{Frame, Lowering};
 use crate::results::changes::statements::{called_names, running_units};
 use crate::results::changes::variant::Variant;
 use crate::results::term::{Operator, Term};
-use crate::side::Side;
 
 /// The limits on the nesting of helpers, and on the size of a graph that gets a further one. They keep a deleted call
 /// of a whole model from being expanded.

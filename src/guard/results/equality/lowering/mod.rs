@@ -15,6 +15,7 @@ mod variables;
 use std::rc::Rc;
 
 use camfort_interpreter::program::{Entity, FileId, ProgramUnit};
+use camfort_project::workspace::Side;
 use camfort_semantics::flow::Jumps;
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::*;
@@ -30,7 +31,6 @@ use crate::results::changes::normaliser::Normaliser;
 use crate::results::changes::variant::Variant;
 use crate::results::term::{Key, Operator, Term};
 use crate::results::wording::location;
-use crate::side::Side;
 
 /// Returns the graph of one of two `units`, which are the `variant` or one of its internal procedures. Adds its
 /// variables, and the paths of the callees that it has `inlined`.

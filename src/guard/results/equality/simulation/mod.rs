@@ -8,12 +8,12 @@
 mod invariant;
 mod values;
 
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashMap;
 
 use self::invariant::Invariant;
 use self::values::{Symbols, Values};
 use super::graph::{Action, Graph, StepId, Variables};
-use crate::side::Side::{self, New, Old};
 
 /// The limit on the meetings of all walks, times the number of variables. It allows about a second.
 const MAX_WORK: usize = 10_000_000;

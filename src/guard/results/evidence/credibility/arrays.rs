@@ -2,6 +2,7 @@
 
 use camfort_interpreter::execution::{Call, CallKind};
 use camfort_interpreter::program::ProgramUnit;
+use camfort_project::workspace::Side::{self, New, Old};
 
 use super::{Critic, guessed_bounds};
 use crate::results::cause::Cause;
@@ -9,7 +10,6 @@ use crate::results::changes::statements::statement_words;
 use crate::results::obstacle::Obstacle;
 use crate::results::runs::differences::{Difference, changed_argument};
 use crate::results::wording::last_name;
-use crate::side::Side::{self, New, Old};
 use crate::snapshot::outline::Lifetime;
 use crate::snapshot::unqualified_name;
 

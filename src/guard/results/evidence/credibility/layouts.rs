@@ -1,6 +1,7 @@
 //! The objections to differences that may come from elements which the runs did not match.
 
 use camfort_interpreter::execution::{Agreement, CallKind, Element, OutputPair};
+use camfort_project::workspace::Side::{New, Old};
 use camfort_syntax::StatementKind;
 use rustc_hash::FxHashSet;
 
@@ -9,7 +10,6 @@ use crate::results::cause::Cause;
 use crate::results::changes::layouts::Mapping;
 use crate::results::obstacle::Obstacle;
 use crate::results::runs::differences::Difference;
-use crate::side::Side::{New, Old};
 use crate::snapshot::affine::names_in;
 use crate::snapshot::unqualified_name;
 

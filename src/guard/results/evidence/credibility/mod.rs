@@ -17,6 +17,7 @@ use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_interpreter::trace::{Step, Trace};
 use camfort_interpreter::value::Data;
 use camfort_project::program::is_named_like_stop;
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::join_with_and;
 use camfort_syntax::{ConstructKind, intrinsics};
 use rustc_hash::FxHashSet;
@@ -28,7 +29,6 @@ use crate::results::runs::Runner;
 use crate::results::runs::differences::{Difference, changed_argument, subject};
 use crate::results::runs::shortcuts::MAX_ITERATIONS;
 use crate::results::wording::{last_name, location};
-use crate::side::Side::{self, New, Old};
 
 /// The keywords of tests and jumps.
 const CONTROL_WORDS: [&str; 12] =

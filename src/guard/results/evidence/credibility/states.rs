@@ -2,6 +2,7 @@
 
 use camfort_interpreter::execution::Element;
 use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_project::workspace::Side::{New, Old};
 use camfort_syntax::ConstructKind;
 use rustc_hash::FxHashSet;
 
@@ -10,7 +11,6 @@ use crate::results::cause::Cause;
 use crate::results::obstacle::Obstacle;
 use crate::results::runs::differences::Difference;
 use crate::results::runs::excerpts::constrained_variables;
-use crate::side::Side::{New, Old};
 
 /// Returns the `g` of `g%dx(i)`.
 fn root_name(element: &Element) -> &str {

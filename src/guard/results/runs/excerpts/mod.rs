@@ -13,6 +13,7 @@ use std::ops::Range;
 
 use camfort_interpreter::Excerpt;
 use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::flow::Jumps;
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Intent, Reference, StatementId, StatementKind};
@@ -24,7 +25,6 @@ use crate::results::changes::liveness::Liveness;
 use crate::results::changes::meaning::Meanings;
 use crate::results::changes::statements::{running_units, statement_words};
 use crate::results::changes::variant::Variant;
-use crate::side::Side::{self, New, Old};
 
 /// The intrinsic functions that ask for the bounds of an array or the length of a string.
 const BOUND_INQUIRIES: [&str; 5] = ["lbound", "len", "shape", "size", "ubound"];

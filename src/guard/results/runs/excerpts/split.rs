@@ -6,13 +6,13 @@
 use std::ops::Range;
 
 use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 
 use crate::results::runs::loops::{repeats_work, statements_of};
-use crate::side::Side::{self, New, Old};
 
 /// The statements of the old version, and the statements that replace them.
 pub(super) type Ranges = [Range<StatementId>; 2];

@@ -4,19 +4,18 @@ use std::hash::BuildHasher;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use camfort_project::workspace::{ModuleSearch, OnceMap, SourceOptions, digest};
-use camfort_source::{SourceText, is_name_byte};
+use camfort_source::SourceText;
 use rustc_hash::{FxBuildHasher, FxHashSet};
 
-use crate::snapshot::unqualified_name;
+use super::{ModuleSearch, OnceMap, SourceOptions, digest};
 
-/// The words of the texts that a run has scanned, without those of their included files. With it, the steps of `guard`
-/// scan each text once.
+/// The words of the texts that a run has scanned, without those of their included files. With it, the steps of a
+/// comparison scan each text once.
 #[derive(Debug, Default)]
 pub struct WordCache(OnceMap<u128, FileWords>);
 
 /// Collects the words of the files of one program. It reads each included file once.
-pub(crate) struct WordScanner<'o> {
+pub struct WordScanner<'o> {
     options: &'o SourceOptions,
     search: ModuleSearch<'o>,
     cache: &'o WordCache,
@@ -24,12 +23,13 @@ pub(crate) struct WordScanner<'o> {
 }
 
 impl<'o> WordScanner<'o> {
-    pub(crate) fn new(options: &'o SourceOptions, cache: &'o WordCache) -> Self {
+    /// Creates a scanner that finds included files with these `options`.
+    pub fn new(options: &'o SourceOptions, cache: &'o WordCache) -> Self {
         WordScanner { options, search: ModuleSearch::new(options), cache, included: OnceMap::default() }
     }
 
     /// Returns the words of a file, with those of every file that some branch of it includes by name.
-    pub(crate) fn words(&self, text: &SourceText) -> FileWords {
+    pub fn words(&self, text: &SourceText) -> FileWords {
         // The extension decides the source form.
         let key = digest(&(text.path.extension(), &text.bytes));
         let mut words = self.cache.0.get_or_init(key, || FileWords::new(text.plain().statements()));
@@ -54,17 +54,17 @@ impl<'o> WordScanner<'o> {
 
 /// The words of a file, as hashes. The names that only `#if`, `#define` and `#undef` test or set are left out.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct FileWords {
-    pub(super) all: FxHashSet<u64>,
+pub struct FileWords {
+    all: FxHashSet<u64>,
     /// The names of the modules, procedures, entries and COMMON blocks.
-    pub(super) defined: FxHashSet<u64>,
-    pub(super) modules: FxHashSet<u64>,
+    defined: FxHashSet<u64>,
+    modules: FxHashSet<u64>,
 }
 
 impl FileWords {
     /// Collects the [`significant_words`] of some statements or lines, ignoring letter case. The kind in `1.0_wp` is a
     /// word too.
-    pub(crate) fn new<'t>(statements: impl IntoIterator<Item = &'t [u8]>) -> Self {
+    pub fn new<'t>(statements: impl IntoIterator<Item = &'t [u8]>) -> Self {
         let mut words = FileWords::default();
         for statement in statements {
             let statement = statement.to_ascii_lowercase();
@@ -101,60 +101,47 @@ impl FileWords {
     }
 
     /// Returns whether the file contains a word, which must be in lower case.
-    pub(crate) fn contains(&self, word: &str) -> bool {
+    pub fn contains(&self, word: &str) -> bool {
         self.all.contains(&hash(word.as_bytes()))
     }
 
     /// Returns whether the file may include one with this name, which is in lower case and has no directory.
-    pub(crate) fn may_include(&self, name: &str) -> bool {
+    pub fn may_include(&self, name: &str) -> bool {
         // The build may name a header, as in `#include OPTIONS_FILE`.
         self.all.contains(&include_hash(name.as_bytes()))
             || name.ends_with(".h") && self.all.contains(&include_hash(b""))
     }
 
     /// Returns whether the file mentions a module, a procedure or a COMMON block that another defines.
-    pub(crate) fn uses(&self, other: &FileWords) -> bool {
+    pub fn uses(&self, other: &FileWords) -> bool {
         !self.all.is_disjoint(&other.defined)
     }
 
-    /// Lets the modules of another file count as defined here.
-    pub(crate) fn add_modules(&mut self, other: &FileWords) {
+    /// Returns whether the file mentions a module that another defines.
+    pub fn uses_module(&self, other: &FileWords) -> bool {
+        !self.all.is_disjoint(&other.modules)
+    }
+
+    /// Lets the modules of another file count as defined here. Returns whether any of them is new.
+    pub fn add_modules(&mut self, other: &FileWords) -> bool {
+        let previous_count = self.defined.len();
         self.defined.extend(&other.modules);
+        self.defined.len() > previous_count
     }
 
-    /// Returns whether the file defines a procedure, module or COMMON block with this name. For `part%procedure`, only
-    /// the last name is used.
-    pub(super) fn defines(&self, name: &str) -> bool {
-        self.defined.contains(&hash(unqualified_name(name).as_bytes()))
-    }
-
-    /// Returns, as defined words, the names of the arrays that two versions of the changed files may allocate in
-    /// different ways. Their users need not mention anything else that these files define.
-    pub(crate) fn reallocated_arrays(old_files: &[SourceText], new_files: &[SourceText]) -> Self {
-        let mut defined = FxHashSet::default();
-        // The array is followed by its bounds in `allocate(a(n))`, but not in `call create(a, n)`.
-        for (keyword, has_subscripts) in [("allocate(", true), ("call ", false)] {
-            let old = statements_after(keyword, old_files);
-            let new = statements_after(keyword, new_files);
-            let names = |statements: &FxHashSet<&[u8]>, other| {
-                FxHashSet::from_iter(
-                    statements.difference(other).flat_map(|text| names_with(has_subscripts, text)).map(hash),
-                )
-            };
-            // The name must be in a statement that was removed, and in one that was added.
-            defined.extend(names(&old, &new).intersection(&names(&new, &old)));
-        }
-        FileWords { defined, ..FileWords::default() }
+    /// Returns whether the file defines a procedure, module or COMMON block with this lower-case name.
+    pub fn defines(&self, name: &str) -> bool {
+        self.defined.contains(&hash(name.as_bytes()))
     }
 
     /// Adds a lower-case name as if the file defined it.
-    pub(crate) fn add_defined(&mut self, name: &str) {
+    pub fn add_defined(&mut self, name: &str) {
         self.all.insert(hash(name.as_bytes()));
         self.defined.insert(hash(name.as_bytes()));
     }
 
     /// Adds the words of another file.
-    pub(crate) fn add(&mut self, other: &FileWords) {
+    pub fn add(&mut self, other: &FileWords) {
         self.all.extend(&other.all);
         self.defined.extend(&other.defined);
         self.modules.extend(&other.modules);
@@ -196,21 +183,6 @@ fn common_blocks(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
         byte == b'/' && depth == 0
     });
     parts.skip(1).step_by(2).flat_map(camfort_source::words)
-}
-
-/// Returns the plain text after a keyword, for each statement of some files that has it.
-fn statements_after<'t>(keyword: &str, files: &'t [SourceText]) -> FxHashSet<&'t [u8]> {
-    let statements = files.iter().flat_map(|text| text.plain().statements());
-    let start =
-        |text: &[u8]| Some(text.windows(keyword.len()).position(|part| part == keyword.as_bytes())? + keyword.len());
-    statements.filter_map(|statement| Some(&statement[start(statement)?..])).collect()
-}
-
-/// Returns either the names that are followed by a parenthesis, or the others.
-fn names_with(has_subscripts: bool, text: &[u8]) -> impl Iterator<Item = &[u8]> {
-    let parts = text.split_inclusive(|&byte| !is_name_byte(byte)).filter_map(<[u8]>::split_last);
-    let names = parts.filter(move |&(&next, _)| (next == b'(') == has_subscripts).map(|(_, name)| name);
-    names.filter(|name| name.first().is_some_and(u8::is_ascii_alphabetic))
 }
 
 fn hash(word: &[u8]) -> u64 {

@@ -4,13 +4,15 @@ use std::ops::{Index, IndexMut};
 
 /// The old or the new version. It indexes a *pair*, which is an array of the form `[old, new]`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) enum Side {
+pub enum Side {
     Old,
     New,
 }
 
 impl Side {
-    pub(crate) fn other(self) -> Side {
+    /// Returns the opposite version.
+    #[must_use]
+    pub fn other(self) -> Side {
         match self {
             Side::Old => Side::New,
             Side::New => Side::Old,
@@ -18,7 +20,7 @@ impl Side {
     }
 
     /// Returns the adjective that messages use for the version.
-    pub(crate) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             Side::Old => "old",
             Side::New => "new",
@@ -26,7 +28,7 @@ impl Side {
     }
 
     /// Returns the two items of a pair, each with its side.
-    pub(crate) fn enumerate<T>(pair: impl IntoIterator<Item = T>) -> impl Iterator<Item = (Side, T)> {
+    pub fn enumerate<T>(pair: impl IntoIterator<Item = T>) -> impl Iterator<Item = (Side, T)> {
         [Side::Old, Side::New].into_iter().zip(pair)
     }
 }
