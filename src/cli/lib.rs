@@ -56,6 +56,8 @@ use arguments::Phase;
 use command::Command;
 
 pub use exit::Exit;
+#[cfg(feature = "schema")]
+pub use guard::document_schema::guard_schema;
 use infer::InferArguments;
 use log_commands::StreamSyntax;
 pub use rules::RULES;

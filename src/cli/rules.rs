@@ -17,6 +17,7 @@ pub const RULES: Registry = Registry::new(&[
     Infer::RULES,
     Check::RULES,
     Guard::RULES,
+    camfort_equivalence::RULES,
     Survey::RULES,
     Shapes::RULES,
     Requires::RULES,

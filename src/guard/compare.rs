@@ -16,6 +16,7 @@ use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::callee_allocations::{inline_allocations, report_indirect_allocations};
 use crate::layout::calls::ProceduresByName;
 use crate::layout::edited_values::EditedValues;
+use crate::layout::elements::ElementMaps;
 use crate::layout::halo_widths::substitute_widths;
 use crate::layout::headers::blame_headers;
 use crate::layout::loops::UnitLoops;
@@ -32,22 +33,37 @@ use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
 #[derive(Clone, Debug, Default)]
 pub struct ProgramComparison {
     /// The arrays whose dimensions or declaration changed, or that have a use to report, sorted by name.
-    pub arrays: Vec<ArrayReport>,
+    pub(crate) arrays: Vec<ArrayReport>,
     /// Whether the change may affect the layout of an array in a file that uses the changed ones.
-    pub may_concern_users: bool,
+    pub(crate) may_concern_users: bool,
     /// The lower-case names whose users must all be recorded for this comparison to be complete.
-    pub wanted_words: BTreeSet<String>,
+    pub(crate) wanted_words: BTreeSet<String>,
     /// The procedures and variables that were renamed or have moved.
-    pub correspondence: Correspondence,
+    pub(crate) correspondence: Correspondence,
     /// The number of program units that were matched between the two versions.
-    pub matched_units: usize,
+    pub(crate) matched_units: usize,
     /// The number of unparsed statements in the new program.
-    pub unparsed_statements: usize,
+    pub(crate) unparsed_statements: usize,
     /// The reads and ranges that differ.
-    pub footprints: FootprintComparison,
+    pub(crate) footprints: FootprintComparison,
 }
 
 impl ProgramComparison {
+    /// Returns the procedures and variables that were renamed or have moved.
+    pub fn correspondence(&self) -> &Correspondence {
+        &self.correspondence
+    }
+
+    /// Computes where the elements of the changed arrays are now.
+    pub fn element_maps(&self) -> ElementMaps {
+        ElementMaps::new(&self.arrays, &self.correspondence)
+    }
+
+    /// Returns the number of changed procedures whose reads, ranges and formulas were compared.
+    pub fn changed_procedure_count(&self) -> usize {
+        self.footprints.changes.len()
+    }
+
     /// Returns whether the uses of some array have to change.
     pub fn has_changed_layout(&self) -> bool {
         self.arrays.iter().any(ArrayReport::is_changed)
@@ -56,7 +72,7 @@ impl ProgramComparison {
 
 /// Compares two versions of a program. If several files define the same name, the entities are first given unique names
 /// in both versions.
-pub fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
+pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparison {
     let correspondence = Correspondence::new([old, new]);
     substitute_widths(old, new);
     disambiguate::disambiguate_units(old, new);

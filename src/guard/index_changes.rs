@@ -320,7 +320,7 @@ impl Correspondence {
     pub fn with_new_names(&self, unit: Option<&str>, text: &str) -> String {
         let mut names = FxHashMap::default();
         for pair in &self.units {
-            let [old, new] = pair.paths.each_ref().map(|path| plain_name(path));
+            let [old, new] = pair.names();
             if old != new {
                 names.insert(old.to_owned(), new.to_owned());
             }

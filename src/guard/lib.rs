@@ -1,4 +1,4 @@
-//! `guard`: compares two versions of a program: the layouts of its arrays, its stencils and, on request, its results.
+//! `guard`: compares two versions of a program: the layouts of its arrays, and its stencils. It runs no code.
 //!
 //! When an array gains a dimension, two dimensions are swapped or a lower bound moves, every use must be updated. Guard
 //! compares each use before and after the change. For all other arrays, the `footprint` module shows which reads,
@@ -10,60 +10,48 @@
 //!   the change of the array and of the enclosing loops. It is *stale* if it is unchanged but should have changed. It
 //!   *changed unexpectedly* if the layout does not explain its change.
 //!
-//! Entry point: [`compare_versions`]; result: [`GuardOutcome`]. `--same-results` has its own, in [`results`].
+//! Entry point: [`compare_versions`]; result: [`GuardOutcome`]. The crate `camfort-equivalence`, which compares the
+//! results of the two versions, builds on the [`pairing`].
 //!
 //! Each step is a module, and imports only the modules before it in this list:
 //!
-//! 1. [`rules`], [`base`] and `message`: the G rules, the source of the old version, and the text of a finding.
-//! 2. [`snapshot`]: the recorded data and its algebra.
+//! 1. `rules`, `base` and `message`: the rules, the source of the old version, and the text of a finding.
+//! 2. `snapshot`: the recorded data and its algebra.
 //! 3. `record`: builds the snapshots from files.
 //! 4. `align`: finds what was renamed or moved, and matches the units, statements and dimensions of the two versions.
 //! 5. `layout`: finds the changed arrays, and classifies and repairs their uses (G001 to G006).
 //! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
 //! 7. `compare`: runs steps 4 to 6 on two snapshots.
-//! 8. [`comments`]: finds and updates the specification comments that are out of date (G007).
-//! 9. [`results`]: runs both versions of each changed procedure, if the user asks for that (G012 to G015).
-//! 10. `findings`: runs steps 7 and 8, turns the results into findings, and adds the new suspect stencils.
-//! 11. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
-//! 12. `index_changes`: selects the code in which the command looks for new overruns.
+//! 8. `comments`: finds and updates the specification comments that are out of date (G007).
+//! 9. `findings`: runs steps 7 and 8, and turns the results into findings.
+//! 10. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
+//! 11. `index_changes`: selects the code in which the command looks for new overruns.
+//! 12. [`pairing`]: exports the pairs of steps 4 and 5.
 
 mod align;
-pub mod base;
-pub mod comments;
+mod base;
+mod comments;
 mod compare;
 mod findings;
 mod footprint;
 mod index_changes;
 mod layout;
 mod message;
+pub mod pairing;
 mod record;
-pub mod results;
-pub mod rules;
+mod rules;
 mod scope;
-pub mod snapshot;
+mod snapshot;
 #[cfg(test)]
 mod tests;
 
-pub use align::correspondence::{Correspondence, PairRecord};
-pub use align::dimensions::LayoutChange;
-pub use comments::file_comments::{CommentLocation, FileComments, RegionVariableId};
-pub use comments::out_of_date::UseOutcomes;
-pub use comments::region_variables::{CommentUpdate, RegionUpdate, region_updates};
-pub use compare::{ProgramComparison, compare};
-pub use findings::by_array::{ArrayFindings, closing_text, findings_by_array};
+pub use base::open_base;
+pub use comments::{changes_by_file, rewritten_text};
+pub use compare::ProgramComparison;
+pub use findings::by_array::{ArrayFindings, ArrayRecord, UseRecord, closing_text};
 pub use findings::causes::{Causes, add_places};
-#[cfg(feature = "schema")]
-pub use findings::document_schema::document_schema;
-pub use findings::{GuardOutcome, compare_versions};
-pub use footprint::{FootprintChange, FootprintComparison};
+pub use findings::{EquivalentProcedure, GuardOutcome, compare_layouts, compare_versions};
 pub use index_changes::{IndexChange, IndexChanges};
-pub use layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
-pub use layout::repair::{NewSubscript, UseRepair};
-pub use message::Message;
-pub use record::spelling::{NameSpelling, ProgramSpellings, Speller};
-pub use record::{
-    Guard, GuardOptions, ProgramRecorder, RecordedFile, RecordedProgram, RecordedVersions, affected, outlines,
-};
+pub use record::affected::Reach;
+pub use record::{Guard, GuardOptions, ProgramRecorder, RecordedProgram, RecordedVersions};
 pub use scope::Scope;
-pub use snapshot::Snapshot;
-pub use snapshot::footprints::UnitFootprints;

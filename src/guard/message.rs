@@ -6,7 +6,7 @@ use std::fmt::Display;
 
 /// A sentence or a phrase. It does not implement `Display`, so that `format!` cannot turn its Fortran into prose.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Debug)]
-pub struct Message(Vec<Part>);
+pub(crate) struct Message(Vec<Part>);
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 enum Part {
@@ -69,7 +69,7 @@ impl Message {
     }
 
     /// Returns the text with its names in lower case.
-    pub fn plain_text(&self) -> String {
+    pub(crate) fn plain_text(&self) -> String {
         self.text_with(str::to_owned)
     }
 }

@@ -1,9 +1,9 @@
-//! The G rules and their explanations. Each example is a pair of program versions.
+//! The rules G001 to G011 and their explanations. Each example is a pair of program versions.
 
 use camfort_diagnostics::{Example, Level, Rule};
 
-/// All G rules, ordered by code.
-pub const ALL: &[&Rule] = &[
+/// All rules of this crate, ordered by code.
+pub(crate) const ALL: &[&Rule] = &[
     &LAYOUT_CHANGED,
     &STALE_ARRAY_USE,
     &UNEXPLAINED_USE_CHANGE,
@@ -15,10 +15,6 @@ pub const ALL: &[&Rule] = &[
     &RANGE_CHANGED,
     &FORMULA_CHANGED,
     &SPECIFICATION_REMOVED,
-    &RESULTS_DIFFER,
-    &EFFECTS_DIFFER,
-    &ROUNDING_DIFFERS,
-    &RESULTS_NOT_COMPARED,
 ];
 
 /// Builds the source of an example loop, given the array's declaration, the expression that reads the array, and
@@ -79,7 +75,7 @@ macro_rules! call {
 const UPDATED_LOOP: Example =
     Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)") };
 
-pub static LAYOUT_CHANGED: Rule = Rule {
+pub(crate) static LAYOUT_CHANGED: Rule = Rule {
     code: "G001",
     name: "layout-changed",
     level: Level::Note,
@@ -95,7 +91,7 @@ by their extents. If several extents are equal, the pairing that fits most uses 
     ..Rule::DEFAULT
 };
 
-pub static STALE_ARRAY_USE: Rule = Rule {
+pub(crate) static STALE_ARRAY_USE: Rule = Rule {
     code: "G002",
     name: "stale-array-use",
     level: Level::Error,
@@ -116,7 +112,7 @@ element, and it leaves a use unchanged if the order of its elements may matter."
     ..Rule::DEFAULT
 };
 
-pub static UNEXPLAINED_USE_CHANGE: Rule = Rule {
+pub(crate) static UNEXPLAINED_USE_CHANGE: Rule = Rule {
     code: "G003",
     name: "unexplained-use-change",
     level: Level::Error,
@@ -132,7 +128,7 @@ in a separate commit.",
     ..Rule::DEFAULT
 };
 
-pub static USE_NOT_COMPARED: Rule = Rule {
+pub(crate) static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
     level: Level::Warning,
@@ -154,7 +150,7 @@ another array inherits the bounds. It also reports each place that may be a use 
     ..Rule::DEFAULT
 };
 
-pub static USE_FOLLOWS: Rule = Rule {
+pub(crate) static USE_FOLLOWS: Rule = Rule {
     code: "G005",
     name: "use-follows",
     level: Level::Note,
@@ -170,7 +166,7 @@ pub static USE_FOLLOWS: Rule = Rule {
     ..Rule::DEFAULT
 };
 
-pub static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
+pub(crate) static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     code: "G006",
     name: "argument-shape-differs",
     level: Level::Error,
@@ -195,7 +191,7 @@ detect this.
     ..Rule::DEFAULT
 };
 
-pub static SPECIFICATION_OUT_OF_DATE: Rule = Rule {
+pub(crate) static SPECIFICATION_OUT_OF_DATE: Rule = Rule {
     code: "G007",
     name: "specification-out-of-date",
     level: Level::Warning,
@@ -253,7 +249,7 @@ macro_rules! sections {
     };
 }
 
-pub static READS_CHANGED: Rule = Rule {
+pub(crate) static READS_CHANGED: Rule = Rule {
     code: "G008",
     name: "reads-changed",
     level: Level::Note,
@@ -271,7 +267,7 @@ must be a revision or a directory.",
     ..Rule::DEFAULT
 };
 
-pub static RANGE_CHANGED: Rule = Rule {
+pub(crate) static RANGE_CHANGED: Rule = Rule {
     code: "G009",
     name: "range-changed",
     explanation: "\
@@ -288,7 +284,7 @@ must be a revision or a directory.",
     ..READS_CHANGED
 };
 
-pub static FORMULA_CHANGED: Rule = Rule {
+pub(crate) static FORMULA_CHANGED: Rule = Rule {
     code: "G010",
     name: "formula-changed",
     explanation: "\
@@ -305,7 +301,7 @@ must be a revision or a directory.",
     ..READS_CHANGED
 };
 
-pub static SPECIFICATION_REMOVED: Rule = Rule {
+pub(crate) static SPECIFICATION_REMOVED: Rule = Rule {
     code: "G011",
     name: "specification-removed",
     level: Level::Error,
@@ -322,78 +318,4 @@ intended, remove the comment in a commit of its own.",
     good_example: Example::Versions { before: OLD_LOOP, after: OLD_LOOP },
     commands: &["guard"],
     ..Rule::DEFAULT
-};
-
-pub static RESULTS_DIFFER: Rule = Rule {
-    code: "G012",
-    name: "results-differ",
-    level: Level::Error,
-    explanation: "\
-**What it does.** Runs the old and the new version of a changed procedure on the same invented inputs, and reports an
-element that both assign but that gets another value. It marks the edit that causes this, and shows the old
-statement. It also reports a fault, such as a subscript out of bounds, that only the new version has. Another initial
-value of a variable, or another default of a component, is reported without a run.
-
-**Why it matters.** A reversed condition, a lost floor or a recurrence that became a section changes no layout and no
-read, but changes the results.
-
-**Options.** Needs `--same-results`. If the program never has the listed inputs, state their relation in the
-configuration: `[guard] assume = [\"nzm == nz - 1\"]`.",
-    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) - abs(temp(i-1,j))") },
-    good_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "-temp(i-1,j) + temp(i,j)") },
-    commands: &["guard"],
-    options: &["--same-results"],
-    ..Rule::DEFAULT
-};
-
-pub static EFFECTS_DIFFER: Rule = Rule {
-    code: "G013",
-    name: "effects-differ",
-    explanation: "\
-**What it does.** Reports a changed procedure that assigns other elements than before, passes other values to a
-procedure that is not inlined, or reads, writes or stops differently.
-
-**Why it matters.** A lost row is a slip, but a halo cell that is now zeroed or a new message may be harmless. The runs
-cannot tell these apart.
-
-**Options.** Needs `--same-results`. Accept a harmless difference with an `allow` comment.",
-    bad_example: Example::Versions {
-        before: OLD_LOOP,
-        after: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  b(1,1) = 0\n"),
-    },
-    ..RESULTS_DIFFER
-};
-
-pub static ROUNDING_DIFFERS: Rule = Rule {
-    code: "G014",
-    name: "rounding-differs",
-    explanation: "\
-**What it does.** Reports a changed procedure whose results are the same in exact arithmetic, but not in floating
-point. It marks the first expression whose bits differ.
-
-**Why it matters.** A chaotic model amplifies the last bit, so its regression tests and restarts no longer reproduce.
-
-**Options.** Needs `--same-results`. With `--same-results=algebraic`, such procedures are only counted.",
-    bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "3*(temp(i,j)/3 - temp(i-1,j)/3)") },
-    ..RESULTS_DIFFER
-};
-
-pub static RESULTS_NOT_COMPARED: Rule = Rule {
-    code: "G015",
-    name: "results-not-compared",
-    explanation: "\
-**What it does.** Reports a changed procedure in which the runs found no credible difference, but were not a full
-test. It gives the reason: a missing module, a feature that the interpreter lacks, a change in which a slip would not
-have shown, a difference for inputs that the program may never have, a removed synchronisation, or an exhausted budget.
-It also reports any other changed line that nothing has tested, such as a binding, an attribute or a template.
-
-**Why it matters.** Such a procedure needs another test, or a careful reading.
-
-**Options.** Needs `--same-results`. Once you have tested the procedure in another way, accept the finding with a new
-`allow` comment. To accept all such procedures, use `--ignore G015`.",
-    bad_example: Example::Versions {
-        before: OLD_LOOP,
-        after: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  sync all\n"),
-    },
-    ..RESULTS_DIFFER
 };

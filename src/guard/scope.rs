@@ -15,8 +15,8 @@ use rustc_hash::FxHashSet;
 
 use crate::compare::ProgramComparison;
 use crate::findings::GuardOutcome;
+use crate::record::RecordedVersions;
 use crate::record::affected::Reach;
-use crate::snapshot::Snapshot;
 
 /// The files that a run of `guard` compares.
 #[derive(Debug)]
@@ -94,11 +94,11 @@ impl Scope {
     }
 
     /// Returns a test for whether a path in a finding is that of a named file, or of a file that one of them includes.
-    pub fn is_named(&self, snapshot: &Snapshot) -> impl Fn(&Path) -> bool + use<> {
+    pub fn is_named(&self, recordings: &RecordedVersions) -> impl Fn(&Path) -> bool + use<> {
         let paths = matches!(self.rest, ProjectRest::Known { .. }).then(|| {
             let names: FxHashSet<&String> = self.named.new.files.iter().map(|file| &file.name).collect();
             let mut paths: FxHashSet<&PathBuf> = self.named.new.files.iter().map(|file| &file.path).collect();
-            for unit in snapshot.units.iter().filter(|unit| names.contains(&unit.file)) {
+            for unit in recordings.new.snapshot.units.iter().filter(|unit| names.contains(&unit.file)) {
                 paths.extend(unit.arrays.iter().map(|array| &*array.provenance.path));
                 paths.extend(unit.statements.iter().map(|statement| &*statement.provenance.path));
             }
@@ -107,21 +107,13 @@ impl Scope {
         move |path| paths.as_ref().is_none_or(|paths| paths.contains(path))
     }
 
-    /// Removes the results that do not concern the named files. `snapshot` is that of the new version.
-    pub fn narrow(&self, outcome: &mut GuardOutcome, snapshot: &Snapshot) {
+    /// Removes the results that do not concern the named files.
+    pub fn narrow(&self, outcome: &mut GuardOutcome, recordings: &RecordedVersions) {
         let ProjectRest::Known { has_named_cause, .. } = self.rest else { return };
-        let is_named = self.is_named(snapshot);
+        let is_named = self.is_named(recordings);
         let is_in_named_file = |finding: &Finding| is_named(&finding.location.path);
-        let GuardOutcome {
-            comparison,
-            groups,
-            causes: _,
-            footprints,
-            comments,
-            syntax_errors,
-            results: _,
-            unused_suppressions,
-        } = outcome;
+        let GuardOutcome { comparison, groups, causes: _, footprints, comments, syntax_errors, unused_suppressions } =
+            outcome;
         syntax_errors.retain(is_in_named_file);
         footprints.retain(is_in_named_file);
         unused_suppressions.retain(is_in_named_file);

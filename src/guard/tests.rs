@@ -6,8 +6,10 @@ use camfort_project::analysis::Session;
 use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Project, SourceOptions};
 
+use super::layout::array_report::UseClass;
 use super::record::affected::retain_affected_uses;
-use super::{Guard, GuardOptions, ProgramComparison, Snapshot, UseClass};
+use super::snapshot::Snapshot;
+use super::{Guard, GuardOptions, ProgramComparison};
 
 fn snapshot(files: &[(&str, &str)]) -> Snapshot {
     let project = Project::load(&[], SourceOptions::default());
@@ -15,13 +17,14 @@ fn snapshot(files: &[(&str, &str)]) -> Snapshot {
     let mut units: Vec<_> =
         files.iter().flat_map(|(name, text)| session.analyse(&project.view(Path::new(name), *text)).units).collect();
     units.sort_by_key(|unit| (unit.name.clone(), unit.kind, unit.file.clone()));
-    let outlines =
-        files.iter().flat_map(|(name, text)| super::outlines(&project.view(Path::new(name), *text), name, true));
+    let outlines = files
+        .iter()
+        .flat_map(|(name, text)| super::record::outlines(&project.view(Path::new(name), *text), name, true));
     Snapshot { units, outlines: outlines.collect(), ..Snapshot::default() }
 }
 
 fn compare(mut before: Snapshot, mut after: Snapshot) -> ProgramComparison {
-    super::compare(&mut before, &mut after)
+    super::compare::compare(&mut before, &mut after)
 }
 
 fn compare_sources(before: &str, after: &str) -> ProgramComparison {

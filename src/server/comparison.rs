@@ -3,9 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Severity};
-use camfort_guard::affected::Reach;
-use camfort_guard::base;
-use camfort_guard::{self as guard, GuardOptions, ProgramRecorder};
+use camfort_guard::{GuardOptions, ProgramRecorder, Reach, compare_layouts, open_base};
 use camfort_project::workspace::words::WordCache;
 use camfort_project::workspace::{Driver, SourceOptions};
 
@@ -32,14 +30,8 @@ impl ProjectComparison<'_> {
     /// If the older version cannot be read.
     pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
         let GuardSettings { exclusions, paper_mode: paper, rules, levels } = self.settings;
-        let versions = base::open_base(
-            self.base,
-            self.roots,
-            self.paths.to_vec(),
-            None,
-            (options, &|_| options.clone()),
-            exclusions,
-        )?;
+        let versions =
+            open_base(self.base, self.roots, self.paths.to_vec(), None, (options, &|_| options.clone()), exclusions)?;
         let guard_options = GuardOptions { paper: *paper, rules: *rules };
         let mut recorder = ProgramRecorder {
             word_cache: &WordCache::default(),
@@ -49,11 +41,8 @@ impl ProjectComparison<'_> {
             wanted_words: &Default::default(),
             progress: &mut |_| (),
         };
-        let mut sides = recorder.record_with_base(&versions);
-        let comparison = guard::compare(&mut sides.old.snapshot, &mut sides.new.snapshot);
         let mut findings = Vec::new();
-        for group in guard::findings_by_array(&comparison, sides.speller()) {
-            let group = group.without_suppressed(&mut sides.new.suppressions);
+        for group in compare_layouts(&mut recorder.record_with_base(&versions)) {
             findings.extend(group.heading.filter(|_| !group.is_harmless));
             findings.extend(group.uses.into_iter().filter(|finding| finding.severity > Severity::Note));
         }

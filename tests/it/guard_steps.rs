@@ -1,4 +1,5 @@
-//! Each step of `guard` imports only the steps before it, so the imports between its folders have no cycle.
+//! Each step of the crates `guard` and `equivalence` imports only the steps before it, so the imports between their
+//! folders have no cycle.
 
 use std::path::Path;
 
@@ -14,10 +15,10 @@ const STEPS: [&str; 14] = [
     "footprint",
     "compare",
     "comments",
-    "results",
     "findings",
     "scope",
     "index_changes",
+    "pairing",
 ];
 
 #[test]
@@ -47,8 +48,8 @@ fn steps_import_only_earlier_steps() {
     assert!(faults.is_empty(), "import only earlier steps, as `crate::step::...`:\n{}", faults.join("\n"));
 }
 
-/// The folders of `src/guard/results`, in the order that its `mod.rs` documents.
-const RESULT_STEPS: [&str; 11] = [
+/// The folders of `src/equivalence`, in the order that its `lib.rs` documents.
+const EQUIVALENCE_STEPS: [&str; 11] = [
     "term",
     "changes",
     "equality",
@@ -63,21 +64,24 @@ const RESULT_STEPS: [&str; 11] = [
 ];
 
 #[test]
-fn steps_of_the_results_import_no_later_step() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/guard/results");
+fn steps_of_equivalence_import_no_later_step() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/equivalence");
     for entry in walkdir::WalkDir::new(&root) {
         let path = entry.unwrap().into_path();
         let name = path.strip_prefix(&root).unwrap().to_string_lossy().replace('\\', "/");
-        if !name.ends_with(".rs") || name == "mod.rs" {
+        if !name.ends_with(".rs") || name == "lib.rs" {
             continue;
         }
         // All steps share the files beside the folders, so these import no step.
         let first_forbidden = name.split_once('/').map_or(0, |(folder, _)| {
-            1 + RESULT_STEPS.iter().position(|&step| step == folder).expect("every folder is in `RESULT_STEPS`")
+            1 + EQUIVALENCE_STEPS
+                .iter()
+                .position(|&step| step == folder)
+                .expect("every folder is in `EQUIVALENCE_STEPS`")
         });
         let text = std::fs::read_to_string(&path).unwrap();
-        for step in &RESULT_STEPS[first_forbidden..] {
-            for import in [format!("results::{step}"), format!("super::{step}")] {
+        for step in &EQUIVALENCE_STEPS[first_forbidden..] {
+            for import in [format!("crate::{step}"), format!("super::{step}")] {
                 assert!(!text.contains(&import), "{name} imports the later step `{step}`");
             }
         }

@@ -10,9 +10,10 @@ use std::path::Path;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
 
-const FOLDERS: [&str; 9] = [
+const FOLDERS: [&str; 10] = [
     "src/project/program",
     "src/stencil",
+    "src/equivalence",
     "src/guard",
     "src/survey",
     "src/shapes",

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, Levels, Severity};
-use camfort_guard::results::ProcedureResult;
+use camfort_equivalence::ProcedureResult;
+use camfort_guard::pairing::Correspondence;
 use camfort_lint_rules::Family;
 use camfort_lint_rules::parallel::Parallel;
 use camfort_lint_rules::undefined::Undefined;
@@ -21,6 +22,7 @@ const FAMILIES: [&dyn Family; 2] = [&Undefined, &Parallel];
 pub(super) fn new_findings(
     driver: &Driver,
     projects: &[Project; 2],
+    correspondence: &Correspondence,
     levels: &Levels,
     results: &[ProcedureResult],
 ) -> Vec<Finding> {
@@ -30,7 +32,7 @@ pub(super) fn new_findings(
     }
 
     let analyse = |(paths, procedures): &([&Path; 2], Vec<&ProcedureResult>)| {
-        new_findings_in_file(projects, *paths, procedures, levels)
+        new_findings_in_file(projects, correspondence, *paths, procedures, levels)
     };
     let mut findings = driver.map(&Vec::from_iter(files), analyse).concat();
     findings.iter_mut().for_each(|finding| finding.severity = Severity::Error);
@@ -40,6 +42,7 @@ pub(super) fn new_findings(
 /// Returns the new findings in some procedures of a file. `paths` has the old and the new path of the file.
 fn new_findings_in_file(
     projects: &[Project; 2],
+    correspondence: &Correspondence,
     paths: [&Path; 2],
     procedures: &[&ProcedureResult],
     levels: &Levels,
@@ -54,9 +57,8 @@ fn new_findings_in_file(
     };
 
     if new.iter().any(|placed| is_relevant(&placed.finding)) {
-        let renamed = |text: &str| procedures.iter().fold(text.to_owned(), |text, result| result.with_new_names(&text));
         let mut old = findings(&old_view, &FAMILIES, levels);
-        old.iter_mut().for_each(|finding| finding.rename(renamed));
+        old.iter_mut().for_each(|finding| finding.rename(correspondence));
         remove_known(&mut new, old.iter().collect());
     }
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Output, Severity, paths};
-use camfort_guard::{ArrayFindings, comments};
+use camfort_guard::{ArrayFindings, changes_by_file, rewritten_text};
 use camfort_project::workspace::{Driver, Project};
 
 use super::GuardArguments;
@@ -101,13 +101,13 @@ impl EditedFiles {
         is_editable: IsEditable<'_>,
     ) {
         let (changes, skipped_changes): (Vec<_>, Vec<_>) =
-            comments::changes_by_file(findings).into_iter().partition(|(path, _)| is_editable(path));
+            changes_by_file(findings).into_iter().partition(|(path, _)| is_editable(path));
         self.skipped_paths.extend(skipped_changes.into_iter().map(|(path, _)| path));
         findings.retain(|finding| finding.fix.is_none() || !is_editable(&finding.location.path));
 
         let rewrite = |(path, changes): &(PathBuf, Vec<LineChange>)| {
             let view = project.read(path)?;
-            Ok(EditedText { old: view.bytes().to_vec(), new: comments::rewritten_text(&view, changes)? })
+            Ok(EditedText { old: view.bytes().to_vec(), new: rewritten_text(&view, changes)? })
         };
         for ((path, _), text) in changes.iter().zip(driver.map(&changes, rewrite)) {
             match text {

@@ -2,21 +2,22 @@
 
 mod allocations;
 mod directives;
+#[cfg(feature = "schema")]
+pub(super) mod document_schema;
 mod edits;
 mod new_findings;
 mod overruns;
 mod report;
+mod same_results;
 
-use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
+use camfort_diagnostics::Contents;
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::render::quotation::printable;
-use camfort_diagnostics::{Contents, Finding};
-use camfort_guard::base;
-use camfort_guard::results::{self, ComparedResults, ResultComparer, ResultProgress, RunPolicy, Verdict};
+use camfort_equivalence::ComparedResults;
 use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
@@ -25,6 +26,7 @@ use camfort_stencil::CheckOptions;
 use clap::{Args, ValueEnum};
 
 use self::edits::EditedFiles;
+use self::same_results::{ResultOutcome, Sameness};
 use super::Exit;
 use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
 use super::run::{self, OutputSettings};
@@ -51,15 +53,6 @@ With --same-results, any change that differs or is not compared is an error.";
 /// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round,
 /// and each call through which a layout passes needs two.
 const MAX_REPAIR_ROUNDS: usize = 24;
-
-/// The meanings of "the same results".
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum Sameness {
-    /// The same bits (the default)
-    Bitwise,
-    /// The same in exact arithmetic, however they are rounded
-    Algebraic,
-}
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
@@ -161,7 +154,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
     let source_options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
     let mut named =
-        base::open_base(&arguments.base, &paths.paths, discovery.files, current, source_options, &exclusions)?;
+        camfort_guard::open_base(&arguments.base, &paths.paths, discovery.files, current, source_options, &exclusions)?;
     let summary_cache = SummaryCache::default();
     for program in [&mut named.old, &mut named.new] {
         program.options.fix_position_macros(1);
@@ -213,7 +206,7 @@ fn refuse_option_value(path: &Path) -> anyhow::Result<()> {
 fn refuse_partial_selection(options: &OutputArguments) -> anyhow::Result<()> {
     let ignored = Vec::from_iter(options.ignore.iter().flat_map(|selector| RULES.select(selector)));
     let omitted =
-        run::unselected_rules(&results::GATE_RULES, options).into_iter().filter(|rule| !ignored.contains(rule));
+        run::unselected_rules(camfort_equivalence::RULES, options).into_iter().filter(|rule| !ignored.contains(rule));
     let codes = Vec::from_iter(omitted.map(|rule| rule.code)).join(",");
     if !options.select.is_empty() && !codes.is_empty() {
         bail!("--select leaves out rules of --same-results: add {codes} to it, or pass `--ignore {codes}`");
@@ -239,7 +232,7 @@ impl GuardRun<'_> {
         let (mut recordings, mut outcome) = self.record_and_compare();
 
         // A file that a sparse checkout omits cannot be edited.
-        let is_named = self.scope.is_named(&recordings.new.snapshot);
+        let is_named = self.scope.is_named(&recordings);
         let (exclusions, named_paths) = (self.exclusions, self.named_paths.clone());
         let is_generated = |path: &Path| exclusions.is_generated(&named_paths, path);
         let is_editable = |path: &Path| is_named(path) && !is_generated(path) && (diff || path.exists());
@@ -257,8 +250,10 @@ impl GuardRun<'_> {
             }
         }
 
-        let results = same_results.map(|sameness| self.add_results(sameness, &recordings, &mut outcome)).transpose()?;
-        self.add_overruns(&recordings, &mut outcome);
+        let results =
+            same_results.map(|sameness| self.compare_results(sameness, &recordings, &mut outcome)).transpose()?;
+        let reported = results.as_ref().map_or(&[][..], |results| &results.findings);
+        self.add_overruns(&recordings, reported, &mut outcome);
         let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal);
         let has_pending_repairs = diff && !edits.is_empty();
         if fix || diff {
@@ -271,7 +266,7 @@ impl GuardRun<'_> {
             outcome.causes.merge(&mut outcome.groups);
         }
         let source = &self.scope.named.new.options;
-        let counts = report::print_findings(outcome, results.as_ref(), &output_settings, source, terminal)?;
+        let counts = report::print_findings(outcome, results, &output_settings, source, terminal)?;
         if !output_options.quiet {
             terminal.print_to_stderr(&closing_lines);
         }
@@ -313,62 +308,8 @@ impl GuardRun<'_> {
                 return self.record_and_compare();
             }
         }
-        self.scope.narrow(&mut outcome, &recordings.new.snapshot);
+        self.scope.narrow(&mut outcome, &recordings);
         (recordings, outcome)
-    }
-
-    /// Runs both versions of each changed procedure that the paths select, and adds the findings to the outcome.
-    fn add_results(
-        &self,
-        sameness: Sameness,
-        recordings: &RecordedVersions,
-        outcome: &mut GuardOutcome,
-    ) -> anyhow::Result<ComparedResults> {
-        let versions = &self.scope.named;
-        let projects = LazyCell::new(|| {
-            let others = versions.other_files(Path::new(&self.arguments.base), &self.named_paths, self.exclusions);
-            results::index_versions(&self.driver, versions, &others)
-        });
-        let gaps = self.clone_gaps();
-        let comparer = ResultComparer {
-            driver: &self.driver,
-            versions: self.scope.compared(),
-            named: (&self.named_paths, versions),
-            missing_submodules: gaps.changed_submodules(),
-            rules: RULES,
-            word_cache: &self.scope.word_cache,
-            projects: &|| &projects,
-            comparison: &outcome.comparison,
-            assumptions: &self.settings.assumptions()?,
-            policy: match (self.arguments.debug_unchanged, self.arguments.debug_without_proofs) {
-                (true, _) => RunPolicy::All,
-                (false, true) => RunPolicy::Changed,
-                (false, false) => RunPolicy::Unproved,
-            },
-        };
-        let mut compared = run_procedures(&comparer, self.arguments.output_options.quiet)?;
-
-        if compared.results.iter().any(|result| result.is_procedure) {
-            let levels = &self.settings.stencils.levels;
-            outcome.results = directives::new_findings(&self.driver, &projects, levels, &compared.results);
-        }
-        let mut faults = [&outcome.syntax_errors[..], &outcome.results].concat();
-        self.settings.stencils.levels.apply(&mut faults);
-        for result in &mut compared.results {
-            if let Some(Finding { rule, location, .. }) =
-                faults.iter().find(|fault| directives::concerns(fault, result))
-            {
-                result.withdraw_clearance(
-                    results::Cause::OtherFinding,
-                    format!("{} is reported at line {}", rule.code, location.start.line),
-                );
-            }
-        }
-
-        let accepted = if let Sameness::Algebraic = sameness { Verdict::SameUpToRounding } else { Verdict::Same };
-        outcome.add_results(&mut compared, accepted);
-        self.scope.narrow(outcome, &recordings.new.snapshot);
-        Ok(compared)
     }
 
     fn clone_gaps(&self) -> CloneGaps {
@@ -407,12 +348,13 @@ impl GuardRun<'_> {
         &self,
         outcome: &GuardOutcome,
         recordings: &RecordedVersions,
-        results: Option<&ComparedResults>,
+        result_outcome: Option<&ResultOutcome>,
         edits: &EditedFiles,
     ) -> String {
         let comparison = &outcome.comparison;
+        let results = result_outcome.map(|outcome| &outcome.compared);
         let mut lines =
-            Vec::from_iter(comparison.correspondence.summary().iter().map(|pairs| format!("note: {pairs}")));
+            Vec::from_iter(comparison.correspondence().summary().iter().map(|pairs| format!("note: {pairs}")));
         if self.arguments.output_options.verbose {
             lines.extend(results.iter().flat_map(|compared| &compared.changes).map(ToString::to_string));
         }
@@ -421,7 +363,9 @@ impl GuardRun<'_> {
         let scope = self.scope.closing_line(comparison).unwrap_or_default();
         lines.push(joined_clauses([camfort_guard::closing_text(comparison), scope.to_owned()]));
         lines.push(self.procedures_line(comparison, recordings, results));
-        lines.extend(report::acceptance_hint(&outcome.results, &self.settings.stencils.levels));
+        if let Some(ResultOutcome { findings, .. }) = result_outcome {
+            lines.extend(report::acceptance_hint(findings, &self.settings.stencils.levels));
+        }
         lines.retain(|line| !line.is_empty());
         lines.join("\n")
     }
@@ -459,9 +403,9 @@ impl GuardRun<'_> {
     ) -> String {
         let mut clauses = Vec::new();
         if let Some(compared) = results {
-            clauses.push(results::closing_text(&compared.results));
-        } else if !comparison.footprints.changes.is_empty() {
-            let changed = counted(comparison.footprints.changes.len(), "changed procedure");
+            clauses.push(camfort_equivalence::closing_text(&compared.results));
+        } else if comparison.changed_procedure_count() > 0 {
+            let changed = counted(comparison.changed_procedure_count(), "changed procedure");
             clauses
                 .push(format!("reads, ranges and stencil formulas compared in {changed}; pointwise formulas are not"));
         }
@@ -475,14 +419,4 @@ impl GuardRun<'_> {
         }
         joined_clauses(clauses)
     }
-}
-
-fn run_procedures(comparer: &ResultComparer<'_>, quiet: bool) -> anyhow::Result<ComparedResults> {
-    let mut progress = Progress::new(0, !quiet);
-    let results = comparer.compare(&mut |event| match event {
-        ResultProgress::Planned(procedures) => progress.extend(procedures),
-        ResultProgress::Finished => progress.advance(1),
-    });
-    progress.finish();
-    results
 }

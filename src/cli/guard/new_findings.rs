@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use camfort_diagnostics::fingerprint::{enclosing_unit, item_of};
 use camfort_diagnostics::{Finding, Harmless, Levels};
+use camfort_guard::pairing::Correspondence;
 use camfort_lint_rules::Family;
 use camfort_lint_rules::context::FileContext;
 use camfort_linter::Reporter;
@@ -31,9 +32,11 @@ impl PlacedFinding {
     }
 
     /// Gives a finding of the old version the names of the new one.
-    pub(super) fn rename(&mut self, renamed: impl Fn(&str) -> String) {
+    pub(super) fn rename(&mut self, correspondence: &Correspondence) {
+        let old_unit = self.unit.take();
+        let renamed = |text: &str| correspondence.with_new_names(old_unit.as_deref(), text);
         self.finding.subjects = BTreeSet::from_iter(self.finding.subjects.iter().map(|name| renamed(name)));
-        self.unit = self.unit.as_deref().map(&renamed);
+        self.unit = old_unit.as_deref().map(renamed);
         self.statement = renamed(&self.statement);
     }
 

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Severity, sort_findings};
-use camfort_guard::snapshot::unqualified_name;
+use camfort_guard::pairing::unqualified_name;
 use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, add_places};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
@@ -29,8 +29,9 @@ use super::new_findings::{self, PlacedFinding};
 const OTHER_BUILD_REASONS: [&str; 2] = ["degenerate-constant", "depends-on-constant"];
 
 impl GuardRun<'_> {
-    /// Adds the new overruns to the outcome. Analyses nothing unless a layout, a width, a range or an offset changed.
-    pub(super) fn add_overruns(&self, recordings: &RecordedVersions, outcome: &mut GuardOutcome) {
+    /// Adds the new overruns to the outcome, except those that `--same-results` has `reported`. Analyses nothing unless a
+    /// layout, a width, a range or an offset changed.
+    pub(super) fn add_overruns(&self, recordings: &RecordedVersions, reported: &[Finding], outcome: &mut GuardOutcome) {
         let GuardRun { driver, scope, .. } = self;
         let changes = &IndexChanges::new(recordings, &outcome.comparison, scope);
         if changes.is_empty() {
@@ -40,7 +41,7 @@ impl GuardRun<'_> {
         let other_files = scope.compared().other_files(base, &self.named_paths, self.exclusions);
         let mut options = self.settings.shape_options();
         options.levels.mark_selected();
-        let search = OverrunSearch { driver, scope, changes, options, other_files };
+        let search = OverrunSearch { driver, scope, changes, reported, options, other_files };
         let findings = search.new_findings(outcome);
         outcome.footprints.extend(findings);
     }
@@ -51,6 +52,8 @@ struct OverrunSearch<'s> {
     driver: &'s Driver,
     scope: &'s Scope,
     changes: &'s IndexChanges,
+    /// The findings of `--same-results`.
+    reported: &'s [Finding],
     options: ShapeOptions,
     /// The files of the old and the new project that the scope lacks.
     other_files: [Vec<PathBuf>; 2],
@@ -69,13 +72,12 @@ impl OverrunSearch<'_> {
             return Vec::new();
         }
 
-        let correspondence = &outcome.comparison.correspondence;
+        let correspondence = outcome.comparison.correspondence();
         let old_names = BTreeSet::from_iter(new.keys().flat_map(|file| correspondence.old_files(file)));
         let old_files = Vec::from_iter(versions.old.files.iter().filter(|file| old_names.contains(file.name.as_str())));
         let mut old = self.analyse(&self.index(&versions.old, old_others), &old_files);
         for placed in old.values_mut().flatten() {
-            let unit = placed.unit.clone();
-            placed.rename(|text| correspondence.with_new_names(unit.as_deref(), text));
+            placed.rename(correspondence);
             // A read of undefined elements is a note in `b = c(:)`, and the same fault once that has become a loop.
             if placed.finding.rule == &ELEMENTS_NOT_DEFINED {
                 placed.finding.severity = Severity::Error;
@@ -134,7 +136,9 @@ impl OverrunSearch<'_> {
         let code = Vec::from_iter(finding.subjects.iter().chain([statement]).map(String::as_str)).join(" ");
         let cause = self.changes.cause(file, unit.as_deref(), &code)?;
         let selects_other_build = is_for_other_build(finding) && self.changes.is_new_size(cause);
-        (!selects_other_build && !is_reported(placed, outcome)).then_some(cause)
+        let is_reported =
+            self.reported.iter().any(|known| known.rule == finding.rule && known.location == finding.location);
+        (!selects_other_build && !is_reported && !has_layout_error(placed, outcome)).then_some(cause)
     }
 }
 
@@ -148,11 +152,8 @@ fn is_for_other_build(finding: &Finding) -> bool {
     matches!(&finding.reasons[..], [reason] if OTHER_BUILD_REASONS.contains(&reason.as_str()))
 }
 
-/// Returns whether the outcome has the same finding, or an error about the layout in its statement or of its array.
-fn is_reported(PlacedFinding { finding, unit, statement }: &PlacedFinding, outcome: &GuardOutcome) -> bool {
-    if outcome.results.iter().any(|known| known.rule == finding.rule && known.location == finding.location) {
-        return true;
-    }
+/// Returns whether the outcome has an error about the layout in the statement of a finding, or of its array.
+fn has_layout_error(PlacedFinding { finding, unit, statement }: &PlacedFinding, outcome: &GuardOutcome) -> bool {
     let mentions = |name: &str| camfort_source::words(statement.as_bytes()).any(|word| word == name.as_bytes());
     outcome.groups.iter().any(|group| {
         let name = unqualified_name(&group.array);

@@ -5,18 +5,19 @@ use std::io;
 use std::path::PathBuf;
 
 use camfort_diagnostics::{Document, Finding, FindingCounts, Levels, Output, Report, Severity};
-use camfort_guard::results::{self, ComparedResults, ProcedureResult};
+use camfort_equivalence::{ComparedResults, ProcedureResult};
 use camfort_guard::{ArrayFindings, GuardOutcome};
 use camfort_project::workspace::SourceOptions;
 use camfort_source::SourceTexts;
 
+use super::same_results::ResultOutcome;
 use crate::run::OutputSettings;
 use crate::terminal::Terminal;
 
 /// Prints the findings, grouped by array.
 pub(super) fn print_findings(
     outcome: GuardOutcome,
-    results: Option<&ComparedResults>,
+    results: Option<ResultOutcome>,
     output_settings: &OutputSettings,
     source: &SourceOptions,
     terminal: &mut Terminal,
@@ -40,16 +41,18 @@ pub(super) fn print_findings(
         }
     }
 
-    let mut text = printer.report(&with_notes, [outcome.footprints, outcome.results].concat(), &mut document)?;
+    let (compared, result_findings) = results.map(|results| (results.compared, results.findings)).unzip();
+    let findings = [outcome.footprints, result_findings.unwrap_or_default()].concat();
+    let mut text = printer.report(&with_notes, findings, &mut document)?;
     text.push_str(&printer.report(output, [outcome.comments, outcome.unused_suppressions].concat(), &mut document)?);
-    let pairs = outcome.comparison.correspondence.records();
+    let pairs = outcome.comparison.correspondence().records();
     if !pairs.is_empty() {
         text.push_str(&document.add_list("pair", &pairs));
     }
-    if let Some(ComparedResults { results, changes, .. }) = results {
+    if let Some(ComparedResults { results, changes, .. }) = &compared {
         text.push_str(&document.add_list("change", changes));
         text.push_str(&document.add_list("result", &Vec::from_iter(results.iter().map(ProcedureResult::record))));
-        document.set_closing(&results::closing_text(results));
+        document.set_closing(&camfort_equivalence::closing_text(results));
     }
     output_settings.print(&text, terminal)?;
     document.print_tail(|text| output_settings.print(text, terminal))?;

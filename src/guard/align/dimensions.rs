@@ -17,7 +17,7 @@ pub(crate) type Growth = [TextualSum; 2];
 
 /// The change of the bounds of one dimension.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct BoundsChange {
+pub(crate) struct BoundsChange {
     /// The amount by which the indices increased.
     pub(crate) shift: TextualSum,
     pub(crate) growth: Growth,
@@ -87,7 +87,7 @@ impl BoundsChange {
 
 /// The change of an array's dimensions.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct LayoutChange {
+pub(crate) struct LayoutChange {
     /// For each current dimension, its index in the old array, or `None` if the dimension is new.
     pub old_dimensions: Vec<Option<usize>>,
     /// The change of the bounds of each current dimension.
@@ -100,7 +100,7 @@ pub struct LayoutChange {
 
 impl LayoutChange {
     /// Returns the identity mapping, which describes an unchanged array of the given rank.
-    pub fn identity(rank: usize) -> Self {
+    pub(crate) fn identity(rank: usize) -> Self {
         LayoutChange {
             old_dimensions: (0..rank).map(Some).collect(),
             bounds: vec![BoundsChange::default(); rank],
@@ -138,33 +138,33 @@ impl LayoutChange {
         !self.is_known || is_replaced || self.rank() != self.old_rank && has_other_size
     }
 
-    pub fn rank(&self) -> usize {
+    pub(crate) fn rank(&self) -> usize {
         self.old_dimensions.len()
     }
 
-    pub fn is_identity(&self) -> bool {
+    pub(crate) fn is_identity(&self) -> bool {
         !self.moves_indices() && !self.is_resized()
     }
 
     /// Returns whether an element has other subscripts than before.
-    pub fn moves_indices(&self) -> bool {
+    pub(crate) fn moves_indices(&self) -> bool {
         self.moves_dimensions() || self.shifts_indices()
     }
 
     /// Returns whether some dimension gained or lost elements.
-    pub fn is_resized(&self) -> bool {
+    pub(crate) fn is_resized(&self) -> bool {
         self.bounds.iter().any(BoundsChange::is_resized)
     }
 
     /// Returns whether an element has another position in the array's storage. Elements that are added at the very end
     /// move no other.
-    pub fn moves_storage(&self) -> bool {
+    pub(crate) fn moves_storage(&self) -> bool {
         let mut margins = self.bounds.iter().flat_map(|change| &change.growth);
         self.moves_dimensions() || margins.next_back().is_some_and(is_negative) || !margins.all(is_zero)
     }
 
     /// Returns whether the rank or the order of the dimensions changed.
-    pub fn moves_dimensions(&self) -> bool {
+    pub(crate) fn moves_dimensions(&self) -> bool {
         self.rank() != self.old_rank
             || self
                 .old_dimensions
@@ -174,30 +174,30 @@ impl LayoutChange {
     }
 
     /// Returns whether the indices of some dimension are higher or lower than before.
-    pub fn shifts_indices(&self) -> bool {
+    pub(crate) fn shifts_indices(&self) -> bool {
         self.bounds.iter().any(|change| !is_zero(&change.shift))
     }
 
-    pub fn dropped_dimensions(&self) -> Vec<usize> {
+    pub(crate) fn dropped_dimensions(&self) -> Vec<usize> {
         (0..self.old_rank).filter(|&old| !self.old_dimensions.contains(&Some(old))).collect()
     }
 
-    pub fn added_dimensions(&self) -> Vec<usize> {
+    pub(crate) fn added_dimensions(&self) -> Vec<usize> {
         (0..self.rank()).filter(|&new| self.old_dimensions[new].is_none()).collect()
     }
 
     /// Returns the new position of an old dimension, or `None` if it was removed.
-    pub fn new_dimension(&self, old: usize) -> Option<usize> {
+    pub(crate) fn new_dimension(&self, old: usize) -> Option<usize> {
         self.old_dimensions.iter().position(|&old_dimension| old_dimension == Some(old))
     }
 
     /// Returns the dimensions that exist in both versions as (old index, new index), in their current order.
-    pub fn common_dimensions(&self) -> Vec<(usize, usize)> {
+    pub(crate) fn common_dimensions(&self) -> Vec<(usize, usize)> {
         self.old_dimensions.iter().enumerate().filter_map(|(new, old)| old.map(|old| (old, new))).collect()
     }
 
     /// Describes the change in words: `rank changed from 2 to 3, dimension 3 is new`.
-    pub fn description(&self) -> String {
+    pub(crate) fn description(&self) -> String {
         let mut phrases = Vec::new();
         if self.rank() != self.old_rank {
             phrases.push(format!("rank changed from {} to {}", self.old_rank, self.rank()));

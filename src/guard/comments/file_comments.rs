@@ -26,7 +26,7 @@ use camfort_stencil::spec::{
 
 /// The specification comments of a file and of its included files.
 #[derive(Clone, Debug)]
-pub struct FileComments {
+pub(crate) struct FileComments {
     pub path: PathBuf,
     /// The stencil specifications that are attached to a statement.
     pub comments: Vec<SpecificationComment>,
@@ -35,7 +35,7 @@ pub struct FileComments {
 }
 
 #[derive(Clone, Debug)]
-pub struct SpecificationComment {
+pub(crate) struct SpecificationComment {
     pub specification: Specification,
     pub location: CommentLocation,
     pub mentioned_variables: FxHashSet<RegionVariableId>,
@@ -47,7 +47,7 @@ pub struct SpecificationComment {
 
 /// The declaration of a region variable.
 #[derive(Clone, Debug)]
-pub struct RecordedRegion {
+pub(crate) struct RecordedRegion {
     pub id: RegionVariableId,
     pub declaration: RegionDeclaration,
     pub location: CommentLocation,
@@ -57,7 +57,7 @@ pub struct RecordedRegion {
 
 /// The location of a comment, and whether it can be edited.
 #[derive(Clone, Debug)]
-pub struct CommentLocation {
+pub(crate) struct CommentLocation {
     /// The location of the comment's text.
     pub location: Location,
     /// The lines of the comment, if it does not share them with other text.
@@ -70,7 +70,7 @@ pub struct CommentLocation {
 /// The identity of a region variable: its declaring unit, its file unless the unit is a module, and its lower-case
 /// name.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct RegionVariableId {
+pub(crate) struct RegionVariableId {
     /// The program unit that declares the variable.
     pub unit: String,
     /// The declaring file, or `None` if the unit is a module.
@@ -81,7 +81,7 @@ pub struct RegionVariableId {
 
 /// A specification comment as applied to one of the arrays that it names.
 #[derive(Clone, Debug)]
-pub struct CommentClaim {
+pub(crate) struct CommentClaim {
     /// The reads of the array, or `None` if it is not read or its reads cannot be specified.
     pub read: Option<ArrayReads>,
     /// Whether the reads of the array match the specification.
@@ -92,7 +92,7 @@ pub struct CommentClaim {
 
 /// The reads of one array in a stencil computation.
 #[derive(Clone, Debug)]
-pub struct ArrayReads {
+pub(crate) struct ArrayReads {
     /// The array's name as written in the source, in lower case.
     pub name: String,
     /// The location of the stencil computation's statement.
@@ -123,7 +123,7 @@ fn paper_region(
 
 impl FileComments {
     /// Collects the comments of a file. Operators are moved to the new layouts of `outcomes`, if that is given.
-    pub fn new(input: CheckInput<'_>, solver: &mut dyn Solver, outcomes: Option<&UseOutcomes<'_>>) -> Self {
+    pub(crate) fn new(input: CheckInput<'_>, solver: &mut dyn Solver, outcomes: Option<&UseOutcomes<'_>>) -> Self {
         let scopes = input.scopes;
         let specifications = input.specifications.attached.iter().enumerate();
         let comment_location = |text: &SpecificationText, is_editable: bool| CommentLocation {

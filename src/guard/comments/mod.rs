@@ -32,7 +32,7 @@ use crate::rules::SPECIFICATION_OUT_OF_DATE;
 use crate::snapshot::{Snapshot, UnitSnapshot};
 
 /// The context for checking the comments of a program.
-pub struct CommentChecker<'c> {
+pub(crate) struct CommentChecker<'c> {
     /// The driver that analyses files in parallel.
     pub driver: &'c Driver,
     /// The current version of the program.
@@ -43,7 +43,7 @@ pub struct CommentChecker<'c> {
 impl CommentChecker<'_> {
     /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
     /// was updated. `project` contains the recorded files.
-    pub fn out_of_date_findings(
+    pub(crate) fn out_of_date_findings(
         &self,
         project: &Project,
         new_snapshot: &Snapshot,

@@ -29,7 +29,7 @@ fn position(location: &Location) -> SourcePosition {
 }
 
 /// The results of a comparison, indexed by the statements and references of the new program.
-pub struct UseOutcomes<'c> {
+pub(crate) struct UseOutcomes<'c> {
     statements: FxHashMap<SourcePosition, StatementOutcome>,
     /// The change of dimensions for the array in each reference, keyed by the reference's position.
     references: FxHashMap<SourcePosition, &'c LayoutChange>,
@@ -45,7 +45,7 @@ struct StatementOutcome {
 }
 
 /// The effect of the program's change on the reads of one array that a specification comment names.
-pub struct ReadChange {
+pub(crate) struct ReadChange {
     /// The change of the array's dimensions.
     pub layout: LayoutChange,
     /// Whether shifted indices may have changed the offsets relative to the left side of the assignment.
@@ -54,7 +54,7 @@ pub struct ReadChange {
 
 impl<'c> UseOutcomes<'c> {
     /// Indexes the array uses of a comparison by their source positions.
-    pub fn new(comparison: &'c ProgramComparison) -> Self {
+    pub(crate) fn new(comparison: &'c ProgramComparison) -> Self {
         let mut outcomes = UseOutcomes { statements: FxHashMap::default(), references: FxHashMap::default() };
         for array in comparison.arrays.iter().filter(|array| array.layout.moves_indices() || !array.is_changed()) {
             let has_shift = array.layout.shifts_indices();
@@ -73,7 +73,7 @@ impl<'c> UseOutcomes<'c> {
 
     /// Returns the effect of the program's change on the reads of one array in a stencil computation. Returns `None`
     /// if the change affects no statement of the computation, or if some use was not updated correctly.
-    pub fn read_change(&self, read: &ArrayReads) -> Option<ReadChange> {
+    pub(crate) fn read_change(&self, read: &ArrayReads) -> Option<ReadChange> {
         let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root_location]);
         let outcome: Vec<StatementOutcome> =
             statements.filter_map(|statement| self.statements.get(&position(statement)).copied()).collect();
@@ -89,7 +89,7 @@ impl<'c> UseOutcomes<'c> {
     }
 
     /// Returns whether a specification comment is out of date for the array in `claim`.
-    pub fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
+    pub(crate) fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         if claim.holds {
             return false;
         }
@@ -101,7 +101,7 @@ impl<'c> UseOutcomes<'c> {
     }
 
     /// Returns an operator for the new layout of the array that it describes, unless it needs a dimension that is gone.
-    pub fn moved_operator(&self, sum: &OperatorSum, read: &ArrayReads) -> Option<OperatorSum> {
+    pub(crate) fn moved_operator(&self, sum: &OperatorSum, read: &ArrayReads) -> Option<OperatorSum> {
         let ReadChange { layout, has_shift } = self.read_change(read)?;
         let direction = |index: usize| read.followed_dimensions.as_ref()?.get(index).copied();
         let mut sum = sum.clone();

@@ -20,7 +20,7 @@ use camfort_stencil::spec::{Region, RegionConstant, RegionDeclaration, Specifica
 
 /// The new text for a specification comment.
 #[derive(Clone, Debug)]
-pub struct CommentUpdate {
+pub(crate) struct CommentUpdate {
     pub location: CommentLocation,
     /// The new text of the comment, from its keyword (such as `stencil`) onward.
     pub text: String,
@@ -30,7 +30,7 @@ pub struct CommentUpdate {
 
 /// An update to a group of region variables and specification comments that depend on each other.
 #[derive(Clone, Debug)]
-pub struct RegionUpdate {
+pub(crate) struct RegionUpdate {
     /// The new texts of the comments that change.
     pub comment_updates: Vec<CommentUpdate>,
     /// The specifications that must hold after the update, each as the index of its file and its index in that file.
@@ -40,7 +40,7 @@ pub struct RegionUpdate {
 }
 
 /// Returns an update for each connected group of comments whose region variables may have to change.
-pub fn region_updates(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<RegionUpdate> {
+pub(crate) fn region_updates(files: &[FileComments], outcomes: &UseOutcomes<'_>) -> Vec<RegionUpdate> {
     let graph = ReferenceGraph::new(files);
     let mut visited: FxHashSet<usize> = FxHashSet::default();
     let mut updates = Vec::new();

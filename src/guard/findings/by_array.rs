@@ -17,7 +17,7 @@ use camfort_diagnostics::{Finding, Location, Mark, Rule, Suppressions, sort_find
 #[derive(Serialize, Debug)]
 #[serde(rename_all = "camelCase")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub(super) struct ArrayRecord<'a> {
+pub struct ArrayRecord<'a> {
     /// Which array, in lower case: `module::name`, `/block/name` or `type%component`.
     name: &'a str,
     /// The old declaration, if it was found.
@@ -50,7 +50,7 @@ struct DeclarationRecord<'a> {
 /// The description of a use of an array.
 #[derive(Serialize, Debug)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub(super) struct UseRecord<'a> {
+pub struct UseRecord<'a> {
     /// The array, as [`ArrayRecord`] calls it.
     array: &'a str,
     /// The program unit that contains the use.
@@ -105,7 +105,7 @@ impl ArrayFindings {
 }
 
 /// Returns the findings of a comparison: the arrays with suspicious uses first, then by name.
-pub fn findings_by_array(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
+pub(crate) fn findings_by_array(comparison: &ProgramComparison, speller: Speller<'_>) -> Vec<ArrayFindings> {
     let mut arrays: Vec<&ArrayReport> = comparison.arrays.iter().collect();
     let worst_class =
         |array: &ArrayReport| array.uses.iter().map(|array_use| array_use.class).min().unwrap_or(UseClass::UpToDate);

@@ -4,8 +4,6 @@
 
 pub(crate) mod by_array;
 pub(crate) mod causes;
-#[cfg(feature = "schema")]
-pub(crate) mod document_schema;
 
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::{Finding, Location, Severity, Suppressions, sort_findings};
@@ -21,7 +19,6 @@ use crate::compare::{ProgramComparison, compare};
 use crate::layout::repair;
 use crate::record::spelling::Speller;
 use crate::record::{Guard, RecordedVersions};
-use crate::results::{ComparedResults, ProcedureResult, Verdict};
 use crate::rules;
 use camfort_stencil::CheckOptions;
 use camfort_stencil::slips::SlipKey;
@@ -40,8 +37,6 @@ pub struct GuardOutcome {
     pub comments: Vec<Finding>,
     /// The syntax errors that only the new version has.
     pub syntax_errors: Vec<Finding>,
-    /// The findings from running both versions.
-    pub results: Vec<Finding>,
     /// The findings about unused `allow` comments for the G rules.
     pub unused_suppressions: Vec<Finding>,
 }
@@ -84,9 +79,15 @@ pub fn compare_versions(
         footprints: footprint_findings,
         comments: comment_findings,
         syntax_errors,
-        results: Vec::new(),
         unused_suppressions,
     }
+}
+
+/// Compares only the layouts of two versions. Returns the findings that no comment suppresses, without any fixes.
+pub fn compare_layouts(recordings: &mut RecordedVersions) -> Vec<ArrayFindings> {
+    let comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot);
+    let groups = findings_by_array(&comparison, recordings.speller());
+    groups.into_iter().map(|group| group.without_suppressed(&mut recordings.new.suppressions)).collect()
 }
 
 /// Returns the suspect stencils in `new` that have no counterpart in `old` and are not suppressed, once per location.
@@ -126,39 +127,38 @@ fn new_syntax_errors(old: &[(String, Finding)], new: &[(String, Finding)]) -> Ve
     errors
 }
 
-impl GuardOutcome {
-    /// Adds the findings from running both versions, and drops the static findings that the runs have refuted. A
-    /// procedure counts as the same if its verdict is at most `accepted`.
-    pub fn add_results(&mut self, compared: &mut ComparedResults, accepted: Verdict) {
-        let ComparedResults { results, allowances, .. } = compared;
-        for result in &*results {
-            let is_accepted =
-                |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS && accepted >= Verdict::SameUpToRounding;
-            for finding in result.findings.iter().filter(|finding| !is_accepted(finding)) {
-                let is_suppressed = allowances.accepts(finding);
-                if !is_suppressed {
-                    self.results.push(finding.clone());
-                }
-            }
-        }
-        sort_findings(&mut self.results);
-        self.unused_suppressions.extend(allowances.unused_findings());
+/// A changed procedure that is known to give the same results as before.
+#[derive(Clone, Copy, Debug)]
+pub struct EquivalentProcedure<'p> {
+    /// Its lower-case name with its hosts: `module::procedure`.
+    pub path: &'p str,
+    /// The lower-case names of its dummy arguments.
+    pub dummies: &'p [String],
+    /// The whole procedure in the new version.
+    pub location: &'p Location,
+}
 
-        // The layout of a local array cannot matter if its procedure has the same results. A dummy array has callers.
-        let cleared = || results.iter().filter(|result| result.verdict <= Verdict::SameUpToRounding);
-        let is_cleared_local = |array: &str| {
-            let name_in = |result: &ProcedureResult| array.strip_prefix(&result.procedure)?.strip_prefix("::");
-            cleared()
-                .any(|result| name_in(result).is_some_and(|name| !result.dummies.iter().any(|dummy| dummy == name)))
-        };
-        self.groups.retain(|group| !is_cleared_local(&group.array));
-        self.comparison.arrays.retain(|array| !is_cleared_local(&array.array));
+impl EquivalentProcedure<'_> {
+    /// Returns whether the array with this qualified name belongs to the procedure, and is not a dummy argument.
+    fn has_local(&self, array: &str) -> bool {
+        let name = array.strip_prefix(self.path).and_then(|rest| rest.strip_prefix("::"));
+        name.is_some_and(|name| !self.dummies.iter().any(|dummy| dummy == name))
+    }
+}
+
+impl GuardOutcome {
+    /// Removes the findings that cannot matter, given that some procedures have the same results as before.
+    pub fn remove_refuted_findings(&mut self, procedures: &[EquivalentProcedure<'_>]) {
+        // The layout of a dummy array still matters, because it concerns the callers.
+        let is_local = |array: &str| procedures.iter().any(|procedure| procedure.has_local(array));
+        self.groups.retain(|group| !is_local(&group.array));
+        self.comparison.arrays.retain(|array| !is_local(&array.array));
 
         let refuted_rules = [&rules::READS_CHANGED, &rules::RANGE_CHANGED, &rules::FORMULA_CHANGED];
-        let is_cleared = |location: &Location| cleared().any(|result| result.location.encloses(location));
+        let is_inside = |location: &Location| procedures.iter().any(|procedure| procedure.location.encloses(location));
         self.footprints.retain(|finding| {
             !refuted_rules.contains(&finding.rule)
-                || ![&finding.location].into_iter().chain(&finding.repeats).all(is_cleared)
+                || ![&finding.location].into_iter().chain(&finding.repeats).all(is_inside)
         });
     }
 }

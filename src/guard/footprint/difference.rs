@@ -21,7 +21,7 @@ const MAX_LISTED: usize = 4;
 
 /// One difference between the versions of a statement.
 #[derive(Clone, Debug)]
-pub struct FootprintChange {
+pub(crate) struct FootprintChange {
     pub(crate) rule: &'static Rule,
     pub(crate) location: Location,
     message: Message,

@@ -25,7 +25,7 @@ use camfort_project::workspace::Side::Old;
 use camfort_stencil::computations::RootKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-pub use self::difference::FootprintChange;
+pub(crate) use self::difference::FootprintChange;
 use self::pairing::TargetFootprints;
 use crate::align::AlignedVersions;
 use crate::align::correspondence::Correspondence;
@@ -44,7 +44,7 @@ use crate::snapshot::{UnitSnapshot, unqualified_name};
 
 /// The differences between the footprints of two programs.
 #[derive(Clone, Debug, Default)]
-pub struct FootprintComparison {
+pub(crate) struct FootprintComparison {
     /// The differences in each unit that exists in both versions with different statements or formulas.
     pub changes: Vec<Vec<FootprintChange>>,
 }

@@ -11,7 +11,7 @@ use crate::snapshot::{ArrayDeclaration, Provenance, subscripts_text};
 
 /// The possible verdicts on an array use, the most suspicious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum UseClass {
+pub(crate) enum UseClass {
     /// The use changed in a way that the change of the array's dimensions does not explain.
     UnexplainedChange,
     /// The use is stale: it is unchanged but should have changed.
@@ -26,7 +26,7 @@ pub enum UseClass {
 
 impl UseClass {
     /// Returns the name of the verdict in JSON output.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             UseClass::UnexplainedChange => "differs-otherwise",
             UseClass::Stale => "still-old",
@@ -76,7 +76,7 @@ pub(crate) enum Cause {
 
 /// An array use with its verdict.
 #[derive(Clone, Debug)]
-pub struct ComparedUse {
+pub(crate) struct ComparedUse {
     pub class: UseClass,
     /// The unit that contains the use.
     pub unit: String,
@@ -122,7 +122,7 @@ impl ComparedUse {
 
 /// An allocation with new bounds.
 #[derive(Clone, Debug)]
-pub struct ChangedAllocation {
+pub(crate) struct ChangedAllocation {
     /// The old bounds: `(m,n)`.
     pub old_bounds: String,
     pub new_bounds: String,
@@ -132,7 +132,7 @@ pub struct ChangedAllocation {
 
 /// The result of the comparison for one array.
 #[derive(Clone, Debug)]
-pub struct ArrayReport {
+pub(crate) struct ArrayReport {
     /// The current name of the array.
     pub array: String,
     pub old_declaration: Option<ArrayDeclaration>,
@@ -157,18 +157,18 @@ pub struct ArrayReport {
 }
 
 impl ArrayReport {
-    pub fn count(&self, class: UseClass) -> usize {
+    pub(crate) fn count(&self, class: UseClass) -> usize {
         self.uses.iter().filter(|array_use| array_use.class == class).count()
     }
 
     /// Returns whether the array's declaration changed in a way that needs no further edits, because every use keeps
     /// its meaning.
-    pub fn is_harmless(&self) -> bool {
+    pub(crate) fn is_harmless(&self) -> bool {
         !self.is_changed() && self.uses.is_empty()
     }
 
     /// Returns whether the uses of the array have to change.
-    pub fn is_changed(&self) -> bool {
+    pub(crate) fn is_changed(&self) -> bool {
         !self.layout.is_identity()
     }
 

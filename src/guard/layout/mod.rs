@@ -17,6 +17,7 @@ pub(crate) mod callee_allocations;
 pub(crate) mod calls;
 mod changes;
 pub(crate) mod edited_values;
+pub(crate) mod elements;
 pub(crate) mod halo_widths;
 pub(crate) mod headers;
 pub(crate) mod loops;

@@ -22,7 +22,7 @@ const CONTAINS_MACRO: &str = "the statement contains a macro";
 
 /// One subscript of a repaired use, or the bounds of one dimension of a repaired declaration.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct NewSubscript {
+pub(crate) struct NewSubscript {
     /// The position in the stale list, from 0, unless the dimension is new.
     pub stale_position: Option<usize>,
     /// The text in lower case, unless it is that at the stale position.
@@ -30,7 +30,7 @@ pub struct NewSubscript {
 }
 
 /// The subscripts or bounds that a stale use or declaration needs, or the obstacle to replacing them.
-pub type UseRepair = Result<Vec<NewSubscript>, &'static str>;
+pub(crate) type UseRepair = Result<Vec<NewSubscript>, &'static str>;
 
 /// The replacement for each stale use, or the obstacle to it.
 type Replacements = FxHashMap<Location, Result<Suggestion, &'static str>>;

@@ -15,7 +15,7 @@ use crate::snapshot::{ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, outerm
 
 /// The amount of analysis that a file needs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Relevance {
+pub(crate) enum Relevance {
     /// The file can be ignored.
     None,
     /// Only the modules that the file defines are needed.

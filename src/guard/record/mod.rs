@@ -2,7 +2,7 @@
 //!
 //! Entry point: [`ProgramRecorder`]; result: [`RecordedVersions`]. [`Guard`] is the analysis of one file.
 
-pub mod affected;
+pub(crate) mod affected;
 pub(crate) mod branches;
 mod changed_files;
 pub(crate) mod collect;
@@ -58,11 +58,11 @@ pub struct GuardOptions {
 /// The recorded data of one file.
 #[derive(Debug)]
 pub struct RecordedFile {
-    pub units: Vec<UnitSnapshot>,
-    pub source: UnexpandedSource,
+    pub(crate) units: Vec<UnitSnapshot>,
+    pub(crate) source: UnexpandedSource,
     /// The letter case of the names in the file.
-    pub spellings: Vec<NameSpelling>,
-    pub suppressions: Suppressions,
+    pub(crate) spellings: Vec<NameSpelling>,
+    pub(crate) suppressions: Suppressions,
 }
 
 /// Records the units of a file with their arrays and uses.
@@ -114,15 +114,15 @@ impl Analysis for Guard {
 /// The snapshot of one program version, with the errors for any files that could not be recorded.
 #[derive(Debug, Default)]
 pub struct RecordedProgram {
-    pub snapshot: Snapshot,
+    pub(crate) snapshot: Snapshot,
     /// The letter case of the program's names.
-    pub spellings: ProgramSpellings,
+    pub(crate) spellings: ProgramSpellings,
     /// The `allow` comments in the program's files.
-    pub suppressions: Suppressions,
+    pub(crate) suppressions: Suppressions,
     /// The suspect stencils in the changed files.
-    pub slips: Vec<(SlipKey, Finding)>,
+    pub(crate) slips: Vec<(SlipKey, Finding)>,
     /// The syntax errors in the changed files, each with the text of its line.
-    pub syntax_errors: Vec<(String, Finding)>,
+    pub(crate) syntax_errors: Vec<(String, Finding)>,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
     /// How much of the program was analysed.
@@ -214,7 +214,7 @@ pub struct RecordedVersions {
 
 impl RecordedVersions {
     /// Returns a `Speller`, which restores the letter case of names from both program versions.
-    pub fn speller(&self) -> Speller<'_> {
+    pub(crate) fn speller(&self) -> Speller<'_> {
         Speller { new: &self.new.spellings, old: &self.old.spellings }
     }
 }
@@ -344,7 +344,7 @@ impl ProgramRecorder<'_> {
 }
 
 /// Returns the outlines of the units in all configurations of a file. `name` is that by which the comparison knows it.
-pub fn outlines(view: &FileView<'_>, name: &str, is_changed: bool) -> Vec<UnitOutline> {
+pub(crate) fn outlines(view: &FileView<'_>, name: &str, is_changed: bool) -> Vec<UnitOutline> {
     let record = |view: &FileView<'_>| record_outlines(view.tree(), view.names(), name, is_changed);
     let views = configuration_views(view);
     let mut outlines = record(&views[0]);

@@ -18,7 +18,7 @@ use crate::message::Message;
 
 /// The letter case with which a file spells a name, from one position up to the next different spelling.
 #[derive(PartialEq, Eq, Debug)]
-pub struct NameSpelling {
+pub(crate) struct NameSpelling {
     text: Box<str>,
     path: Arc<PathBuf>,
     start: LineColumn,
@@ -92,11 +92,11 @@ impl<'t> StatementVisitor<'t> for SpellingCollector<'t> {
 
 /// The letter case of all names in a program, sorted by name and location.
 #[derive(Debug, Default)]
-pub struct ProgramSpellings(Vec<NameSpelling>);
+pub(crate) struct ProgramSpellings(Vec<NameSpelling>);
 
 impl ProgramSpellings {
     /// Combines the spellings of all files.
-    pub fn new(mut spellings: Vec<NameSpelling>) -> Self {
+    pub(crate) fn new(mut spellings: Vec<NameSpelling>) -> Self {
         spellings.sort_by(|left, right| {
             caseless_order(&left.text, &right.text)
                 .then_with(|| (&left.path, left.start).cmp(&(&right.path, right.start)))
@@ -127,7 +127,7 @@ fn caseless_order(left: &str, right: &str) -> Ordering {
 
 /// Restores the letter case of the names in a finding.
 #[derive(Clone, Copy)]
-pub struct Speller<'s> {
+pub(crate) struct Speller<'s> {
     pub new: &'s ProgramSpellings,
     /// The spellings of the old version, for names that were removed.
     pub old: &'s ProgramSpellings,
@@ -135,12 +135,12 @@ pub struct Speller<'s> {
 
 impl Speller<'_> {
     /// Returns the text of a message, with the spellings nearest to a location.
-    pub fn print(self, message: &Message, location: &Location) -> String {
+    pub(crate) fn print(self, message: &Message, location: &Location) -> String {
         message.text_with(|code| self.respell(code, location))
     }
 
     /// Restores the letter case of an expression, or of a qualified name such as `module::name`.
-    pub fn respell(self, code: &str, location: &Location) -> String {
+    pub(crate) fn respell(self, code: &str, location: &Location) -> String {
         respelt(code, |name| self.new.nearest(name, location).or_else(|| self.old.nearest(name, location)))
     }
 }

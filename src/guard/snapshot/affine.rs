@@ -182,7 +182,7 @@ fn is_factor(atom: &Atom) -> bool {
 
 /// One subscript, one dimension of an allocation, or one dimension of a declaration.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum SymbolicSubscript {
+pub(crate) enum SymbolicSubscript {
     /// A single index. In a declaration or allocation, it is the upper bound.
     Index(TextualSum),
     /// A section `lower:upper:stride`, in which each of the three expressions is optional.
@@ -193,10 +193,10 @@ pub enum SymbolicSubscript {
 
 impl SymbolicSubscript {
     /// The section `:`.
-    pub const WHOLE: Self = SymbolicSubscript::Section(None, None, None);
+    pub(crate) const WHOLE: Self = SymbolicSubscript::Section(None, None, None);
 
     /// Converts a subscript of a reference to its symbolic form.
-    pub fn from_argument(argument: &Argument, evaluate: SumEvaluator<'_>) -> Self {
+    pub(crate) fn from_argument(argument: &Argument, evaluate: SumEvaluator<'_>) -> Self {
         let bound = |bound: &Option<Box<Expression>>| bound.as_deref().map(evaluate);
         match &argument.value {
             ArgumentValue::Expression(index) => SymbolicSubscript::Index(evaluate(index)),
@@ -210,7 +210,7 @@ impl SymbolicSubscript {
     }
 
     /// Converts a dimension of a declaration to its symbolic form.
-    pub fn from_dimension(dimension: &DimensionSpec, evaluate: SumEvaluator<'_>) -> Self {
+    pub(crate) fn from_dimension(dimension: &DimensionSpec, evaluate: SumEvaluator<'_>) -> Self {
         match dimension {
             DimensionSpec::Explicit(None, upper) => SymbolicSubscript::Index(evaluate(upper)),
             DimensionSpec::Explicit(Some(lower), upper) => {
@@ -222,7 +222,7 @@ impl SymbolicSubscript {
     }
 
     /// Returns the lower bound of a declared or allocated dimension. The default is 1.
-    pub fn lower(&self) -> TextualSum {
+    pub(crate) fn lower(&self) -> TextualSum {
         match self {
             SymbolicSubscript::Section(Some(lower), ..) | SymbolicSubscript::Star(Some(lower)) => lower.clone(),
             SymbolicSubscript::Index(_) | SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => {
@@ -232,7 +232,7 @@ impl SymbolicSubscript {
     }
 
     /// Returns the upper bound of a declared or allocated dimension, if it has one.
-    pub fn upper(&self) -> Option<&TextualSum> {
+    pub(crate) fn upper(&self) -> Option<&TextualSum> {
         match self {
             SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
             SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
@@ -274,7 +274,7 @@ impl SymbolicSubscript {
 
     /// Applies a function to the index or the bounds of the subscript. The stride stays as it is.
     #[must_use]
-    pub fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
+    pub(crate) fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
         match self {
             SymbolicSubscript::Index(index) => SymbolicSubscript::Index(change(index)),
             SymbolicSubscript::Section(lower, upper, stride) => {

@@ -18,7 +18,7 @@ use crate::message::{Message, message, quoted};
 
 /// The footprints of a program unit, with the facts that are needed to compare them.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct UnitFootprints {
+pub(crate) struct UnitFootprints {
     /// A hash of the unit's statements in each configuration of the preprocessor.
     pub(crate) text_hashes: FxHashSet<u128>,
     pub(crate) footprints: Vec<Footprint>,

@@ -32,7 +32,7 @@ use self::written::{UnexpandedSource, WrittenBounds};
 
 /// The recorded form of a program.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Snapshot {
+pub(crate) struct Snapshot {
     /// The program units, sorted by name, kind and file.
     pub units: Vec<UnitSnapshot>,
     /// The outlines of the units, sorted by file.
@@ -42,7 +42,7 @@ pub struct Snapshot {
 
 /// A program unit, subprogram or interface body.
 #[derive(Clone, Debug, PartialEq)]
-pub struct UnitSnapshot {
+pub(crate) struct UnitSnapshot {
     /// The unit's lower-case name, qualified by its hosts: `module::procedure`.
     pub name: String,
     /// The kind of unit, which distinguishes a procedure from its interface body.
@@ -126,7 +126,7 @@ impl UnitSnapshot {
 
 /// A source location that shares its path with the other locations in its file.
 #[derive(Clone, Debug)]
-pub struct Provenance {
+pub(crate) struct Provenance {
     pub(crate) path: Arc<PathBuf>,
     pub(crate) start: LineColumn,
     pub(crate) end: LineColumn,
@@ -141,14 +141,14 @@ impl PartialEq for Provenance {
 
 impl Provenance {
     /// Returns the location in the form that findings use.
-    pub fn location(&self) -> Location {
+    pub(crate) fn location(&self) -> Location {
         Location { path: PathBuf::clone(&self.path), start: self.start, end: self.end }
     }
 }
 
 /// The declaration of an array.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ArrayDeclaration {
+pub(crate) struct ArrayDeclaration {
     /// The qualified name: `unit::name`, `module::name`, `type%component` or `/block/name`.
     pub array: String,
     /// The element type, such as `real(8)`.
@@ -171,7 +171,7 @@ impl ArrayDeclaration {
 
 /// The ways in which a declaration gives an array its shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum DeclarationKind {
+pub(crate) enum DeclarationKind {
     ExplicitShape,
     AssumedShape,
     AssumedSize,
@@ -185,7 +185,7 @@ pub enum DeclarationKind {
 
 impl DeclarationKind {
     /// Returns the name of the kind in messages and in JSON output.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             DeclarationKind::ExplicitShape => "explicit shape",
             DeclarationKind::AssumedShape => "assumed shape",
@@ -207,7 +207,7 @@ impl Display for DeclarationKind {
 
 /// A statement that uses arrays or opens a loop.
 #[derive(Clone, Debug, PartialEq)]
-pub struct StatementSnapshot {
+pub(crate) struct StatementSnapshot {
     /// A short description of the statement: `b=`, `call step`, `do`.
     pub head: Arc<str>,
     /// A hash of the statement's text, excluding array subscripts and loop bounds.
@@ -227,7 +227,7 @@ pub struct StatementSnapshot {
 
 /// The conditional blocks around a statement, outermost first.
 #[derive(Clone, Debug, Default)]
-pub struct Blocks(pub(crate) ThinVec<Block>);
+pub(crate) struct Blocks(pub(crate) ThinVec<Block>);
 
 /// One block of an IF or SELECT construct, or the action of an IF statement.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -259,7 +259,7 @@ impl Blocks {
 
 /// The variable and bounds of a loop.
 #[derive(Clone, Debug, PartialEq)]
-pub struct LoopBounds {
+pub(crate) struct LoopBounds {
     pub variable: Arc<str>,
     /// The values of the loop bounds, as `lower:upper:step`.
     pub bounds: Arc<SymbolicSubscript>,
@@ -267,7 +267,7 @@ pub struct LoopBounds {
 
 /// One reference to an array. Strings and subscripts are interned per file.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ArrayUse {
+pub(crate) struct ArrayUse {
     pub role: UseKind,
     /// The qualified name of the array.
     pub array: Arc<str>,
@@ -293,7 +293,7 @@ pub struct ArrayUse {
 
 /// The arrays of a statement that are combined element by element, and so must conform.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct OperandSet {
+pub(crate) struct OperandSet {
     /// The number of the set in its statement.
     pub number: u32,
     /// Whether the set has an operand that is not a variable and may be an array, such as a function result.
@@ -336,7 +336,7 @@ pub(crate) fn collect_exact<T>(items: impl ExactSizeIterator<Item = T>) -> ThinV
 
 /// The ways in which an array can be used. The operands of an array expression are used as the expression is.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum UseKind {
+pub(crate) enum UseKind {
     /// The array's value is read. This includes a whole array or a section in an elementwise expression.
     Read,
     /// The order and number of the elements matter, as in an array constructor or the selector of an ASSOCIATE.
@@ -364,7 +364,7 @@ pub enum UseKind {
 
 /// The means by which an actual argument selects its dummy argument.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum ArgumentPosition {
+pub(crate) enum ArgumentPosition {
     /// The position in the list, from 0.
     Index(usize),
     Keyword(Arc<str>),
@@ -372,7 +372,7 @@ pub enum ArgumentPosition {
 
 /// A statement's contribution to the value of a variable that may be an integer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct IntegerDefinition {
+pub(crate) struct IntegerDefinition {
     pub(crate) target: Target,
     /// The text that determines the value, without the subscripts of arrays.
     pub(crate) text: Arc<str>,
@@ -398,7 +398,7 @@ pub(crate) enum Target {
 
 /// A name that may stand for a changed array, or for something that contains one.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Mention {
+pub(crate) struct Mention {
     pub(crate) kind: MentionKind,
     /// The name in lower case. A component starts with `%`.
     pub(crate) name: Arc<str>,
@@ -447,12 +447,12 @@ pub(crate) fn host_name(unit: &str) -> &str {
 }
 
 /// Returns the first part of a qualified name, which is the outermost unit.
-pub fn outermost_name(name: &str) -> &str {
+pub(crate) fn outermost_name(name: &str) -> &str {
     name.split("::").next().unwrap_or(name)
 }
 
 /// Formats subscripts in parentheses, or returns an empty string for `None`.
-pub fn subscripts_text(subscripts: Option<&[SymbolicSubscript]>) -> String {
+pub(crate) fn subscripts_text(subscripts: Option<&[SymbolicSubscript]>) -> String {
     let Some(subscripts) = subscripts else { return String::new() };
     let texts: Vec<String> = subscripts.iter().map(SymbolicSubscript::to_string).collect();
     format!("({})", texts.join(","))
@@ -460,7 +460,7 @@ pub fn subscripts_text(subscripts: Option<&[SymbolicSubscript]>) -> String {
 
 impl ArrayUse {
     /// Returns whether the use has several elements in a dimension, counted from 0.
-    pub fn spans(&self, dimension: usize) -> bool {
+    pub(crate) fn spans(&self, dimension: usize) -> bool {
         dimension < 16 && self.spanned_dimensions >> dimension & 1 == 1
     }
 
@@ -492,7 +492,7 @@ impl ArrayUse {
     }
 
     /// Returns the text of the reference for messages, such as `temp(i,j)`.
-    pub fn text(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         format!("{}{}", self.name, subscripts_text(self.subscripts.as_deref()))
     }
 }

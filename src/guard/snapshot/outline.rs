@@ -12,7 +12,7 @@ use super::{Provenance, unqualified_name};
 
 /// The outline of a program unit or a procedure. For an unchanged file, it has only the `members` and the `callees`.
 #[derive(Clone, Debug, PartialEq)]
-pub struct UnitOutline {
+pub(crate) struct UnitOutline {
     /// The lower-case name, qualified by the hosts: `module::procedure`.
     pub(crate) path: String,
     pub(crate) kind: UnitKind,
@@ -63,7 +63,7 @@ pub(crate) struct CommonMember {
 
 /// The kinds of variables that can take each other's place.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) enum Lifetime {
+pub enum Lifetime {
     /// A module or COMMON variable.
     Global,
     /// A saved variable of a procedure.
@@ -77,13 +77,13 @@ pub(crate) enum Lifetime {
 
 /// A variable or a component.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) struct Step {
+pub struct Step {
     /// The qualified name: `unit::name`, `/block/name` or `type%component`.
     pub name: String,
     pub rank: u8,
     /// The type without its kind: `real`, or the name of a derived type.
-    pub type_: String,
-    pub is_derived: bool,
+    pub(crate) type_: String,
+    pub(crate) is_derived: bool,
 }
 
 impl Step {
@@ -104,30 +104,30 @@ impl Step {
     }
 
     /// Returns the name without its owner.
-    pub(crate) fn unqualified_name(&self) -> &str {
+    pub fn unqualified_name(&self) -> &str {
         unqualified_name(&self.name)
     }
 
     /// Returns the name of the unit, the `/block/` or the type that has the variable or component.
-    pub(crate) fn owner(&self) -> &str {
+    pub fn owner(&self) -> &str {
         self.name[..self.name.len() - self.unqualified_name().len()].trim_end_matches([':', '%'])
     }
 }
 
 /// A variable with some of its components, without subscripts.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) struct Designator {
+pub struct Designator {
     /// The variable, followed by the components. There is at least one step.
     pub steps: Vec<Step>,
     pub lifetime: Lifetime,
     /// For `size(a, 2)` and its kin, the dimension from 0.
-    pub extent: Option<usize>,
+    pub(crate) extent: Option<usize>,
 }
 
 impl Designator {
     /// Describes a declared variable or constant with this qualified `name`, followed by as many of the `components`
     /// as are known to be data. Returns `None` for anything else, and for the variables of a construct.
-    pub(crate) fn new(context: ExpressionContext<'_>, id: SymbolId, name: String, components: &[Part]) -> Option<Self> {
+    pub fn new(context: ExpressionContext<'_>, id: SymbolId, name: String, components: &[Part]) -> Option<Self> {
         let ExpressionContext { tree, resolved, .. } = context;
         let symbol = resolved.symbol(id);
         let owner = if let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) { Some(unit) } else { None };
@@ -161,12 +161,12 @@ impl Designator {
 }
 
 /// Joins some steps: `module::variable%component`, or `type%component%component` if the first is a component.
-pub(crate) fn path_of(steps: &[Step]) -> String {
+pub fn path_of(steps: &[Step]) -> String {
     let rest = steps.iter().skip(1).map(Step::unqualified_name);
     Vec::from_iter(steps.first().map(|step| step.name.as_str()).into_iter().chain(rest)).join("%")
 }
 
 /// Joins the steps as a statement writes them: `variable%component`.
-pub(crate) fn text_of(steps: &[Step]) -> String {
+pub fn text_of(steps: &[Step]) -> String {
     Vec::from_iter(steps.iter().map(Step::unqualified_name)).join("%")
 }

@@ -10,7 +10,7 @@ use rustc_hash::FxHashSet;
 
 /// The bounds of a declaration or an allocation, before macros are expanded.
 #[derive(Clone, Debug)]
-pub struct WrittenBounds {
+pub(crate) struct WrittenBounds {
     /// The bounds in parentheses and without blanks, or the whole statement if a macro supplies the parentheses.
     pub(crate) text: Arc<str>,
     /// A hash of the line on which the bounds start.
@@ -47,7 +47,7 @@ pub(crate) struct MacroDefinition {
 
 /// The parts of the source text that the analysed configurations do not show.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct UnexpandedSource {
+pub(crate) struct UnexpandedSource {
     /// The definitions of macros, in active and inactive branches.
     pub(crate) macros: FxHashSet<MacroDefinition>,
     /// The hashes of the lines that no configuration of some file compiles.

@@ -10,15 +10,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use camfort_guard::{Guard, GuardOptions, Snapshot, UseClass, compare};
-use camfort_project::analysis::analyse;
-use camfort_project::workspace::{Project, SourceOptions, parse};
+use camfort_guard::{GuardOptions, ProgramRecorder, Reach, compare_layouts};
+use camfort_project::workspace::discovery::Exclusions;
+use camfort_project::workspace::program::versions_from_directory;
+use camfort_project::workspace::words::WordCache;
+use camfort_project::workspace::{Driver, SourceOptions, parse};
 use camfort_semantics::names::{self, PartClass, Resolved, ScopeKind, SymbolId};
 use camfort_source::Span;
 use camfort_syntax::print::unparse;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::*;
 use rayon::prelude::*;
+
+use crate::common::Folder;
 
 /// A refactoring of one array.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -67,7 +71,6 @@ struct Item {
 struct Program {
     name: String,
     text: String,
-    snapshot: Snapshot,
     references: Vec<Subscripted>,
     /// Each declared array, with its shape.
     declarations: Vec<(String, Shape)>,
@@ -109,7 +112,6 @@ impl Program {
         let resolved = names::resolve(&tree, &names::ModuleIndex::default());
         let mut program = Program {
             name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
-            snapshot: snapshot(&text),
             text,
             references: Vec::new(),
             declarations: Vec::new(),
@@ -537,28 +539,34 @@ fn apply(text: &str, edits: &[Edit]) -> (String, impl Fn(usize) -> usize + use<>
     (result, new_position)
 }
 
-fn snapshot(text: &str) -> Snapshot {
-    let project = Project::load(&[], SourceOptions::default());
-    let view = project.view(Path::new("program.f90"), text.as_bytes());
-    let units = analyse::<Guard>(&view, GuardOptions::default()).units;
-    Snapshot { units, outlines: camfort_guard::outlines(&view, "program.f90", true), ..Snapshot::default() }
-}
+/// The codes of the findings about stale uses, and about uses that changed in another way.
+const STALE: &str = "G002";
+const UNEXPLAINED: &str = "G003";
 
-/// Returns the uses that `guard` reports, by position, each with its class and message.
-fn suspicious(before: &Snapshot, new_source: &str) -> BTreeMap<usize, (UseClass, String)> {
-    let comparison = compare(&mut before.clone(), &mut snapshot(new_source));
+/// Returns the faulty uses that `guard` reports, by position, each with its code and message.
+fn suspicious(old_source: &str, new_source: &str) -> BTreeMap<usize, (&'static str, String)> {
+    let folder = Folder::with(&[("old/program.f90", old_source), ("new/program.f90", new_source)]);
+    let options = SourceOptions::default();
+    let exclusions = Exclusions::new(&[], &Default::default(), None, options.roots.clone()).unwrap();
+    let versions = versions_from_directory(&folder.path("old"), &[folder.path("new")], &options, &exclusions).unwrap();
+    let mut recorder = ProgramRecorder {
+        driver: &Driver::new(Some(1)).unwrap(),
+        options: GuardOptions::default(),
+        reach: Reach::Users,
+        wanted_words: &BTreeSet::new(),
+        word_cache: &WordCache::default(),
+        progress: &mut |_| (),
+    };
+    let groups = compare_layouts(&mut recorder.record_with_base(&versions));
+
     let starts: Vec<usize> =
         std::iter::once(0).chain(new_source.match_indices('\n').map(|(offset, _)| offset + 1)).collect();
-    let uses = comparison
-        .arrays
-        .iter()
-        .flat_map(|array| &array.uses)
-        .filter(|array_use| array_use.class < UseClass::NotCompared);
-    uses.map(|array_use| {
-        let start = array_use.location.location().start;
-        (starts[start.line as usize - 1] + start.column as usize - 1, (array_use.class, array_use.message.plain_text()))
-    })
-    .collect()
+    let findings = groups.into_iter().flat_map(|group| group.uses);
+    let faults = findings.filter(|finding| [STALE, UNEXPLAINED, "G006"].contains(&finding.rule.code));
+    BTreeMap::from_iter(faults.map(|fault| {
+        let start = fault.location.start;
+        (starts[start.line as usize - 1] + start.column as usize - 1, (fault.rule.code, fault.message))
+    }))
 }
 
 /// A deterministic random number generator.
@@ -597,13 +605,12 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
     };
     let case = || format!("{} {class:?} {refactoring:?}", program.name);
     let (refactored_text, _) = apply_with(&uses, Vec::new());
-    let findings = suspicious(&program.snapshot, &refactored_text);
+    let findings = suspicious(&program.text, &refactored_text);
     assert!(findings.is_empty(), "{}: {findings:#?}\n{refactored_text}", case());
     let mut comparisons = 1;
     let is_addition = matches!(refactoring, Refactoring::Add(_));
-    let whole_snapshot = if is_addition { snapshot(&refactored_text) } else { Snapshot::default() };
     if is_addition {
-        let findings = suspicious(&whole_snapshot, &program.text);
+        let findings = suspicious(&refactored_text, &program.text);
         assert!(findings.is_empty(), "back from {}: {findings:#?}", case());
         comparisons += 1;
     }
@@ -627,10 +634,10 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
             .collect();
         let (text, new_position) = apply_with(&updated_uses, Vec::new());
         let expected: BTreeSet<usize> = omitted_uses.iter().map(|&index| new_position(uses[index].0)).collect();
-        let findings = suspicious(&program.snapshot, &text);
+        let findings = suspicious(&program.text, &text);
         let positions: BTreeSet<usize> = findings.keys().copied().collect();
         assert_eq!(positions, expected, "left out of {}: {findings:#?}\n{text}", case());
-        let is_old = |(class, _): &(UseClass, String)| *class == UseClass::Stale;
+        let is_old = |(code, _): &(&str, String)| *code == STALE;
         assert!(findings.values().all(is_old), "left out of {}: {findings:#?}\n{text}", case());
         comparisons += 1;
         if is_addition {
@@ -638,7 +645,7 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
             let edits: Vec<Edit> = omitted_uses.iter().flat_map(|&index| uses[index].1.clone()).collect();
             let (text, new_position) = apply(&program.text, &edits);
             let expected: BTreeSet<usize> = omitted_uses.iter().map(|&index| new_position(uses[index].0)).collect();
-            let findings = suspicious(&whole_snapshot, &text);
+            let findings = suspicious(&refactored_text, &text);
             let positions: BTreeSet<usize> = findings.keys().copied().collect();
             assert_eq!(positions, expected, "left out on the way back from {}: {findings:#?}\n{text}", case());
             assert!(findings.values().all(is_old), "left out on the way back from {}: {findings:#?}", case());
@@ -660,10 +667,10 @@ fn try_out(program: &Program, class: &BTreeSet<String>, refactoring: Refactoring
         let indices: Vec<&Item> = faulty_reference.items.iter().filter(|item| !item.is_section).collect();
         let end = indices[random.below(indices.len())].span.1;
         let (text, new_position) = with_slip(&program.text, &declarations, &uses, faulty_reference.start, end);
-        let findings = suspicious(&program.snapshot, &text);
+        let findings = suspicious(&program.text, &text);
         let expected = [new_position(faulty_reference.start)];
         assert!(findings.keys().eq(expected.iter()), "slip in {}: {findings:#?}\n{text}", case());
-        let is_unexplained = |(class, _): &(UseClass, String)| *class == UseClass::UnexplainedChange;
+        let is_unexplained = |(code, _): &(&str, String)| *code == UNEXPLAINED;
         assert!(findings.values().all(is_unexplained), "slip in {}: {findings:#?}\n{text}", case());
         comparisons += 1;
     }

@@ -25,13 +25,13 @@ use rustc_hash::FxHashMap;
 pub(crate) use self::common::StaleMember;
 use self::declarations::Declarations;
 pub use self::report::PairRecord;
-pub(crate) use self::units::{UnitPair, Unpaired};
+pub use self::units::{UnitPair, Unpaired};
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of, text_of};
-use crate::snapshot::{MentionKind, Snapshot, plain_name};
+use crate::snapshot::{MentionKind, Snapshot, plain_name, unqualified_name};
 
 /// A variable with some of its components, or some components of every object of a type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub(crate) struct Place {
+pub struct Place {
     pub steps: Vec<Step>,
     /// The lifetime of the variable, or `None` if the first step is a component.
     pub lifetime: Option<Lifetime>,
@@ -43,18 +43,20 @@ impl Place {
         path_of(&self.steps)
     }
 
-    pub(crate) fn last(&self) -> &Step {
+    /// Returns the variable or the innermost component.
+    pub fn last(&self) -> &Step {
         &self.steps[self.steps.len() - 1]
     }
 
-    pub(crate) fn rank(&self) -> u8 {
+    /// Returns the sum of the ranks of all steps.
+    pub fn rank(&self) -> u8 {
         self.steps.iter().fold(0, |rank, step| rank.saturating_add(step.rank))
     }
 }
 
 /// An old and a new variable that are taken to be the same.
 #[derive(Clone, Debug)]
-pub(crate) struct VariablePair {
+pub struct VariablePair {
     pub places: [Place; 2],
     /// The name by which both versions know the variable.
     pub identity: String,
@@ -67,7 +69,7 @@ pub(crate) struct VariablePair {
 
 impl VariablePair {
     /// Returns whether the pair holds in a unit of one version.
-    pub(crate) fn holds_in(&self, side: Side, unit: &str) -> bool {
+    pub fn holds_in(&self, side: Side, unit: &str) -> bool {
         self.is_equivalent && self.scope.as_ref().is_none_or(|scope| is_within(unit, &scope[side]))
     }
 }
@@ -78,21 +80,28 @@ fn is_within(unit: &str, host: &str) -> bool {
 }
 
 /// The name by which both versions know a designator.
-pub(crate) struct SharedName {
+pub struct SharedName {
     pub text: String,
     /// The positions of the steps that have pairs.
     pub paired: Range<usize>,
 }
 
+/// A unit of the new version that mentions a procedure.
+#[derive(Clone, Debug)]
+pub struct Caller {
+    pub path: String,
+    pub file: String,
+}
+
 /// A dummy argument that is the size of an array argument in the other version.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct SizeArgument {
-    pub side: Side,
+struct SizeArgument {
+    side: Side,
     /// The qualified names of the dummy argument, and of the array in the other version.
-    pub dummy: String,
-    pub array: String,
+    dummy: String,
+    array: String,
     /// The dimension from 0.
-    pub dimension: usize,
+    dimension: usize,
 }
 
 /// The procedures and variables that are the same in two versions, although their names or places differ.
@@ -100,26 +109,25 @@ pub(crate) struct SizeArgument {
 pub struct Correspondence {
     /// The units of the changed files that both versions have.
     pub(crate) units: Vec<UnitPair>,
-    pub(crate) unpaired: [Vec<Unpaired>; 2],
+    unpaired: [Vec<Unpaired>; 2],
     pub(crate) variables: Vec<VariablePair>,
     /// For each version, the positions in `variables` by the paths of their places.
     by_path: [FxHashMap<String, Vec<usize>>; 2],
-    pub(crate) sizes: Vec<SizeArgument>,
+    sizes: Vec<SizeArgument>,
     /// A clause for each variable without a partner that may have one, by its own name.
-    pub(crate) doubts: BTreeMap<String, String>,
+    doubts: BTreeMap<String, String>,
     /// For each version, the qualified names of the members of COMMON blocks that the other version does not use.
     pub(crate) unshared_members: [BTreeSet<String>; 2],
     /// The derived types in which a component now stands before one that it used to follow.
-    pub(crate) reordered_types: BTreeSet<String>,
+    reordered_types: BTreeSet<String>,
     pub(crate) stale_members: Vec<StaleMember>,
     /// The COMMON blocks out of which a variable may have moved, and the procedures whose arguments were reordered.
     /// Every file that mentions them must be recorded.
     pub(crate) wanted_words: BTreeSet<String>,
-    /// The path and the file of each unit of the new version that mentions a procedure whose arguments have changed,
-    /// by the name of that procedure.
-    pub(crate) callers: BTreeMap<String, Vec<(String, String)>>,
+    /// The callers of each procedure whose arguments have changed, by the name of that procedure.
+    callers: BTreeMap<String, Vec<Caller>>,
     /// Those of these procedures that are also passed, bound to a type, or called through a generic name.
-    pub(crate) indirect_callees: BTreeSet<String>,
+    indirect_callees: BTreeSet<String>,
 }
 
 impl Correspondence {
@@ -136,7 +144,7 @@ impl Correspondence {
             if pair.has_other_arguments {
                 let name = plain_name(&units[New].path);
                 let callers = outlines[New].iter().filter(|unit| unit.callees.contains(name));
-                let callers = callers.map(|unit| (unit.path.clone(), unit.file.clone())).collect();
+                let callers = callers.map(|unit| Caller { path: unit.path.clone(), file: unit.file.clone() }).collect();
                 correspondence.callers.insert(name.to_owned(), callers);
                 // The verdict then depends on all callers, because only they show that the calls follow the new order.
                 if pair.has_reordered_arguments {
@@ -165,19 +173,69 @@ impl Correspondence {
         self.variables.push(pair);
     }
 
-    /// Returns the pair of a [path](Place::path) in a unit of one version. One that holds only there comes first.
-    pub(crate) fn pair(&self, side: Side, unit: &str, path: &str) -> Option<&VariablePair> {
+    /// Returns the units of the changed files that both versions have.
+    pub fn units(&self) -> &[UnitPair] {
+        &self.units
+    }
+
+    /// Returns the procedures that only one version has.
+    pub fn unpaired(&self, side: Side) -> &[Unpaired] {
+        &self.unpaired[side]
+    }
+
+    /// Returns the variables and components that have another name or place.
+    pub fn variables(&self) -> &[VariablePair] {
+        &self.variables
+    }
+
+    /// Returns a clause for each variable without a partner that may have one, by its unqualified name.
+    pub fn doubts(&self) -> &BTreeMap<String, String> {
+        &self.doubts
+    }
+
+    /// Returns the derived types in which a component now stands before one that it used to follow.
+    pub fn reordered_types(&self) -> &BTreeSet<String> {
+        &self.reordered_types
+    }
+
+    /// Returns the callers of the procedures with this new name, or `None` if their dummy arguments have not changed.
+    pub fn callers(&self, name: &str) -> Option<&[Caller]> {
+        self.callers.get(name).map(Vec::as_slice)
+    }
+
+    /// Returns whether a procedure with changed arguments is passed, bound to a type, or called through a generic name.
+    pub fn may_be_called_indirectly(&self, name: &str) -> bool {
+        self.indirect_callees.contains(name)
+    }
+
+    /// Returns whether the other version does not use a member of a COMMON block, given its qualified name.
+    pub fn is_unshared_member(&self, side: Side, member: &str) -> bool {
+        self.unshared_members[side].contains(member)
+    }
+
+    /// Returns the name of the only dummy argument of `side` that the other version replaces by the extent of an array.
+    /// `array` is a qualified name, and `dimension` counts from 0.
+    pub fn size_argument(&self, side: Side, array: &str, dimension: usize) -> Option<&str> {
+        let mut sizes =
+            self.sizes.iter().filter(|size| size.side == side && size.dimension == dimension && size.array == array);
+        let (Some(size), None) = (sizes.next(), sizes.next()) else { return None };
+        Some(unqualified_name(&size.dummy))
+    }
+
+    /// Returns the pair of a [variable or component](path_of) in a unit of one version. One that holds only there comes
+    /// first.
+    pub fn pair(&self, side: Side, unit: &str, path: &str) -> Option<&VariablePair> {
         let pairs = self.by_path[side].get(path)?.iter().map(|&position| &self.variables[position]);
         pairs.filter(|pair| pair.holds_in(side, unit)).max_by_key(|pair| pair.scope.is_some())
     }
 
     /// Returns each path of one version that has a pair in a unit, with that pair.
-    pub(crate) fn pairs_in(&self, side: Side, unit: &str) -> impl Iterator<Item = (&str, &VariablePair)> {
+    pub fn pairs_in(&self, side: Side, unit: &str) -> impl Iterator<Item = (&str, &VariablePair)> {
         self.by_path[side].keys().filter_map(move |path| Some((path.as_str(), self.pair(side, unit, path)?)))
     }
 
     /// Returns the name by which both versions know a designator in a unit, unless none of its steps has a pair.
-    pub(crate) fn identify(&self, side: Side, unit: &str, designator: &Designator) -> Option<SharedName> {
+    pub fn identify(&self, side: Side, unit: &str, designator: &Designator) -> Option<SharedName> {
         let steps = &designator.steps;
         let mut names = Vec::new();
         let mut start = 0;
@@ -201,12 +259,12 @@ impl Correspondence {
     }
 
     /// Returns the paths that the pair at a position has in one version. A member of a COMMON block may have several.
-    pub(crate) fn paths_of(&self, side: Side, position: usize) -> impl Iterator<Item = &str> {
+    pub fn paths_of(&self, side: Side, position: usize) -> impl Iterator<Item = &str> {
         self.by_path[side].iter().filter(move |(_, pairs)| pairs.contains(&position)).map(|(path, _)| path.as_str())
     }
 
-    /// Withdraws the pair at a position. `reason` is a clause.
-    pub(crate) fn withdraw(&mut self, position: usize, reason: &str) {
+    /// Withdraws the pair at a position among the [variables](Self::variables). `reason` is a clause.
+    pub fn withdraw(&mut self, position: usize, reason: &str) {
         let pair = &mut self.variables[position];
         pair.is_equivalent = false;
         self.doubts
@@ -236,7 +294,7 @@ impl Correspondence {
     }
 
     /// Returns the pair of a unit of one version. `file` decides between copies.
-    pub(crate) fn unit(&self, side: Side, path: &str, file: &Path) -> Option<&UnitPair> {
+    pub fn unit(&self, side: Side, path: &str, file: &Path) -> Option<&UnitPair> {
         let pairs = self.units.iter().filter(|pair| pair.paths[side] == path);
         pairs.min_by_key(|pair| !file.ends_with(&pair.files[side]))
     }

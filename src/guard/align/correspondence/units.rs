@@ -17,16 +17,16 @@ const MIN_SIMILARITY: usize = 500;
 
 /// The old and the new version of a unit.
 #[derive(Clone, Debug)]
-pub(crate) struct UnitPair {
+pub struct UnitPair {
     /// The names, qualified by the hosts: `module::procedure`.
     pub paths: [String; 2],
     pub files: [String; 2],
     /// The new text of each name in the old version that has changed, such as `grid%dx` for `dx`.
-    pub new_names: BTreeMap<String, String>,
+    pub(crate) new_names: BTreeMap<String, String>,
     /// Whether the lists of dummy arguments differ.
     pub has_other_arguments: bool,
     /// Whether a dummy argument now stands before one that it used to follow.
-    pub has_reordered_arguments: bool,
+    pub(super) has_reordered_arguments: bool,
 }
 
 impl UnitPair {
@@ -40,6 +40,11 @@ impl UnitPair {
             has_reordered_arguments: !old.dummies.iter().filter_map(position).is_sorted(),
             new_names,
         }
+    }
+
+    /// Returns the names without the hosts.
+    pub fn names(&self) -> [&str; 2] {
+        self.paths.each_ref().map(|path| plain_name(path))
     }
 }
 
@@ -57,7 +62,7 @@ pub(super) fn same_programs(outlines: &[UnitOutline]) -> Vec<&UnitOutline> {
 
 /// A procedure that only one version has.
 #[derive(Clone, Debug)]
-pub(crate) struct Unpaired {
+pub struct Unpaired {
     pub path: String,
     pub file: String,
     /// The paths of the procedures of the other version that it may be.

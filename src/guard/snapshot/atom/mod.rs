@@ -17,7 +17,7 @@ pub(crate) use self::from_tree::text_of;
 
 /// An expression that a sum treats as one variable.
 #[derive(Clone)]
-pub struct Atom(Arc<Node>);
+pub(crate) struct Atom(Arc<Node>);
 
 struct Node {
     kind: AtomKind,

@@ -1,0 +1,113 @@
+//! `--same-results`: compares the results of the changed procedures, and reconciles them with the static findings.
+
+use std::cell::LazyCell;
+use std::path::Path;
+
+use camfort_diagnostics::{Finding, sort_findings};
+use camfort_equivalence::{Cause, ComparedResults, ResultComparer, ResultProgress, RunPolicy, Verdict};
+use camfort_guard::{EquivalentProcedure, GuardOutcome, RecordedVersions};
+use clap::ValueEnum;
+
+use super::{GuardRun, directives};
+use crate::RULES;
+use crate::terminal::Progress;
+
+/// The meanings of "the same results".
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(super) enum Sameness {
+    /// The same bits (the default)
+    Bitwise,
+    /// The same in exact arithmetic, however they are rounded
+    Algebraic,
+}
+
+/// The outcome of `--same-results`.
+pub(super) struct ResultOutcome {
+    pub(super) compared: ComparedResults,
+    /// The differences, the untested changes, and the new races and undefined values, unless they are accepted.
+    pub(super) findings: Vec<Finding>,
+}
+
+impl GuardRun<'_> {
+    /// Compares both versions of each changed procedure that the paths select. Removes the findings that this refutes
+    /// from the `outcome`, and adds the unused `allow` comments.
+    pub(super) fn compare_results(
+        &self,
+        sameness: Sameness,
+        recordings: &RecordedVersions,
+        outcome: &mut GuardOutcome,
+    ) -> anyhow::Result<ResultOutcome> {
+        let versions = &self.scope.named;
+        let projects = LazyCell::new(|| {
+            let others = versions.other_files(Path::new(&self.arguments.base), &self.named_paths, self.exclusions);
+            camfort_equivalence::index_versions(&self.driver, versions, &others)
+        });
+        let gaps = self.clone_gaps();
+        let comparer = ResultComparer {
+            driver: &self.driver,
+            versions: self.scope.compared(),
+            named: (&self.named_paths, versions),
+            missing_submodules: gaps.changed_submodules(),
+            rules: RULES,
+            word_cache: &self.scope.word_cache,
+            projects: &|| &projects,
+            comparison: &outcome.comparison,
+            assumptions: &self.settings.assumptions()?,
+            policy: match (self.arguments.debug_unchanged, self.arguments.debug_without_proofs) {
+                (true, _) => RunPolicy::All,
+                (false, true) => RunPolicy::Changed,
+                (false, false) => RunPolicy::Unproved,
+            },
+        };
+        let mut compared = run_procedures(&comparer, self.arguments.output_options.quiet)?;
+
+        let levels = &self.settings.stencils.levels;
+        let mut findings = Vec::new();
+        if compared.results.iter().any(|result| result.is_procedure) {
+            let correspondence = outcome.comparison.correspondence();
+            findings = directives::new_findings(&self.driver, &projects, correspondence, levels, &compared.results);
+        }
+        let mut faults = [&outcome.syntax_errors[..], &findings].concat();
+        levels.apply(&mut faults);
+        withdraw_faulty_procedures(&mut compared, &faults);
+
+        findings.extend(compared.findings(match sameness {
+            Sameness::Bitwise => Verdict::Same,
+            Sameness::Algebraic => Verdict::SameUpToRounding,
+        }));
+        sort_findings(&mut findings);
+        outcome.unused_suppressions.extend(compared.unused_suppressions());
+        outcome.remove_refuted_findings(&equivalent_procedures(&compared));
+        self.scope.narrow(outcome, recordings);
+        Ok(ResultOutcome { compared, findings })
+    }
+}
+
+fn run_procedures(comparer: &ResultComparer<'_>, quiet: bool) -> anyhow::Result<ComparedResults> {
+    let mut progress = Progress::new(0, !quiet);
+    let results = comparer.compare(&mut |event| match event {
+        ResultProgress::Planned(procedures) => progress.extend(procedures),
+        ResultProgress::Finished => progress.advance(1),
+    });
+    progress.finish();
+    results
+}
+
+/// Withdraws the verdict "same" from each procedure that has one of the `faults`, which no run can show.
+fn withdraw_faulty_procedures(compared: &mut ComparedResults, faults: &[Finding]) {
+    for result in &mut compared.results {
+        if let Some(Finding { rule, location, .. }) = faults.iter().find(|fault| directives::concerns(fault, result)) {
+            let reason = format!("{} is reported at line {}", rule.code, location.start.line);
+            result.withdraw_clearance(Cause::OtherFinding, reason);
+        }
+    }
+}
+
+fn equivalent_procedures(compared: &ComparedResults) -> Vec<EquivalentProcedure<'_>> {
+    let results = compared.results.iter().filter(|result| result.verdict <= Verdict::SameUpToRounding);
+    Vec::from_iter(results.map(|result| EquivalentProcedure {
+        path: &result.procedure,
+        dummies: &result.dummies,
+        location: &result.location,
+    }))
+}

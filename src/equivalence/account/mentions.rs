@@ -1,0 +1,93 @@
+//! Finds the statements of the new version that have a word, in all preprocessor branches.
+
+use std::collections::BTreeSet;
+
+use camfort_diagnostics::paths;
+use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_project::workspace::ModuleSearch;
+use camfort_project::workspace::Side::New;
+use camfort_project::workspace::words::FileWords;
+use camfort_source::SourceText;
+use camfort_syntax::UnitKind;
+
+use super::Auditor;
+use crate::changes::meaning::Meanings;
+use crate::changes::versions::{is_procedure, units};
+
+impl<'p> Auditor<'_, 'p> {
+    /// Returns the plain text of each statement with a lower-case word. An included file counts once.
+    fn statements_with(&self, word: &str) -> Vec<String> {
+        let options = self.project.options();
+        let search = ModuleSearch::new(options);
+        let mut all_paths = BTreeSet::new();
+        for path in self.files.pairs.iter().filter(|pair| pair.words.contains(word)).flat_map(|pair| &pair.paths[New]) {
+            let included = search.included_files(path, &options.files.read(path).unwrap_or_default());
+            all_paths.extend(included.iter().chain([path]).map(|path| paths::canonical(path)));
+        }
+
+        let mut statements = Vec::new();
+        for path in all_paths {
+            let source = SourceText::new(&path, options.files.read(&path).unwrap_or_default());
+            let candidates =
+                source.plain().statements().filter(|text| camfort_source::contains_word(text, word.as_bytes()));
+            let texts = candidates.filter(|&text| FileWords::new([text]).contains(word));
+            statements.extend(texts.map(|text| String::from_utf8_lossy(text).into_owned()));
+        }
+        statements
+    }
+
+    /// Returns the number of times that statements have a word. Those that only list names do not count.
+    pub(super) fn count_mentions(&self, word: &str) -> usize {
+        let mut statements = self.statements_with(word);
+        statements.retain(|text| {
+            let is_list =
+                matches!(camfort_source::words(text.as_bytes()).next(), Some(b"end" | b"private" | b"public" | b"use"));
+            // `use m, only: g => gravity` counts, because the uses of `g` do not have the word.
+            !is_list || text.contains('=')
+        });
+        let count =
+            |text: &String| camfort_source::words(text.as_bytes()).filter(|found| *found == word.as_bytes()).count();
+        statements.iter().map(|text| count(text).max(1)).sum()
+    }
+
+    /// Returns whether all units agree on the place and the type of a member of a COMMON block. They may include the
+    /// same `common /grid/ x(n), dx`, and yet have different values of `n`.
+    pub(super) fn has_one_storage(&self, block: &str, name: &str) -> bool {
+        if self.is_declared_twice(block) {
+            return false;
+        }
+        let storages = self.files_with(block).flat_map(units).filter_map(|unit| {
+            let member = unit.declared(name).filter(|member| member.common_block() == Some(block))?;
+            let (id, _) = member.declaration().common?;
+            let meanings = Meanings::new(unit, New, self.primary);
+            let normaliser = meanings.normaliser(id);
+            Some((normaliser.offset_in_common(member), normaliser.entity_type(member)))
+        });
+        BTreeSet::from_iter(storages).len() <= 1
+    }
+
+    /// Returns whether several statements may declare a COMMON block.
+    fn is_declared_twice(&self, block: &str) -> bool {
+        let name = format!("/{block}/");
+        block.is_empty()
+            || self
+                .statements_with(block)
+                .iter()
+                .filter(|text| text.starts_with("common") && text.contains(&name))
+                .count()
+                > 1
+    }
+
+    /// Returns the files of the new version that have a lower-case word, in the primary configuration.
+    pub(super) fn files_with(&self, word: &str) -> impl Iterator<Item = &'p File> {
+        let pairs = self.files.pairs.iter().filter(move |pair| pair.words.contains(word));
+        pairs.filter_map(|pair| self.primary.programs[New].file_at(pair.paths[New].as_ref()?))
+    }
+
+    /// Returns the main programs. A project without one is a library, whose users are unknown.
+    pub(super) fn main_programs(&self) -> impl Iterator<Item = ProgramUnit<'p>> {
+        self.files_with("program")
+            .flat_map(units)
+            .filter(|&unit| is_procedure(unit) && unit.file.tree.units[unit.id].kind == UnitKind::MainProgram)
+    }
+}

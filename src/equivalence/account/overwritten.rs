@@ -1,0 +1,172 @@
+//! Finds the variables whose initial values are always overwritten before they are read.
+//!
+//! Either every procedure that names the variable begins by assigning it, or every main program does so, perhaps in a
+//! callee. Only a plain assignment counts: a namelist need not set a variable.
+
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, UnitKey};
+use camfort_project::workspace::Side::New;
+use camfort_semantics::flow::may_jump;
+use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_source::{contains_word, is_conditional_line};
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::*;
+use rustc_hash::FxHashMap;
+
+use super::Auditor;
+use crate::changes::facts::Subject;
+use crate::changes::statements::{callees_at, is_jump, statement_words};
+use crate::changes::versions::{is_procedure, units};
+
+/// The maximum number of procedures that are followed.
+const MAX_PROCEDURES: usize = 100;
+
+/// The first thing that some code does with the variable.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FirstAccess {
+    /// It does not read the variable, and need not assign it.
+    None,
+    Assigns,
+    MayRead,
+}
+
+impl Auditor<'_, '_> {
+    pub(super) fn is_overwritten(&self, subject: &Subject) -> bool {
+        let name = subject.name.as_str();
+        let all_units = Vec::from_iter(self.files_with(name).flat_map(units));
+        let Some(owner) = all_units.iter().find(|unit| unit.path() == subject.owner) else { return false };
+        // The search finds reads by name. It would miss a read through an alias, or in a defined assignment.
+        let is_plain = owner.declared(name).map(Entity::symbol).is_some_and(|symbol| {
+            !symbol.may_have_aliases()
+                && !symbol.is_volatile
+                && symbol.type_.is_some_and(|type_| type_.intrinsic().is_some())
+        });
+        if !is_plain || subject.word.is_none() || all_units.iter().any(|&unit| may_hide_a_read(unit, name)) {
+            return false;
+        }
+
+        let mut search = Search { program: &self.primary.programs[New], subject, known: FxHashMap::default() };
+        let main_programs = Vec::from_iter(self.main_programs());
+        // The unknown users of a library may read a public variable at any time.
+        if main_programs.is_empty() && subject.is_public {
+            return false;
+        }
+        let is_set_up = !main_programs.is_empty()
+            && main_programs.iter().all(|&main| search.procedure(main) != FirstAccess::MayRead);
+        let mut users = all_units.into_iter().filter(|&unit| {
+            is_procedure(unit) && statement_words(unit.file, unit.statements().iter().copied()).contains(name)
+        });
+        is_set_up || users.all(|unit| search.procedure(unit) != FirstAccess::MayRead)
+    }
+}
+
+/// Returns whether a unit may read a variable under another name, after an ENTRY, or in another configuration.
+fn may_hide_a_read(unit: ProgramUnit<'_>, name: &str) -> bool {
+    let file = unit.file;
+    let has_alias = unit.statements().iter().any(|&id| {
+        let kind = &file.tree.statements[id].kind;
+        let is_renaming =
+            matches!(kind, StatementKind::Use { items, .. } if items.iter().any(|item| item.remote.is_some()));
+        let is_shared_group = matches!(kind, StatementKind::Namelist(_)) && !is_procedure(unit);
+        (is_renaming || is_shared_group) && contains_word(file.source_text(id), name.as_bytes())
+    });
+    let has_entry =
+        unit.statements().iter().any(|&id| matches!(file.tree.statements[id].kind, StatementKind::Entry { .. }));
+    has_alias || has_entry || conditional_texts(file).any(|text| contains_word(text, name.as_bytes()))
+}
+
+/// Returns the texts that only some builds compile: those between `#if` and `#endif`, and those after `!$`.
+fn conditional_texts(file: &File) -> impl Iterator<Item = &[u8]> {
+    let source = &file.tree.source;
+    let comments = source.comments.iter().map(|comment| source.texts.bytes(comment.span));
+    source
+        .conditionals
+        .iter()
+        .map(|&span| source.texts.bytes(span))
+        .chain(comments.filter(|text| is_conditional_line(text)))
+}
+
+struct Search<'s> {
+    program: &'s Program<'s>,
+    subject: &'s Subject,
+    known: FxHashMap<UnitKey, FirstAccess>,
+}
+
+impl Search<'_> {
+    fn procedure(&mut self, unit: ProgramUnit<'_>) -> FirstAccess {
+        if let Some(&access) = self.known.get(&unit.key()) {
+            return access;
+        }
+        // A recursive call finds this cautious answer.
+        self.known.insert(unit.key(), FirstAccess::MayRead);
+        let source = &unit.file.tree.source;
+        // An inactive branch or a missing file may have a read that the tree lacks.
+        if self.known.len() > MAX_PROCEDURES
+            || conditional_texts(unit.file).next().is_some()
+            || !source.missing_includes.is_empty()
+        {
+            return FirstAccess::MayRead;
+        }
+
+        let mut first = FirstAccess::None;
+        let mut may_have_jumped = false;
+        for &id in unit.statements() {
+            let tree = &unit.file.tree;
+            // An assignment inside a construct, or after `if (done) return`, may be skipped.
+            let is_certain = !may_have_jumped && tree.construct_of[id].is_none();
+            let access = self.statement(unit, id);
+            if access == FirstAccess::MayRead || access == FirstAccess::Assigns && is_certain {
+                first = access;
+                break;
+            }
+            may_have_jumped |= is_jump(unit.file, id) || may_jump(tree, id);
+        }
+        self.known.insert(unit.key(), first);
+        first
+    }
+
+    fn statement(&mut self, unit: ProgramUnit<'_>, id: StatementId) -> FirstAccess {
+        let file = unit.file;
+        let kind = &file.tree.statements[id].kind;
+        let wanted = format!("{}::{}", self.subject.owner, self.subject.name);
+        let mut may_read =
+            matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || file.has_implicit_call(id);
+        let mut assigns = false;
+        walk_references(&file.tree.names, kind, &mut |reference, access| {
+            let Some(entity) = file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id })
+            else {
+                return;
+            };
+            let symbol = entity.symbol();
+            if entity.qualified_name() == wanted && access != Access::Initialized {
+                let is_assigned = access == Access::Assigned && reference.as_name().is_some();
+                assigns |= is_assigned;
+                may_read |= !is_assigned;
+            }
+            // Bindings and the operators of objects call procedures that the statement does not name.
+            let is_call = access == Access::Called
+                || file.names.classify(&file.tree, id, reference).contains(&PartClass::Function);
+            may_read |= is_call && (reference.parts.len() > 1 || symbol.is_dummy);
+            may_read |= file.names.type_of(&file.tree, id, reference).is_some_and(|type_| type_.derived().is_some());
+            may_read |=
+                matches!(symbol.kind, SymbolKind::Namelist | SymbolKind::ProcedurePointer | SymbolKind::Unknown);
+        });
+
+        let callees = callees_at(file, id);
+        for name in &callees {
+            let access = self
+                .program
+                .procedure(file, unit.scope(), name)
+                .map_or(FirstAccess::MayRead, |body| self.procedure(body));
+            may_read |= access == FirstAccess::MayRead;
+            // A generic name calls only one of its procedures, and a function reference need not be evaluated.
+            assigns |=
+                access == FirstAccess::Assigns && callees.len() == 1 && matches!(kind, StatementKind::Call { .. });
+        }
+        // `if (c) x = 0` need not assign `x`.
+        match (may_read, assigns && kind.action().is_none()) {
+            (true, _) => FirstAccess::MayRead,
+            (false, true) => FirstAccess::Assigns,
+            (false, false) => FirstAccess::None,
+        }
+    }
+}

@@ -1,0 +1,256 @@
+//! The terms for references to procedures and variables that have another name, place, layout or list of arguments.
+//!
+//! Both versions use the name by which the correspondence knows the entity. Subscripts are in the order of the old
+//! dimensions, and actual arguments are named after their dummy arguments.
+
+use camfort_diagnostics::Location;
+use camfort_guard::pairing::{Designator, ElementMap, KeptDimension, Lifetime, Step, path_of, text_of};
+use camfort_interpreter::program::Entity;
+use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::names::SymbolKind;
+use camfort_source::Span;
+use camfort_syntax::*;
+
+use super::meaning::Meanings;
+use super::normaliser::Normaliser;
+use super::signature::{Fate, Signature};
+use crate::term::{Key, Operator, Origin, Term, fingerprint};
+
+/// Returns the subscript that stands for all elements that a dimension had in the old version.
+fn whole_dimension() -> Term {
+    Term::leaf(Operator::Literal(fingerprint("*")), None)
+}
+
+impl<'m> Normaliser<'_, 'm> {
+    /// Returns the term for a reference to a procedure that has another name, place or list of arguments.
+    pub(super) fn moved_call(&self, entity: Entity<'m>, reference: &Reference) -> Option<Term> {
+        let (Meanings { pair, side, .. }, [call]) = (self.meanings, &reference.parts[..]) else { return None };
+        let is_procedure = matches!(
+            entity.symbol().kind,
+            SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
+        );
+        let name = self.file.names.origin(&self.file.tree, entity.id).map_or(entity.name(), |origin| origin.name);
+        if !is_procedure || entity.symbol().is_dummy || !pair.surroundings.moved_procedures.contains(name) {
+            return None;
+        }
+        let callee = pair.programs[*side].procedure(self.file, self.file.names.scope_of(self.id), entity.name())?;
+        let other = pair.counterpart(*side, callee, None)?;
+        let units = if *side == Old { [callee, other] } else { [other, callee] };
+        let signature = Signature::new(pair, units);
+        self.meanings.has_moves.set(true);
+        let result =
+            entity.symbol().type_.map(|type_| (type_.bytes(), type_.length, self.mark(signature.has_other_result())));
+        let operator = Operator::Call(fingerprint((units[Old].path(), result)));
+        Some(Term::new(operator, vec![self.actual_arguments(&signature, call)], self.reference_type(reference)))
+    }
+
+    /// Names each actual argument after its dummy argument, and omits those that make no difference.
+    fn actual_arguments(&self, signature: &Signature<'_>, call: &Part) -> Term {
+        let side = self.meanings.side;
+        let mut actuals = Vec::new();
+        let (dummies, fates) = (&signature.dummies[side], &signature.fates[side]);
+        let Some(list) = call.lists.first() else { return Term::call(self.mark(signature.is_changed()), Vec::new()) };
+        let mut is_missing =
+            Vec::from_iter(dummies.iter().map(|dummy| !dummy.is_some_and(|dummy| dummy.symbol().is_optional)));
+        for (index, argument) in list.items.iter().enumerate() {
+            let names = dummies.iter().map(|dummy| dummy.map_or("*", |dummy| dummy.name()));
+            let position = argument.dummy_index(index, names, &self.file.tree.names);
+            let Some(position) = position.filter(|&position| position < dummies.len()) else {
+                // An argument that the callee does not declare is a fault, so the call counts as changed.
+                actuals.push((self.mark(true).to_owned(), self.actual(argument)));
+                continue;
+            };
+            is_missing[position] = false;
+            let is_plain =
+                |expression: &Expression| self.context().type_of(expression).is_some() && !self.may_call(expression);
+            let name = match fates[position] {
+                // An unused argument matters only if evaluating it may call a function.
+                Fate::Unused
+                    if argument
+                        .expression()
+                        .is_some_and(|actual| is_plain(actual) || forms::as_name(actual).is_some()) =>
+                {
+                    continue;
+                }
+                // `call f(dt)` equals `call f()` if the other version of `f` uses the global variable `dt` itself.
+                Fate::Replaced(pair)
+                    if self.is_variable(argument, &pair.identity)
+                        && pair.places[side.other()].lifetime == Some(Lifetime::Global) =>
+                {
+                    continue;
+                }
+                Fate::Paired(old) if side == New => old.to_string(),
+                Fate::Paired(_) => position.to_string(),
+                _ => format!("{}{}", signature.identity(side, dummies[position]), self.mark(true)),
+            };
+            actuals.push((name, self.actual(argument)));
+        }
+        // A call that omits a required argument, or the replacement of a variable, was not adapted to the callee.
+        let is_needed = |position: usize| {
+            is_missing[position] || matches!(fates[position], Fate::Replaced(_)) && list.items.len() <= position
+        };
+        actuals.sort_by(|(one, _), (other, _)| one.cmp(other));
+        let (names, values): (Vec<String>, Vec<Term>) = actuals.into_iter().unzip();
+        Term::call((names, self.mark((0..dummies.len()).any(is_needed))), values)
+    }
+
+    fn may_call(&self, expression: &Expression) -> bool {
+        let mut may_call = false;
+        visit::walk_subexpressions(expression, &mut |operand| {
+            may_call |= forms::as_reference(operand).is_some_and(|reference| {
+                self.designator(reference).is_none_or(|found| found.steps.len() < reference.parts.len())
+            });
+        });
+        may_call
+    }
+
+    fn designator(&self, reference: &Reference) -> Option<Designator> {
+        let id = self.file.names.symbol_at(self.id, reference.parts[0].name.name)?;
+        Designator::new(self.context(), id, Entity { file: self.file, id }.qualified_name(), &reference.parts[1..])
+    }
+
+    /// Returns whether an actual argument is the whole variable that both versions know by this name.
+    fn is_variable(&self, argument: &Argument, identity: &str) -> bool {
+        let reference =
+            argument.reference().filter(|reference| reference.parts.iter().all(|part| part.lists.is_empty()));
+        // The runs of the callee must guess bounds that are not declared.
+        let has_known_bounds = |reference: &&Reference| {
+            self.file
+                .names
+                .part_shapes(&self.file.tree, self.id, reference)
+                .into_iter()
+                .flatten()
+                .all(|shape| shape.is_explicit)
+        };
+        reference.filter(has_known_bounds).and_then(|reference| self.designator(reference)).is_some_and(|designator| {
+            let shared = self.meanings.pair.surroundings.correspondence.identify(
+                self.meanings.side,
+                &self.meanings.path,
+                &designator,
+            );
+            shared.map_or_else(|| path_of(&designator.steps), |name| name.text) == identity
+        })
+    }
+
+    /// Returns the layout of each step of a designator whose layout has changed.
+    fn layouts(&self, entity: Entity<'m>, designator: &Designator) -> Vec<Option<&'m ElementMap>> {
+        let Meanings { pair, side, .. } = *self.meanings;
+        let program = &pair.programs[side];
+        let layout = |(position, step): (usize, &Step)| {
+            pair.surroundings.layouts.get(side, &step.name, || match position {
+                0 => Some(program.home(entity).file),
+                _ => Some(program.derived_type(self.file, self.file.names.scope_of(self.id), step.owner())?.file),
+            })
+        };
+        designator.steps.iter().enumerate().map(layout).collect()
+    }
+
+    /// Returns the term for a reference to a variable that has another name, place or layout.
+    pub(super) fn moved_variable(&self, entity: Entity<'m>, reference: &Reference) -> Option<Term> {
+        let Meanings { pair, side, ref path, .. } = *self.meanings;
+        let (correspondence, has_layouts) = (&pair.surroundings.correspondence, !pair.surroundings.layouts.is_empty());
+        let designator =
+            (has_layouts || !correspondence.variables().is_empty()).then(|| self.designator(reference))??;
+        let (shared, layouts) = (correspondence.identify(side, path, &designator), self.layouts(entity, &designator));
+        if shared.is_none() && layouts.iter().all(Option::is_none) {
+            return None;
+        }
+        self.meanings.has_moves.set(true);
+        let steps = &designator.steps;
+        let parts = &reference.parts[..steps.len()];
+        let (name, paired) = shared.map_or_else(|| (text_of(steps), 0..0), |name| (name.text, name.paired));
+        // The usual hash includes the place of a variable, and so differs after a move. The hash of a constant does
+        // not, and is needed for its value.
+        let variable = match paired.contains(&0) {
+            true if designator.lifetime != Lifetime::Constant => None,
+            _ => Some(self.entity(entity, layouts[0].is_none())),
+        };
+        let moved = (variable.is_none() || paired.end > 1)
+            .then(|| self.moved_declaration(entity, reference, &paired, &layouts));
+        let unpaired_steps =
+            (usize::from(!entity.is_global())..steps.len()).filter(|position| !paired.contains(position));
+        let components = (1..).zip(self.components(entity, reference));
+        let components = Vec::from_iter(
+            components
+                .filter(|(position, _)| *position < steps.len() && !paired.contains(position))
+                .map(|(_, hash)| hash),
+        );
+        let mark = self.unmatched(unpaired_steps.map(|position| steps[position].unqualified_name()));
+        let key = Key(fingerprint((name, variable, moved, components, mark)));
+        let origin = Origin { file: entity.file.id, symbol: entity.id, is_whole: steps.len() == 1 };
+        let type_ = self.reference_type(&Reference { parts: parts.iter().cloned().collect() });
+        let term = self.with_subscripts(Term::variable(key, type_, Some(origin)), parts, steps, &layouts);
+        Some(self.with_components(term, entity, reference, steps.len()))
+    }
+
+    /// Applies the subscripts of all `parts` at once, so that `x(i)` agrees with both `p%x(i)` and `p(i)%x`.
+    fn with_subscripts(&self, variable: Term, parts: &[Part], steps: &[Step], layouts: &[Option<&ElementMap>]) -> Term {
+        let mut operands = vec![variable.clone()];
+        let mut other_lists = Vec::new();
+        for ((part, step), layout) in parts.iter().zip(steps).zip(layouts) {
+            let span = Span::new(parts[0].name.span.start, part.end());
+            let list = if step.rank > 0 { part.lists.first() } else { None };
+            operands.extend(self.subscripts(list, step.rank.into(), *layout, span));
+            other_lists.extend(part.all_lists().skip(list.iter().count()));
+        }
+
+        let type_ = variable.type_();
+        let is_whole =
+            layouts.iter().all(Option::is_none) && operands[1..].iter().all(|operand| *operand == whole_dimension());
+        let mut term = if is_whole { variable } else { Term::new(Operator::Index, operands, type_) };
+        for list in other_lists {
+            term = if list.is_range() { self.indexed(term, list) } else { self.called(term, list) };
+        }
+        term
+    }
+
+    /// Returns whether a subscript is a section over a whole dimension, or over its old constant bounds.
+    fn spans(&self, subscript: &Argument, dimension: &KeptDimension) -> bool {
+        let ArgumentValue::Section(Section { lower, upper, stride: None }) = &subscript.value else { return false };
+        let limits = [lower.as_deref(), upper.as_deref()];
+        dimension.had_bounds(limits, &self.file.tree.names)
+            && limits.into_iter().flatten().all(|limit| self.context().integer_constant(limit).is_some())
+    }
+
+    /// Returns the subscripts of one part of a reference, which ends a `span`, in the order of the old dimensions.
+    fn subscripts(
+        &self,
+        list: Option<&ArgumentList>,
+        rank: usize,
+        layout: Option<&ElementMap>,
+        span: Span,
+    ) -> Vec<Term> {
+        let mut terms = list.map_or_else(
+            || vec![whole_dimension(); rank],
+            |list| list.items.iter().map(|item| self.subscript(item)).collect(),
+        );
+        let Some(layout) = layout else { return terms };
+        let side = self.meanings.side;
+        // `intrinsic` watches this count, because `sum(a)` now adds the elements in another order.
+        if list.is_none_or(|list| {
+            list.items.iter().any(|item| item.expression().is_none_or(|subscript| self.context().is_array(subscript)))
+        }) {
+            self.meanings.reordered_values.update(|count| count + 1);
+        }
+        // After `a(10)` has become `a(0:11)`, the section `a(1:10)` denotes the elements of the old `a`.
+        if let Some(list) = list
+            && layout.is_resized
+        {
+            for dimension in &layout.dimensions {
+                let position = dimension.positions[side];
+                if list.items.get(position).is_some_and(|item| self.spans(item, dimension)) {
+                    terms[position] = whole_dimension();
+                }
+            }
+        }
+        let location = Location::from_span(&self.file.tree.source.texts, span);
+        let is_up_to_date = side == Old || self.meanings.pair.surroundings.layouts.is_up_to_date(&location);
+        let ordered = layout.dimensions.iter().filter_map(|dimension| terms.get(dimension.positions[side]).cloned());
+        let is_kept = layout.keeps_indices && is_up_to_date && terms.len() == rank;
+        if is_kept {
+            ordered.collect()
+        } else {
+            [terms, vec![Term::leaf(Operator::Literal(fingerprint(self.mark(true))), None)]].concat()
+        }
+    }
+}

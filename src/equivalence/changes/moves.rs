@@ -1,0 +1,160 @@
+//! Checks that paired variables start with the same values, and tells a run which variables have moved.
+
+use camfort_guard::pairing::{Correspondence, Lifetime, Place, Step, VariablePair, text_of};
+use camfort_interpreter::hash::hash_text;
+use camfort_interpreter::program::{File, Program, ProgramUnit};
+use camfort_interpreter::{Holder, Move, initial_values};
+use camfort_project::workspace::Side::{self, New, Old};
+use rustc_hash::FxHashMap;
+
+use super::signature::Signature;
+use super::versions::units;
+
+/// Withdraws the pairs whose initial values differ. `files` are the edited files of each version.
+pub(crate) fn check_initial_values(
+    correspondence: &mut Correspondence,
+    programs: &[Program<'_>; 2],
+    files: &[Vec<&File>; 2],
+) {
+    let outlives_calls =
+        |place: &Place| !matches!(place.lifetime, Some(Lifetime::Dummy | Lifetime::Local | Lifetime::Constant));
+    let is_checked = |pair: &VariablePair| pair.is_equivalent && pair.places.iter().all(outlives_calls);
+    if !correspondence.variables().iter().any(is_checked) {
+        return;
+    }
+
+    let holders = [Old, New].map(|side| holders(&programs[side], &files[side]));
+    for position in 0..correspondence.variables().len() {
+        let pair = &correspondence.variables()[position];
+        if !is_checked(pair) {
+            continue;
+        }
+        let [old, new] = [Old, New].map(|side| {
+            let place = &pair.places[side];
+            let components =
+                Vec::from_iter(place.steps[usize::from(place.lifetime.is_some())..].iter().map(Step::unqualified_name));
+            let names = correspondence.paths_of(side, position).map(|path| path.split('%').next().unwrap_or(path));
+            // Any one unit may initialise a member of a COMMON block.
+            let declarations = names.filter_map(|name| holders[side].get(name)).flatten();
+            let values = declarations.map(|&holder| initial_values(&programs[side], holder, &components));
+            values.collect::<Option<Vec<_>>>().map(|values| values.concat())
+        });
+        // Values that cannot be evaluated count as different.
+        if old.is_none() || old != new {
+            let [old, new] = pair.places.each_ref().map(|place| text_of(&place.steps));
+            let subject = if old == new { format!("'{old}' has moved") } else { format!("'{old}' has become '{new}'") };
+            correspondence.withdraw(position, &format!("{subject}, but may not have the same initial value"));
+        }
+    }
+}
+
+/// Returns the variables that some files declare by their qualified names, and their types by their names.
+fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<String, Vec<Holder<'p>>> {
+    let mut holders: FxHashMap<String, Vec<Holder<'p>>> = FxHashMap::default();
+    for unit in files.iter().flat_map(|&file| units(file)) {
+        for name in unit
+            .file
+            .names
+            .symbols()
+            .filter(|symbol| symbol.scope == unit.scope())
+            .map(|symbol| unit.file.text(symbol.name))
+        {
+            let Some(entity) = unit.declared(name) else { continue };
+            match program.derived_type(unit.file, unit.scope(), name) {
+                Some(type_) => holders.entry(name.to_owned()).or_default().push(Holder::Type(type_)),
+                None => holders.entry(entity.qualified_name()).or_default().push(Holder::Variable(entity)),
+            }
+        }
+    }
+    holders
+}
+
+/// The moves of variables that concern the runs of one version of a procedure.
+#[derive(Default)]
+pub(crate) struct Moves {
+    /// The moves by their paths.
+    pub(crate) moves: FxHashMap<String, Move>,
+    /// For the hash of each storage that exchanges variables with others, the hash that stands for them all.
+    pub(crate) storages: FxHashMap<u64, u64>,
+}
+
+impl Moves {
+    pub(crate) fn new(
+        correspondence: &Correspondence,
+        signature: &Signature<'_>,
+        side: Side,
+        unit: ProgramUnit<'_>,
+    ) -> Self {
+        let mut moves = Moves::default();
+        for (path, pair) in correspondence.pairs_in(side, &unit.path()) {
+            let has = |lifetime: Lifetime| pair.places.each_ref().map(|place| place.lifetime == Some(lifetime));
+            let is_paired_argument = has(Lifetime::Dummy) == [true; 2]
+                && pair.scope.is_none()
+                && pair.places.iter().all(|place| place.steps.len() == 1);
+            let is_passed = [Old, New]
+                .into_iter()
+                .any(|version| has(Lifetime::Dummy)[version] && signature.variable(version, pair).is_some());
+            // The signature already gives both versions the same value for such an argument.
+            // The variables of a main program are not inputs, and so the other version's are not shared.
+            if is_paired_argument || is_passed || has(Lifetime::Main).contains(&true) {
+                continue;
+            }
+
+            let steps = &pair.places[side].steps;
+            let other = &pair.places[side.other()].steps;
+            let identity = hash_text(&pair.identity);
+            let found = moves.moves.entry(path.to_owned()).or_default();
+            found.identity = Some(identity);
+            found.is_input = has(Lifetime::Saved) != [true; 2];
+            found.is_by_position =
+                pair.places.iter().any(|place| place.lifetime == Some(Lifetime::Dummy) && place.steps.len() == 1)
+                    && pair.places.iter().all(|place| place.last().rank == place.rank());
+
+            // If `x(:)` has become `p(:)%x`, the array `p` has `x` as a column.
+            let ends =
+                path.match_indices('%').map(|(end, _)| end).skip(usize::from(pair.places[side].lifetime.is_none()));
+            for (end, step) in ends.zip(steps) {
+                let is_column = step.rank > 0 && other.last().is_some_and(|last| last.rank == step.rank);
+                let parent = moves.moves.entry(path[..end].to_owned()).or_default();
+                if is_column {
+                    parent.columns.push(identity);
+                }
+            }
+        }
+        moves.moves.values_mut().for_each(|entry| entry.columns.sort_unstable());
+
+        let is_global = |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
+        for pair in correspondence.variables().iter().filter(is_global) {
+            moves.join(pair.places.each_ref().map(|place| {
+                let variable = &place.steps[0];
+                // All members of a COMMON block share the storage of that block.
+                hash_text(if variable.name.starts_with('/') {
+                    variable.owner().trim_matches('/')
+                } else {
+                    &variable.name
+                })
+            }));
+        }
+        moves
+    }
+
+    /// Lets two storages count as one.
+    fn join(&mut self, storages: [u64; 2]) {
+        let [kept, replaced] = storages.map(|storage| *self.storages.entry(storage).or_insert(storage));
+        self.storages.values_mut().filter(|storage| **storage == replaced).for_each(|storage| *storage = kept);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn joining_storages_is_transitive() {
+        let mut moves = Moves::default();
+        for storages in [[1, 2], [3, 4], [5, 6], [2, 4]] {
+            moves.join(storages);
+        }
+        assert_eq!([1, 2, 3, 4, 5, 6].map(|storage| moves.storages[&storage]), [1, 1, 1, 1, 5, 5]);
+    }
+}

@@ -1,0 +1,268 @@
+//! Pairs the units and array elements of the two versions.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use camfort_guard::ProgramComparison;
+use camfort_guard::pairing::{Correspondence, Lifetime, UnitPair, VariablePair, unqualified_name};
+use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::program::Versions;
+use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
+use camfort_syntax::UnitKind;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::files::Files;
+use super::layouts::Layouts;
+use super::moves::check_initial_values;
+use super::statements::UnitChanges;
+
+/// The properties of a change that hold in all configurations.
+pub(crate) struct Surroundings {
+    /// The edited files of each version, in which a moved procedure is looked for.
+    edited_paths: [Vec<PathBuf>; 2],
+    /// For the files of each version, their paths in the other one.
+    other_paths: [FxHashMap<PathBuf, PathBuf>; 2],
+    /// The files of each version whose changed procedures get a verdict.
+    pub(crate) named_paths: [FxHashSet<PathBuf>; 2],
+    /// The module arrays and components that have a new layout whose elements could not be matched.
+    pub(crate) unmatched_arrays: FxHashSet<String>,
+    /// The names that have another layout, place or list of arguments, which may concern an unchanged file.
+    pub(crate) affecting_names: FxHashSet<String>,
+    /// The names that mean something else in some module, and the external procedures that only one version has. The
+    /// set is known once the facts have been compared.
+    pub(crate) changed_names: FxHashSet<String>,
+    /// The types that a module has gained or lost.
+    pub(crate) moved_types: FxHashSet<String>,
+    /// The types that have an extension in both versions.
+    pub(crate) extended_types: FxHashSet<String>,
+    /// The old path of each unit that has another one now, by that new path.
+    old_paths: FxHashMap<String, String>,
+    /// The old and new names of the procedures that have another name, place, result or list of arguments.
+    pub(crate) moved_procedures: FxHashSet<String>,
+    pub(crate) correspondence: Correspondence,
+    /// The new paths of the procedures that differ if their arguments are paired as assumed, while their callers now
+    /// pass other values. Only these callers can test them. The set is known after the first runs.
+    pub(crate) unconfirmed_arguments: OnceLock<FxHashSet<String>>,
+    /// The macros that only the conditionals of one version test, if the other version has such macros too.
+    pub(crate) exchanged_macros: [BTreeSet<String>; 2],
+    pub(crate) layouts: Layouts,
+}
+
+impl Surroundings {
+    pub(crate) fn new(
+        versions: &Versions,
+        programs: &[Program<'_>; 2],
+        sources: &Files,
+        comparison: &ProgramComparison,
+    ) -> Self {
+        let edited_paths = [Old, New]
+            .map(|side| Vec::from_iter(sources.edited().filter_map(|index| sources.pairs[index].paths[side].clone())));
+        let files = [Old, New]
+            .map(|side| Vec::from_iter(edited_paths[side].iter().filter_map(|path| programs[side].file_at(path))));
+        // This comes first, because it withdraws pairs that `add_names` would use.
+        let mut correspondence = comparison.correspondence().clone();
+        check_initial_values(&mut correspondence, programs, &files);
+
+        let moved =
+            correspondence.units().iter().filter(|pair| pair.has_other_arguments || pair.paths[Old] != pair.paths[New]);
+        let layouts = Layouts(comparison.element_maps());
+        // If the result of a function has a new layout, its calls mean something else although their text is the same.
+        let has_other_result =
+            |unit: &ProgramUnit<'_>| unit.result().is_some_and(|result| layouts.of(New, result).is_some());
+        let functions = FxHashSet::from_iter(
+            files[New].iter().flat_map(|file| units(file)).filter(has_other_result).map(|unit| unit.name().to_owned()),
+        );
+        let moved_procedures = moved.flat_map(UnitPair::names).map(str::to_owned).chain(functions.clone()).collect();
+
+        let [old_macros, new_macros] = [Old, New].map(|side| {
+            BTreeSet::from_iter(sources.texts.iter().flat_map(|text| tested_macros(&text.sources[side].bytes)))
+        });
+        let one_sided_macros = [&old_macros - &new_macros, &new_macros - &old_macros];
+
+        let paths = correspondence.units().iter().map(|pair| &pair.paths).filter(|[old, new]| old != new);
+        let [old_types, new_types] = files
+            .each_ref()
+            .map(|files| FxHashSet::from_iter(types(files).map(|(_, table)| (&table.module, table.name.as_str()))));
+        let mut surroundings = Surroundings {
+            // A macro can have been renamed only if one was lost and another gained.
+            exchanged_macros: if one_sided_macros.iter().any(BTreeSet::is_empty) {
+                Default::default()
+            } else {
+                one_sided_macros
+            },
+            old_paths: paths.map(|[old, new]| (new.clone(), old.clone())).collect(),
+            unmatched_arrays: FxHashSet::default(),
+            affecting_names: functions,
+            changed_names: FxHashSet::default(),
+            moved_types: old_types.symmetric_difference(&new_types).map(|&(_, name)| name.to_owned()).collect(),
+            extended_types: &extended_types(&files[Old]) & &extended_types(&files[New]),
+            moved_procedures,
+            correspondence,
+            unconfirmed_arguments: OnceLock::new(),
+            named_paths: [&versions.old, &versions.new].map(|program| program.paths().into_iter().collect()),
+            other_paths: [Old, New].map(|side| sources.other_paths(side).collect()),
+            edited_paths,
+            layouts,
+        };
+        surroundings.add_names(&files[New]);
+        surroundings
+    }
+
+    /// Finds the unmatched arrays and the affecting names, given the edited files of the new version.
+    fn add_names(&mut self, files: &[&File]) {
+        let modules = files.iter().flat_map(|file| units(file)).filter(|&unit| !is_procedure(unit));
+        let modules = FxHashSet::from_iter(modules.map(ProgramUnit::name));
+        // The names of other arrays are those of a procedure, followed by their own.
+        let is_in_module = |name: &str| name.rsplit_once("::").is_some_and(|(owner, _)| modules.contains(owner));
+        let is_global = |name: &&str| is_in_module(name) || name.contains(['%', '/']);
+        let names = self.layouts.0.unmapped_arrays().filter(is_global);
+        self.unmatched_arrays = names.map(|name| unqualified_name(name).to_owned()).collect();
+
+        let arrays = self.layouts.names().filter(is_global).map(unqualified_name);
+        // An unchanged file may get such a variable through a module that exports it again.
+        let is_reexported =
+            |pair: &&VariablePair| pair.places.iter().all(|place| place.lifetime == Some(Lifetime::Global));
+        let variables = self
+            .correspondence
+            .variables()
+            .iter()
+            .filter(is_reexported)
+            .map(|pair| pair.places[New].last().unqualified_name());
+        let procedures =
+            self.correspondence.units().iter().filter(|pair| pair.has_other_arguments).map(|pair| pair.names()[New]);
+        self.affecting_names.extend(arrays.chain(variables).chain(procedures).map(str::to_owned));
+        self.affecting_names.extend(self.unmatched_arrays.iter().cloned());
+        self.affecting_names.extend(self.correspondence.reordered_types().iter().cloned());
+    }
+
+    /// Returns the path that a unit of one version has in the old version, or else its own.
+    pub(crate) fn old_path(&self, side: Side, path: String) -> String {
+        if side == Old { path } else { self.old_paths.get(&path).cloned().unwrap_or(path) }
+    }
+
+    /// Returns whether a type of a file, or one that it contains, has its components in another order than before.
+    pub(crate) fn has_reordered_type(&self, file: &File, type_: SymbolType) -> bool {
+        let is_reordered = |id| {
+            file.names.ancestors(id).any(|ancestor| self.correspondence.reordered_types().contains(&ancestor.name))
+        };
+        !self.correspondence.reordered_types().is_empty()
+            && file.names.contained_types(type_).into_iter().any(is_reordered)
+    }
+}
+
+/// Returns the types in all modules of a project, given some of its files. Each comes with a file that knows it.
+fn types<'f>(files: &[&'f File]) -> impl Iterator<Item = (&'f File, &'f DerivedTypeTable)> {
+    let known_to =
+        |file: &'f File| (0..).map_while(move |id| Some((file, file.names.derived_type(TypeId::from_raw(id))?)));
+    files.first().copied().into_iter().flat_map(known_to).filter(|(_, table)| table.module.is_some())
+}
+
+fn extended_types(files: &[&File]) -> FxHashSet<String> {
+    types(files).filter_map(|(file, table)| Some(file.names.derived_type(table.parent?)?.name.clone())).collect()
+}
+
+/// Returns the names in the preprocessor conditions of a text.
+fn tested_macros(text: &[u8]) -> Vec<String> {
+    let directives = text.split(|&byte| byte == b'\n').filter_map(|line| line.trim_ascii_start().strip_prefix(b"#"));
+    let mut names = Vec::new();
+    for mut words in directives.map(camfort_source::words) {
+        if matches!(words.next(), Some(b"if" | b"ifdef" | b"ifndef" | b"elif")) {
+            let is_name = |word: &&[u8]| *word != b"defined" && !word[0].is_ascii_digit();
+            names.extend(words.filter(is_name).map(|word| String::from_utf8_lossy(word).into_owned()));
+        }
+    }
+    names
+}
+
+/// Both versions of the program in one configuration.
+pub(crate) struct ProgramPair<'p> {
+    pub(crate) programs: &'p [Program<'p>; 2],
+    pub(crate) surroundings: &'p Surroundings,
+    /// The changes of the units that have been compared, by their two versions.
+    changes: Mutex<FxHashMap<[UnitKey; 2], Arc<UnitChanges>>>,
+}
+
+impl<'p> ProgramPair<'p> {
+    pub(crate) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings) -> Self {
+        ProgramPair { programs, surroundings, changes: Mutex::default() }
+    }
+
+    pub(crate) fn edited_files(&self, side: Side) -> impl Iterator<Item = &'p File> + use<'p> {
+        let program = &self.programs[side];
+        self.surroundings.edited_paths[side].iter().filter_map(|path| program.file_at(path))
+    }
+
+    /// Returns the other version of a unit of `side`. `near` is a file of the other version that decides between
+    /// namesakes.
+    pub(crate) fn counterpart(
+        &self,
+        side: Side,
+        unit: ProgramUnit<'_>,
+        near: Option<&'p File>,
+    ) -> Option<ProgramUnit<'p>> {
+        let other = &self.programs[side.other()];
+        let unit_path = unit.path();
+        let file_path = &unit.file.tree.source.texts.root().path;
+        let pair = self.surroundings.correspondence.unit(side, &unit_path, file_path);
+
+        // A project may hold several copies of a module, so the pair may be that of a namesake in another file.
+        if !pair.is_some_and(|pair| file_path.ends_with(&pair.files[side])) {
+            let same_file = self.surroundings.other_paths[side].get(file_path).and_then(|path| other.file_at(path));
+            if let Some(kept) = same_file.into_iter().flat_map(units).find(|candidate| candidate.path() == unit_path) {
+                return Some(kept);
+            }
+        }
+
+        let path = pair.map_or(&unit_path, |pair| &pair.paths[side.other()]);
+        let paired_file = pair.and_then(|pair| {
+            let mut paths = self.surroundings.edited_paths[side.other()].iter();
+            other.file_at(paths.find(|path| path.ends_with(&pair.files[side.other()]))?)
+        });
+        let mut known = near.into_iter().chain(paired_file).flat_map(units);
+        known
+            .find(|candidate| candidate.path() == *path)
+            .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path))
+    }
+
+    pub(crate) fn changes(&self, units: [ProgramUnit<'_>; 2]) -> Arc<UnitChanges> {
+        let table = || self.changes.lock().unwrap_or_else(PoisonError::into_inner);
+        let key = units.map(ProgramUnit::key);
+        let known = table().get(&key).cloned();
+        known.unwrap_or_else(|| {
+            let changes = Arc::new(UnitChanges::new(self, units));
+            Arc::clone(table().entry(key).or_insert(changes))
+        })
+    }
+}
+
+/// Returns the units of a file that are not interface bodies.
+pub(crate) fn units(file: &File) -> impl Iterator<Item = ProgramUnit<'_>> {
+    let ids = file.tree.units.indices().filter(|&id| file.tree.units[id].kind != UnitKind::InterfaceBody);
+    ids.map(move |id| ProgramUnit { file, id })
+}
+
+/// Returns whether a unit has statements that can run.
+pub(crate) fn is_procedure(unit: ProgramUnit<'_>) -> bool {
+    let tree = &unit.file.tree;
+    use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
+    matches!(tree.units[unit.id].kind, Subroutine | Function | ModuleProcedure | MainProgram)
+        && !tree.is_fragment(unit.id)
+}
+
+/// Returns a procedure followed by its internal procedures.
+pub(crate) fn with_internal_procedures(unit: ProgramUnit<'_>) -> impl Iterator<Item = ProgramUnit<'_>> {
+    units(unit.file).filter(move |other| other.id == unit.id || unit.file.tree.units[other.id].parent == Some(unit.id))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_names_in_conditions_are_tested_macros() {
+        let text = b"#define size 4\n#ifdef mpi\nif (debug) stop\n  #  elif defined(gpu) && level > 2\n#endif\n";
+        assert_eq!(tested_macros(text), ["mpi", "gpu", "level"]);
+    }
+}

@@ -1,0 +1,349 @@
+//! The evidence that a slip in one changed statement would have shown.
+//!
+//! A statement has one *check* for itself, and one for each case of each changed operand. A check passes once slips in
+//! its target have shown often enough, in one of three places:
+//!
+//! - in an output that was compared;
+//! - in the statement's own digest, if the statement was edited in place and its digest has agreed with the other
+//!   version's in every run. Both versions then did the same there, whatever the later use of the value;
+//! - in a comparison of reals that both versions make, unless they have also made different ones in some run. A value
+//!   that only meets a threshold rarely shows in an output.
+
+use std::ops::AddAssign;
+
+use camfort_interpreter::Execution;
+use camfort_interpreter::inputs::{Comparisons, InputId, Reals, Scenario};
+use camfort_interpreter::probe::{ExpressionId, OperandRole};
+use camfort_interpreter::program::{File, Site};
+use camfort_source::Span;
+use camfort_syntax::*;
+
+use crate::changes::operands::ChangedOperand;
+use crate::changes::statements::ChangedStatement;
+
+/// The weight of the evidence with which a check passes.
+const ENOUGH: u32 = Weight::Full as u32;
+/// The weight with which a clause must have decided its condition, if this case of it never changed an output.
+const ENOUGH_FOR_REDUNDANT_CASE: u32 = 2 * ENOUGH;
+
+/// The weights of one slip that showed. They depend on the chance that a real slip would have been missed in that run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Weight {
+    /// The slip changed a real so that a comparison or a truncation had another outcome.
+    Slight = 1,
+    /// The value was discrete or the inputs had ties, so that a wrong value may have equalled the right one.
+    Half = 4,
+    /// Every other value would have shown too.
+    Full = 8,
+}
+
+/// The sum of the weights of the slips that showed, for each place in which they can show.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Score {
+    pub(crate) outputs: u32,
+    pub(crate) digest: u32,
+    pub(crate) comparisons: u32,
+}
+
+impl AddAssign for Score {
+    fn add_assign(&mut self, other: Score) {
+        self.outputs += other.outputs;
+        self.digest += other.digest;
+        self.comparisons += other.comparisons;
+    }
+}
+
+/// The reasons why a changed statement does not count yet.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Gap {
+    NeverRan,
+    /// The statement's condition, or this clause of it, never had this value.
+    NeverWas(Option<Span>, bool),
+    /// A slip in the statement, or in this operand of it, would not have shown.
+    NoInfluence(Option<Span>),
+    /// This comparison has another outcome than before if its operands are equal.
+    Tie(Span),
+    /// The statement selects a branch by the dynamic type, and every invented object has its declared type.
+    DynamicType,
+    /// The statement computes other values than before, and no other change can make up for that.
+    OtherValues,
+}
+
+/// The part of a statement that a check concerns.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Target {
+    /// The whole statement. It counts only in a run in which the given statement acted too.
+    Statement(Option<StatementId>),
+    /// An operand in one of its cases.
+    Operand(ChangedOperand, bool),
+}
+
+#[derive(Debug)]
+pub(crate) struct Check {
+    pub(crate) target: Target,
+    pub(crate) score: Score,
+    /// The number of slips that have not shown since the last one that did.
+    pub(crate) failures: u32,
+    has_occurred: bool,
+    /// Whether the operand is a clause that has depended on more than constants.
+    is_variable: bool,
+}
+
+impl Check {
+    pub(crate) fn new(target: Target) -> Self {
+        Check { target, score: Score::default(), failures: 0, has_occurred: false, is_variable: false }
+    }
+
+    /// Returns whether a run executed the target, given its statement.
+    pub(crate) fn occurs_in(&self, run: &Execution, site: Site) -> bool {
+        match self.target {
+            Target::Statement(companion) => [site.statement]
+                .into_iter()
+                .chain(companion)
+                .all(|statement| has_acted(run, Site { statement, ..site })),
+            Target::Operand(operand, case) => {
+                run.operands.get(&operand.id).is_some_and(|evaluation| evaluation.cases.outcomes[usize::from(case)])
+            }
+        }
+    }
+
+    fn clause(&self) -> Option<(ChangedOperand, bool)> {
+        let Target::Operand(operand, case) = self.target else { return None };
+        (operand.probe.role == OperandRole::Clause).then_some((operand, case))
+    }
+}
+
+/// Returns whether a statement ran, and its action too if it has a condition.
+fn has_acted(run: &Execution, site: Site) -> bool {
+    run.executed.contains_key(&site) && run.decisions.get(&site).is_none_or(|decision| decision.outcomes[1])
+}
+
+/// A run that came close to a goal, and the inputs on which the decision in its way depends.
+#[derive(Clone, Debug)]
+pub(crate) struct Lead {
+    pub(crate) obstacle: StatementId,
+    pub(crate) scenario: Scenario,
+    pub(crate) inputs: Vec<InputId>,
+    /// Whether the operands of the decision come from constants, so that only another path can change it.
+    pub(crate) is_fixed: bool,
+    pub(crate) boundary: Option<(InputId, i64)>,
+}
+
+/// A changed statement, with the progress of its test.
+#[derive(Debug, Default)]
+pub(crate) struct Goal {
+    pub(crate) checks: Vec<Check>,
+    /// See [`ChangedStatement::counterpart`].
+    pub(crate) counterpart: Option<Site>,
+    /// Whether the digests of the two have differed in a run.
+    pub(crate) has_deviated: bool,
+    /// Whether each version has made comparisons that the other did not make in the same scenario.
+    pub(crate) has_other_comparisons: bool,
+    /// Whether the other version has the same statement elsewhere.
+    pub(crate) is_moved: bool,
+    pub(crate) has_run: bool,
+    has_acted: bool,
+    /// Whether the decision to act ever depended on more than constants.
+    is_variable: bool,
+    /// Whether constants kept every run so far from reaching the statement. `None` until a run came near it.
+    pub(crate) is_unreachable: Option<bool>,
+
+    /// The statements that may read its values, and have not run in a run in which it ran.
+    pub(crate) untested_readers: Vec<StatementId>,
+    pub(crate) lead: Option<Lead>,
+    /// The first run in which the statement reached an output.
+    pub(crate) first_success: Option<Scenario>,
+    /// Whether the statement has an edited condition that depends on more than constants.
+    pub(crate) has_condition: bool,
+    /// The inputs that have decided the statement's conditions, and the value of one at which an outcome changes.
+    pub(crate) switches: Vec<InputId>,
+    pub(crate) boundary: Option<(InputId, i64)>,
+    /// The kinds of reals and comparisons of the latest run in which a slip showed, if a check needs more such runs.
+    pub(crate) promising_mode: Option<(Reals, Comparisons)>,
+    /// The number of runs that were steered to the goal since it last came closer.
+    pub(crate) attempts: u32,
+}
+
+impl Goal {
+    /// Creates the goal of an unchanged statement that a moved one has crossed.
+    pub(crate) fn moved() -> Self {
+        Goal { is_moved: true, ..Goal::default() }
+    }
+
+    /// Adds the checks for a changed statement of a file.
+    pub(crate) fn add_checks(&mut self, file: &File, statement: &ChangedStatement) {
+        // A further header of a construct is not executed by itself, and so cannot be omitted.
+        let construct = file.tree.constructs_around(statement.id).next();
+        if construct.is_none_or(|construct| !construct.headers[1..].contains(&statement.id)) {
+            self.checks.push(Check::new(Target::Statement(None)));
+        }
+        for &operand in &statement.operands {
+            let cases = operand.probe.role.cases().iter();
+            self.checks.extend(cases.map(|&case| Check::new(Target::Operand(operand, case))));
+        }
+    }
+
+    /// Records a valid run that executed the statement.
+    pub(crate) fn observe(&mut self, run: &Execution, site: Site) {
+        self.has_run = true;
+        self.has_acted |= has_acted(run, site);
+        self.is_variable |= run.decisions.get(&site).is_some_and(|decision| decision.is_variable());
+        for check in &mut self.checks {
+            check.has_occurred |= check.occurs_in(run, site);
+            let evaluation = check.clause().and_then(|(operand, _)| run.operands.get(&operand.id));
+            check.is_variable |= evaluation.is_some_and(|evaluation| evaluation.cases.is_variable());
+        }
+        self.untested_readers.retain(|&statement| !has_acted(run, Site { statement, ..site }));
+    }
+
+    /// Compares the statement's digest with that of its counterpart. Returns whether the run can be evidence: once the
+    /// two have differed, only the runs in which they differ show that this is harmless.
+    pub(crate) fn compare_digests(&mut self, [run, other]: [&Execution; 2], site: Site) -> bool {
+        let Some(counterpart) = self.counterpart else { return true };
+        let deviates = run.digests.get(&site) != other.digests.get(&counterpart);
+        if deviates && !self.has_deviated {
+            self.has_deviated = true;
+            self.checks.iter_mut().for_each(|check| check.score = Score::default());
+        }
+        deviates || !self.has_deviated
+    }
+
+    /// Returns the greatest sum in a score, among the places in which a real slip would show too.
+    pub(crate) fn valid_weight(&self, score: Score) -> u32 {
+        let digest = if self.is_in_step() { score.digest } else { 0 };
+        score.outputs.max(digest).max(if self.has_other_comparisons { 0 } else { score.comparisons })
+    }
+
+    /// Returns whether the statement's digest is as good a place to see a slip as an output.
+    pub(crate) fn is_in_step(&self) -> bool {
+        self.counterpart.is_some() && !self.has_deviated
+    }
+
+    pub(crate) fn passes(&self, check: &Check) -> bool {
+        if self.valid_weight(check.score) >= ENOUGH {
+            return true;
+        }
+        let Some(other) = self.opposite_case(check) else { return false };
+
+        // A clause of constants, such as `wp == 8`, never has its other value.
+        let is_constant = other.has_occurred && !check.has_occurred && !other.is_variable;
+        // A test that only saves work, as in `if (a /= 0) y = y + a*x`, has no effect when it is false.
+        let is_redundant = other.score.outputs >= ENOUGH && check.score.digest >= ENOUGH_FOR_REDUNDANT_CASE;
+        is_constant || is_redundant
+    }
+
+    /// Returns the check for the other value of the same clause.
+    fn opposite_case(&self, check: &Check) -> Option<&Check> {
+        let (operand, case) = check.clause()?;
+        let is_opposite = |(other, other_case): (ChangedOperand, bool)| other.id == operand.id && other_case != case;
+        self.checks.iter().find(|other| other.clause().is_some_and(is_opposite))
+    }
+
+    /// Lets the checks of a loop's bounds start again, because a slip in them may show only at other sizes.
+    pub(crate) fn retry_bounds(&mut self) {
+        for check in &mut self.checks {
+            if matches!(check.target, Target::Operand(operand, _) if matches!(operand.probe.role, OperandRole::Bound(_)))
+            {
+                check.failures = 0;
+            }
+        }
+    }
+
+    /// Returns whether an expression is a changed operand of the statement.
+    pub(crate) fn watches(&self, id: ExpressionId) -> bool {
+        self.checks.iter().any(|check| matches!(check.target, Target::Operand(operand, _) if operand.id == id))
+    }
+
+    /// Returns whether constants keep the statement or its action from running.
+    pub(crate) fn is_disabled(&self) -> bool {
+        if self.has_run { !self.has_acted && !self.is_variable } else { self.is_unreachable == Some(true) }
+    }
+
+    /// Returns the first check that has not passed, preferring a clause that never had one of its values.
+    pub(crate) fn open_check(&self) -> Option<&Check> {
+        let open = self.checks.iter().filter(|check| !self.passes(check));
+        open.min_by_key(|check| {
+            (check.has_occurred || check.clause().is_none(), matches!(check.target, Target::Statement(_)))
+        })
+    }
+
+    /// Returns the statement that must act in the same run as this one, and did not.
+    pub(crate) fn idle_companion(&self, run: &Execution, site: Site) -> Option<StatementId> {
+        let Target::Statement(companion) = self.open_check()?.target else { return None };
+        companion.filter(|&statement| !has_acted(run, Site { statement, ..site }))
+    }
+
+    /// Returns why the statement, which is of this kind, does not count yet.
+    pub(crate) fn gap(&self, kind: &StatementKind) -> Option<Gap> {
+        if self.is_disabled() {
+            return None;
+        }
+        // The invented objects have only their declared types, so no run can test a guard for an extension.
+        if matches!(kind, StatementKind::TypeGuard(..)) && !self.is_moved {
+            return Some(Gap::DynamicType);
+        }
+        if !self.has_run {
+            return Some(Gap::NeverRan);
+        }
+        if !self.has_acted {
+            return Some(Gap::NeverWas(None, true));
+        }
+
+        let Some(check) = self.open_check() else {
+            // An edit from `a > b` to `a >= b` passes all checks without a run in which `a == b`.
+            let (tie, _) = self.checks.iter().filter_map(Check::clause).find(|(operand, _)| operand.differs_at_tie)?;
+            return Some(Gap::Tie(tie.span));
+        };
+        Some(match check.target {
+            Target::Operand(operand, case) if check.clause().is_some() && !check.has_occurred => {
+                Gap::NeverWas(Some(operand.span), case)
+            }
+            Target::Operand(operand, _) => Gap::NoInfluence(Some(operand.span)),
+            Target::Statement(_) => Gap::NoInfluence(None),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use camfort_interpreter::program::FileId;
+
+    use super::*;
+
+    /// Returns the goal of a statement that has acted, and whose omission has this score.
+    fn goal_with(score: Score) -> Goal {
+        let check = Check { score, ..Check::new(Target::Statement(None)) };
+        Goal { checks: vec![check], has_run: true, has_acted: true, ..Goal::default() }
+    }
+
+    fn gap(goal: &Goal) -> Option<Gap> {
+        goal.gap(&StatementKind::Continue)
+    }
+
+    #[test]
+    fn a_slip_of_half_weight_must_show_twice() {
+        let half = Score { outputs: Weight::Half as u32, ..Score::default() };
+        let mut goal = goal_with(half);
+        assert_eq!(gap(&goal), Some(Gap::NoInfluence(None)));
+        goal.checks[0].score += half;
+        assert_eq!(gap(&goal), None);
+    }
+
+    #[test]
+    fn a_digest_counts_only_while_it_agrees_with_a_counterpart() {
+        let mut goal = goal_with(Score { digest: ENOUGH, ..Score::default() });
+        assert_eq!(gap(&goal), Some(Gap::NoInfluence(None)));
+        goal.counterpart = Some(Site { file: FileId::new(0), statement: StatementId::new(0) });
+        assert_eq!(gap(&goal), None);
+        goal.has_deviated = true;
+        assert_eq!(gap(&goal), Some(Gap::NoInfluence(None)));
+    }
+
+    #[test]
+    fn a_statement_must_act_unless_constants_disable_it() {
+        assert_eq!(gap(&Goal::default()), Some(Gap::NeverRan));
+        assert_eq!(gap(&Goal { is_unreachable: Some(true), ..Goal::default() }), None);
+        assert_eq!(gap(&Goal { has_run: true, is_variable: true, ..Goal::default() }), Some(Gap::NeverWas(None, true)));
+        assert_eq!(gap(&Goal { has_run: true, ..Goal::default() }), None);
+    }
+}

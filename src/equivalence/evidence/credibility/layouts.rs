@@ -1,0 +1,95 @@
+//! The objections to differences that may come from elements which the runs did not match.
+
+use camfort_guard::pairing::{Mapping, unqualified_name};
+use camfort_interpreter::execution::{Agreement, CallKind, Element, OutputPair};
+use camfort_project::workspace::Side::{New, Old};
+use camfort_source::is_name_byte;
+use camfort_syntax::StatementKind;
+use rustc_hash::FxHashSet;
+
+use super::{Critic, Sources};
+use crate::cause::Cause;
+use crate::obstacle::Obstacle;
+use crate::runs::differences::Difference;
+
+impl<'c> Critic<'c> {
+    /// Objects to a difference in an array whose layout was not mapped, or to one that depends on such an array.
+    pub(super) fn unmapped_layout(&self, difference: Difference<'c>, sources: &[Sources<'c>; 2]) -> Option<Obstacle> {
+        let mut subjects = Vec::from_iter(differing_elements(difference).iter().map(|element| &*element.variable));
+        if let Difference::Fault(_, message, _) = difference {
+            // The message of a fault has the names of its variables in single quotes.
+            subjects.extend(message.split('\'').skip(1).step_by(2));
+        }
+        // With `a(1-h:n+h)`, an invented `h` of 0 gives an overrun, and a callee gets another number of elements.
+        let depends_on_extents = matches!(difference, Difference::Fault(..) | Difference::Call(..));
+        let subjects = subjects.into_iter().flat_map(parts).map(|name| (name, depends_on_extents));
+        let inputs = sources.iter().flat_map(|sources| &sources.inputs);
+        let inputs = FxHashSet::from_iter(inputs.map(|input| &*input.element.variable)).into_iter().flat_map(parts);
+
+        let variant = &self.runner.variant;
+        let (array, _) = subjects.chain(inputs.map(|name| (name, false))).find(|&(name, depends_on_extents)| {
+            match variant.pair.surroundings.layouts.mapping(variant.units[New], name) {
+                Mapping::Complete => false,
+                Mapping::WithoutExtents => depends_on_extents || self.has_guessed_bounds(name),
+                Mapping::Missing => true,
+            }
+        })?;
+        let reason = format!("'{array}' has a new layout, and its elements could not all be matched with the old ones");
+        let help = format!("check the uses of '{array}', and accept this with `! camfort: allow(G015)`");
+        Some(Obstacle::new(Cause::ChangedLayout, reason).with_help(help))
+    }
+
+    fn has_guessed_bounds(&self, array: &str) -> bool {
+        self.runs.iter().flat_map(|run| &run.guessed_bounds).any(|(name, _)| unqualified_name(name) == array)
+    }
+
+    /// Objects if a loop was split or fused, and a value now comes from another iteration's call of a callee that was
+    /// not executed. The runs let `call fill(k, a)` change all of `a`, although it may assign only `a(k)`.
+    pub(super) fn other_iteration(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let has_other_loop = [Old, New].into_iter().any(|side| {
+            let goals = self.runner.coverage[side].goals.iter().filter(|(_, goal)| goal.counterpart.is_none());
+            goals
+                .filter_map(|(site, _)| {
+                    Some(&self.runner.program(side).file(site.file)?.tree.statements[site.statement])
+                })
+                .any(|statement| matches!(statement.kind, StatementKind::Do { .. }))
+        });
+        if !has_other_loop {
+            return None;
+        }
+
+        let [old, new] = self.direct_sources(difference).map(|sources| sources.calls);
+        let (_, call) = new.iter().find(|(_, call)| {
+            let last_new =
+                new.iter().rfind(|(_, other)| other.site == call.site).and_then(|(_, last)| last.counterpart);
+            let Some(last_new) = last_new else { return false };
+            let last_old = old.iter().rfind(|(_, other)| other.site == self.runs[Old].calls[last_new].site);
+            matches!(call.kind, CallKind::Known(_) | CallKind::Missing)
+                && last_old.is_some_and(|&(index, _)| index != last_new)
+        })?;
+        let reason = format!(
+            "a loop was split or fused, and it is not known which elements each call of '{}' assigns",
+            call.name
+        );
+        Some(Obstacle::new(Cause::SkippedCode, reason).at(New, call.site))
+    }
+}
+
+/// Returns the outputs or the arguments that differ. The items of an output statement need no mapping.
+fn differing_elements(difference: Difference<'_>) -> Vec<&Element> {
+    match difference {
+        Difference::Value(old, new) => vec![&old.element, &new.element],
+        Difference::Assigned(_, output) => vec![&output.element],
+        Difference::Call(_, new, Some(old)) if new.kind != CallKind::Transfer => {
+            let pairs = OutputPair::all(&old.arguments, &new.arguments).into_iter();
+            let pairs = pairs.filter(|pair| pair.agreement() > Agreement::Rounding);
+            pairs.filter_map(|pair| pair.new.or(pair.old)).map(|output| &output.element).collect()
+        }
+        Difference::Call(..) | Difference::Rounding(..) | Difference::Order(_) | Difference::Fault(..) => Vec::new(),
+    }
+}
+
+/// Returns the variables and components in a text such as `allocated(p(1)%x)`.
+fn parts(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|character| !u8::try_from(character).is_ok_and(is_name_byte))
+}

@@ -1,0 +1,523 @@
+//! Decides whether a difference can be blamed on the change, or may exist only because the runs had to invent
+//! something that the program knows better.
+//!
+//! Entry point: [`Critic::review`]. An *objection* turns the verdict "differs" into "not compared", never into "same".
+
+mod arrays;
+mod layouts;
+mod states;
+
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
+use camfort_interpreter::Execution;
+use camfort_interpreter::execution::{Call, CallKind, Input, Origin, SideEffects};
+use camfort_interpreter::inputs::Reals;
+use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_interpreter::trace::{Step, Trace};
+use camfort_interpreter::value::Data;
+use camfort_project::program::is_named_like_stop;
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_source::join_with_and;
+use camfort_syntax::{ConstructKind, intrinsics};
+use rustc_hash::FxHashSet;
+
+use crate::cause::Cause;
+use crate::changes::statements::{control_statements, running_units, statement_words};
+use crate::obstacle::Obstacle;
+use crate::runs::Runner;
+use crate::runs::differences::{Difference, changed_argument, subject};
+use crate::runs::shortcuts::MAX_ITERATIONS;
+use crate::wording::{last_name, location};
+
+/// The keywords of tests and jumps.
+const CONTROL_WORDS: [&str; 12] =
+    ["and", "case", "cycle", "else", "exit", "go", "goto", "if", "not", "or", "return", "where"];
+
+/// The two runs of one scenario, with the facts that may speak against their differences.
+pub(crate) struct Critic<'c> {
+    runner: &'c Runner<'c>,
+    runs: &'c [Execution; 2],
+    /// The calls of the old run that the new one repeats.
+    paired: FxHashSet<usize>,
+    words: OnceCell<Words>,
+}
+
+/// The words of each version of a procedure, with the names that the other version has for them.
+struct Words {
+    in_procedure: [FxHashSet<String>; 2],
+    in_changes: [FxHashSet<String>; 2],
+}
+
+/// The inputs and calls of one run on which a difference may depend, the oldest first.
+#[derive(Default)]
+struct Sources<'c> {
+    inputs: Vec<&'c Input>,
+    calls: Vec<(usize, &'c Call)>,
+}
+
+impl<'c> Sources<'c> {
+    fn new(run: &'c Execution, values: impl IntoIterator<Item = Trace>) -> Self {
+        let mut sources = Sources::default();
+        for trace in run.traces.slice(values) {
+            match *run.traces.step(trace) {
+                Step::Input(index) => sources.inputs.push(&run.inputs[index as usize]),
+                Step::Call(_, index) => {
+                    sources.calls.extend(run.calls.get(index as usize).map(|call| (index as usize, call)))
+                }
+                _ => {}
+            }
+        }
+        sources
+    }
+}
+
+/// Returns whether a difference is a call that gets another value for a real or complex scalar.
+fn is_other_real_scalar(difference: Difference<'_>) -> bool {
+    let Difference::Call(_, new, Some(old)) = difference else { return false };
+    let Some(argument) = changed_argument(old, new).and_then(|pair| pair.old.and(pair.new)) else { return false };
+    argument.element.subscripts.is_empty() && argument.value.data.type_().is_floating()
+}
+
+/// Returns the objection to a difference that depends on the bounds of an array.
+pub(crate) fn guessed_bounds(array: &str) -> Obstacle {
+    Obstacle::new(Cause::GuessedBounds, format!("the runs had to guess the bounds of arrays such as '{array}', and the versions differ only for some guesses"))
+        .with_help(format!("state the bounds under `[guard] assume` in camfort.toml, as in \"lbound({array}, 1) == 0\" and \"ubound({array}, 1) == nx\""))
+}
+
+impl<'c> Critic<'c> {
+    pub(crate) fn new(runner: &'c Runner<'c>, runs: &'c [Execution; 2]) -> Self {
+        let paired = runs[New].calls.iter().filter_map(|call| call.counterpart).collect();
+        Critic { runner, runs, paired, words: OnceCell::new() }
+    }
+
+    /// Returns the difference to report in place of one that was observed, and the objection to it, if there is one.
+    pub(crate) fn review(&self, observed: Difference<'c>) -> (Difference<'c>, Option<Obstacle>) {
+        let sources = self.all_sources(observed);
+        // If `call solve(a, x)` is not executed and gets another `a`, then `x` differs only because it is invented.
+        match self.first_mismatch(&sources) {
+            Some(call) => (call, self.objection(call, &self.all_sources(call))),
+            None => (observed, self.objection(observed, &sources)),
+        }
+    }
+
+    /// Returns the first reason to doubt a difference. Any one is enough, so their order only selects the message.
+    fn objection(&self, difference: Difference<'c>, sources: &[Sources<'c>; 2]) -> Option<Obstacle> {
+        self.renamed_macro()
+            // The runs invented a value, a kind or a type.
+            .or_else(|| self.invented_source(New, difference, &sources[New]))
+            .or_else(|| self.invented_source(Old, difference, &sources[Old]))
+            .or_else(|| self.missing_kind())
+            .or_else(|| self.untyped_values(difference))
+            .or_else(|| self.unmatched_type(difference))
+            // The runs guessed the bounds or the layout of an array.
+            .or_else(|| self.guessed_argument(difference))
+            .or_else(|| self.guessed_shape(difference))
+            .or_else(|| self.guessed_work_array())
+            .or_else(|| self.other_slice())
+            .or_else(|| self.foreign_layout(difference))
+            .or_else(|| self.unmapped_layout(difference, sources))
+            .or_else(|| self.other_iteration(difference))
+            // The compiled program may take another course than the runs did.
+            .or_else(|| self.crossed_call(difference))
+            .or_else(|| self.fatal_call(difference))
+            .or_else(|| self.shortened_loop())
+            .or_else(|| self.invalid_argument())
+            .or_else(|| self.invented_state(difference))
+    }
+
+    /// Objects to a call or an input of one version on which a difference depends.
+    fn invented_source(&self, side: Side, difference: Difference<'c>, sources: &Sources<'c>) -> Option<Obstacle> {
+        let mut calls = Vec::from_iter(sources.calls.iter().map(|&(_, call)| call));
+        if let Difference::Call(calling_side, call, _) = difference
+            && calling_side == side
+        {
+            calls.push(call);
+        }
+        let gets_other_scalar = is_other_real_scalar(difference);
+        if let Some(obstacle) = calls.iter().find_map(|call| self.unknown_callee(side, call, gets_other_scalar)) {
+            return Some(obstacle);
+        }
+
+        let is_fault = matches!(difference, Difference::Fault(..));
+        self.unknown_value(side, &sources.inputs, is_fault).or_else(|| self.skipped_values(side, &sources.calls))
+    }
+
+    /// Collects the sources of a difference and of all earlier conditions. After `if (c) x = 0`, the value of `x`
+    /// depends on `c` even if the branch was not taken.
+    fn all_sources(&self, difference: Difference<'_>) -> [Sources<'c>; 2] {
+        let traces = difference.traces();
+        [Old, New].map(|side| {
+            let run = &self.runs[side];
+            let conditions = run.decisions.values().flat_map(|decision| [decision.first_trace, decision.trace]);
+            let earlier = conditions.filter(|&condition| traces[side] == Trace::NONE || condition < traces[side]);
+            Sources::new(run, earlier.chain([traces[side]]))
+        })
+    }
+
+    /// Collects only the sources in the backward slice of a difference.
+    fn direct_sources(&self, difference: Difference<'_>) -> [Sources<'c>; 2] {
+        let traces = difference.traces();
+        [Old, New].map(|side| Sources::new(&self.runs[side], [traces[side]]))
+    }
+
+    /// Returns the first call among some sources that differs between the runs. Everything that it may change was
+    /// invented afresh, so the later differences say nothing more.
+    fn first_mismatch(&self, sources: &[Sources<'c>; 2]) -> Option<Difference<'c>> {
+        let mut unpaired = self.runs[Old].calls.iter().enumerate().filter(|(index, _)| !self.paired.contains(index));
+        for &(_, call) in sources[New].calls.iter().filter(|(_, call)| call.counterpart.is_none()) {
+            // The unpaired calls of one procedure correspond in their order.
+            let is_earlier =
+                |other: &&Call| other.name == call.name && other.counterpart.is_none() && other.trace < call.trace;
+            let rank = self.runs[New].calls.iter().filter(is_earlier).count();
+            let namesake = unpaired.clone().map(|(_, old)| old).filter(|old| old.name == call.name).nth(rank);
+            let is_mismatch = call.side_effects != SideEffects::None
+                || namesake.is_some_and(|old| changed_argument(old, call).is_some());
+            if is_mismatch {
+                return Some(Difference::Call(New, call, namesake));
+            }
+        }
+
+        let is_source = |index: usize| sources[Old].calls.iter().any(|&(source, _)| source == index);
+        let (_, lost) = unpaired.find(|&(index, call)| call.side_effects != SideEffects::None && is_source(index))?;
+        let namesake = self.runs[New].calls.iter().find(|new| new.name == lost.name && new.counterpart.is_none());
+        Some(namesake.map_or(Difference::Call(Old, lost, None), |new| Difference::Call(New, new, Some(lost))))
+    }
+
+    fn words(&self) -> &Words {
+        self.words.get_or_init(|| {
+            let variant = &self.runner.variant;
+            let all = variant
+                .units
+                .map(|unit| statement_words(unit.file, running_units(unit).into_iter().flat_map(control_statements)));
+            Words {
+                in_procedure: [Old, New].map(|side| variant.with_other_names(side, all[side].clone())),
+                in_changes: variant.changed_words(),
+            }
+        })
+    }
+
+    /// Returns whether the changed statements of only one version name a variable.
+    fn is_one_sided(&self, variable: &str) -> bool {
+        self.runner.environments[New].one_sided_words.contains(last_name(variable))
+    }
+
+    /// Returns a changed statement of `side` that names a variable.
+    fn mention(&self, side: Side, variable: &str) -> Option<Site> {
+        let variant = &self.runner.variant;
+        let file = self.runner.variant.units[side].file;
+        variant
+            .changed_ids(side)
+            .find(|&id| statement_words(file, [id]).contains(last_name(variable)))
+            .map(|id| file.site(id))
+    }
+
+    /// Objects to a call that cannot be run, and that the other version does not make.
+    /// Skipped code may ignore most elements of an array, but not a scalar that it reads.
+    fn unknown_callee(&self, side: Side, call: &Call, gets_other_scalar: bool) -> Option<Obstacle> {
+        let name = &*call.name;
+        let version = side.name();
+        let is_one_sided = || {
+            !self.words().in_procedure[side.other()].contains(name)
+                && self.runs[side.other()].calls.iter().all(|other| other.name != call.name)
+        };
+        let is_unpaired =
+            if side == New { call.counterpart.is_none() } else { call.kind == CallKind::Skipped && is_one_sided() };
+
+        let obstacle = match call.kind {
+            CallKind::Skipped if is_unpaired && !gets_other_scalar => {
+                Obstacle::new(Cause::SkippedCode, format!("{} gets other values", subject(call)))
+            }
+            CallKind::Operation if is_unpaired || is_one_sided() => {
+                Obstacle::new(Cause::MissingSource, "an operation on values whose declarations are missing has changed")
+            }
+            CallKind::Missing if is_one_sided() => Obstacle::new(
+                Cause::MissingSource,
+                format!("only the {version} version calls '{name}', whose source is missing"),
+            )
+            .with_help(format!("add the source of '{name}' to the paths")),
+            CallKind::Known((file, id)) if is_one_sided() => {
+                let path = ProgramUnit { file: self.runner.program(side).file(file)?, id }.path();
+                let cause = self.runner.environments[side].opaque.get(&path)?;
+                Obstacle::new(
+                    Cause::SkippedCode,
+                    format!("only the {version} version calls '{name}', in which {cause}"),
+                )
+            }
+            _ => return None,
+        };
+        Some(obstacle.at(side, call.site))
+    }
+
+    /// Objects to an input that only one version reads and that the program cannot choose freely, or to an unlikely
+    /// value of a constant whose declaration is missing.
+    fn unknown_value(&self, side: Side, inputs: &[&Input], is_fault: bool) -> Option<Obstacle> {
+        let other = &self.runs[side.other()];
+        let version = side.name();
+        let other_variables = OnceCell::new();
+        let is_read_only_here = |variable: &str| {
+            let variables = || FxHashSet::from_iter(other.inputs.iter().map(|input| &*input.element.variable));
+            self.is_one_sided(variable) && !other_variables.get_or_init(variables).contains(variable)
+        };
+        let is_size = |input: &Input| input.id.is_some_and(|id| self.runner.inputs.is_size(id));
+        let is_missing =
+            |name: &str| other.calls.iter().any(|call| call.kind == CallKind::Missing && &*call.name == name);
+
+        inputs.iter().find_map(|input| {
+            let element = &input.element;
+            let name = &*input.element.variable;
+            let obstacle = match element.origin {
+                _ if element.unshared.is_some_and(|key| !other.unshared.contains(&key)) => Obstacle::new(
+                    Cause::UnpairedVariable,
+                    format!(
+                        "the {version} version reads '{name}', whose value had to be invented, because the other \
+                         version lacks that variable or declares it in another place or way"
+                    ),
+                )
+                .with_help(format!(
+                    "check by reading that the new declaration or use of '{name}' and the marked edit keep the \
+                         results; then accept the change with `! camfort: allow(G015)`"
+                )),
+                Origin::Undeclared if is_read_only_here(name) => Obstacle::new(
+                    Cause::MissingSource,
+                    format!("only the {version} version uses '{name}', whose declaration is missing"),
+                )
+                .with_help(format!("add the file that declares '{name}' to the paths, or define the macro with -D")),
+                Origin::Undeclared
+                    if element.subscripts.is_empty()
+                        && self.is_unlikely_constant(input, inputs)
+                        && self.words().in_changes[side].contains(last_name(name)) =>
+                {
+                    Obstacle::new(
+                        Cause::MissingSource,
+                        format!("the difference needs a particular value of '{name}', whose declaration is missing"),
+                    )
+                }
+                Origin::Result
+                    if is_fault
+                        && let Some(name) = name.strip_suffix("(…)")
+                        && is_size(input)
+                        && is_missing(name) =>
+                {
+                    Obstacle::new(
+                        Cause::MissingSource,
+                        format!("the fault depends on a size from '{name}', whose source is missing"),
+                    )
+                    .with_help(format!(
+                        "add the source of '{name}' to the paths, or the directory of its header with -I"
+                    ))
+                }
+                Origin::Shared
+                    if matches!(input.data, Data::Integer(..))
+                        && !element.subscripts.is_empty()
+                        && is_read_only_here(name) =>
+                {
+                    return Some(
+                        Obstacle::new(
+                            Cause::InventedValue,
+                            format!(
+                                "only the {version} version reads the table '{name}', whose values the program computes"
+                            ),
+                        )
+                        .with_help(format!("state the values of '{name}' under `[guard] assume` in camfort.toml")),
+                    );
+                }
+                _ => return None,
+            };
+            Some(match self.mention(side, name) {
+                Some(site) => obstacle.at(side, site),
+                None => obstacle,
+            })
+        })
+    }
+
+    /// Returns whether a constant whose declaration is missing is unlikely to have its invented value.
+    fn is_unlikely_constant(&self, constant: &Input, inputs: &[&Input]) -> bool {
+        let is_switch = |input: &Input| {
+            input.element.origin == Origin::Undeclared && input.id.is_some_and(|id| self.runner.inputs.is_switch(id))
+        };
+        let has_same_value =
+            |other: &Input| other.id != constant.id && other.data.to_float() == constant.data.to_float();
+        match constant.data {
+            // Most named reals are positive, as in `use constants, only: gravity`.
+            Data::Real(number, _) => number.float <= 0.0,
+            // Named options, as in `case (upwind)` and `case (centred)`, differ from each other.
+            Data::Integer(..) => {
+                is_switch(constant) && inputs.iter().any(|other| is_switch(other) && has_same_value(other))
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns whether the change is one of plain arithmetic and the reals are the usual ones. Such a change shows for
+    /// nearly all values, and so cannot rely on a property that the program gives them.
+    fn is_general(&self) -> bool {
+        let is_particular = |word: &String| {
+            !word.starts_with(char::is_alphabetic)
+                || CONTROL_WORDS.contains(&word.as_str())
+                || intrinsics::function(word).is_some()
+        };
+        self.runner.inputs.scenario().reals == Reals::Positive
+            && !self.runner.environments[New].one_sided_words.iter().any(is_particular)
+    }
+
+    /// Objects to values from skipped code, if the difference may need particular ones.
+    fn skipped_values(&self, side: Side, calls: &[(usize, &Call)]) -> Option<Obstacle> {
+        let (_, call) = calls.iter().find(|(_, call)| call.kind == CallKind::Skipped)?;
+        let is_general =
+            self.is_general() && !self.runs[side].skipped_results.iter().any(|name| self.is_one_sided(name));
+        let line = location(self.runner.program(side).file(call.site.file)?, call.site.statement).start.line;
+        let reason = format!(
+            "the difference may need particular values from line {line} of the {} version, which cannot be run",
+            side.name()
+        );
+        (!is_general).then(|| Obstacle::new(Cause::SkippedCode, reason).at(side, call.site))
+    }
+
+    /// Objects to a configuration that sets a macro which may have been renamed. If `#ifdef MPI` has become
+    /// `#ifdef USE_MPI`, setting only one of them compiles other code in each version.
+    fn renamed_macro(&self) -> Option<Obstacle> {
+        let macros = &self.runner.variant.pair.surroundings.exchanged_macros;
+        let overrides = &self.runner.program(New).configuration().overrides;
+        overrides.iter().find(|setting| macros.iter().any(|names| names.contains(&setting.name)))?;
+        let [old, new] = macros.each_ref().map(|names| join_with_and(names.iter().take(3).cloned().collect()));
+        Some(
+            Obstacle::new(Cause::RenamedMacro, format!("only the old version tests {old}, and only the new one {new}"))
+                .with_help("if a macro was renamed, define both names with -D, or undefine both with -U"),
+        )
+    }
+
+    /// Objects to kinds that the runs had to guess, unless both versions have the same.
+    fn missing_kind(&self) -> Option<Obstacle> {
+        let kind = self.runs[Old].missing_kinds.symmetric_difference(&self.runs[New].missing_kinds).next()?;
+        // Only the runs with signed reals may take a missing kind, as in `real(wp)`, for single precision.
+        let is_single = self.runner.inputs.scenario().reals == Reals::Signed;
+        is_single.then(|| {
+            Obstacle::new(
+                Cause::MissingSource,
+                format!("only one version uses the kind '{kind}', whose declaration is missing"),
+            )
+            .with_help(format!("add the module that declares '{kind}' to the paths"))
+        })
+    }
+
+    /// Objects to values of missing types that come from the same variables, and so differ only by operations.
+    fn untyped_values(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let (new, site) = match difference {
+            Difference::Call(_, new, Some(old)) => (changed_argument(old, new)?.new?, new.site),
+            Difference::Value(_, new) => (new, self.runs[New].traces.step(new.value.trace).site()?),
+            _ => return None,
+        };
+        let [old_inputs, new_inputs] = self
+            .direct_sources(difference)
+            .map(|sources| BTreeSet::from_iter(sources.inputs.iter().map(|input| input.element.key)));
+        let is_computed = old_inputs == new_inputs && old_inputs.len() > 1 && new.element.origin != Origin::Result;
+        (matches!(new.value.data, Data::Token(_)) && is_computed).then(|| {
+            Obstacle::new(Cause::MissingSource, "an operation on values whose declarations are missing has changed")
+                .at(New, site)
+        })
+    }
+
+    /// Objects if a statement has moved across a call that may, or may not, change its operands.
+    fn crossed_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let has_moved =
+            self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values()).any(|goal| goal.is_moved);
+        if !has_moved || !matches!(difference, Difference::Value(..)) {
+            return None;
+        }
+
+        // If `y = x` moves across `call update(x)`, both runs make the call, but only one `y` depends on it.
+        let [old, new] = self.direct_sources(difference).map(|sources| sources.calls);
+        let is_shared = |call: &Call| old.iter().any(|&(index, _)| Some(index) == call.counterpart);
+        let only_new =
+            new.iter().filter(|(_, call)| call.counterpart.is_some() && !is_shared(call)).map(|&(_, call)| (New, call));
+        let only_old = old
+            .iter()
+            .filter(|(index, _)| {
+                self.paired.contains(index) && new.iter().all(|(_, call)| call.counterpart != Some(*index))
+            })
+            .map(|&(_, call)| (Old, call));
+        let (side, call) = only_new
+            .chain(only_old)
+            .find(|(_, call)| call.kind == CallKind::Missing && call.side_effects != SideEffects::None)?;
+
+        let reason = format!("a statement has moved across a call of '{}', whose source is missing", call.name);
+        Some(
+            Obstacle::new(Cause::MissingSource, reason)
+                .with_help(format!("add the source of '{}' to the paths", call.name))
+                .at(side, call.site),
+        )
+    }
+
+    /// Objects to a run that went on after a conditional call of a procedure that is named like an error handler.
+    /// The edit may rely on a check such as `if (n < 1) call abort_model()`.
+    fn fatal_call(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let traces = difference.traces();
+        let side = if traces[New] == Trace::NONE { Old } else { New };
+        let graph = &self.runs[side].traces;
+        let goals = &self.runner.coverage[side].goals;
+        let is_changed = |trace: &Trace| graph.step(*trace).site().is_some_and(|site| goals.contains_key(&site));
+        let first_change = graph.slice([traces[side]]).into_iter().find(is_changed).unwrap_or(traces[side]);
+
+        let is_conditional = |site: Site| {
+            self.runner.program(side).file(site.file).is_some_and(|file| {
+                let construct = file.tree.constructs_around(site.statement).next();
+                file.tree.statements[site.statement].kind.action().is_some()
+                    || construct.is_some_and(|construct| construct.kind != ConstructKind::Do)
+            })
+        };
+        let is_fatal = |(index, call): &(usize, &Call)| {
+            matches!(call.kind, CallKind::Known(_) | CallKind::Missing)
+                && call.side_effects == SideEffects::Ordered
+                // Traces are numbered in the order of execution. Only an earlier check can protect the edit.
+                && call.trace < first_change
+                && (if side == New { call.counterpart.is_some() } else { self.paired.contains(index) })
+                && is_named_like_stop(&call.name)
+                && is_conditional(call.site)
+        };
+        let (_, call) = self.runs[side].calls.iter().enumerate().find(is_fatal)?;
+        if self.is_general() {
+            return None;
+        }
+        Some(
+            Obstacle::new(
+                Cause::UnusualInputs,
+                format!("the versions differ only after a call of '{}', which may end the program", call.name),
+            )
+            .at(side, call.site),
+        )
+    }
+
+    /// Objects to a loop that stopped early, if work may have moved into it or out of it, or if its length may matter.
+    fn shortened_loop(&self) -> Option<Obstacle> {
+        let variant = &self.runner.variant;
+        let mut has_change_inside = false;
+        let mut has_change_outside = false;
+        for side in [Old, New] {
+            let header = self.runs[side].shortened_loop?;
+            let unit = variant.unit_at(side, header)?;
+            for changed in variant.changed_statements(side, unit).iter() {
+                if unit.file.extent(header.statement).contains(&changed.id) {
+                    has_change_inside = true;
+                } else {
+                    has_change_outside = true;
+                }
+            }
+        }
+
+        let reason = format!(
+            "a long loop was stopped after {MAX_ITERATIONS} iterations, and a statement outside it may rely on its full length"
+        );
+        (has_change_outside && (has_change_inside || !self.is_general()))
+            .then(|| Obstacle::new(Cause::Shortcut, reason))
+    }
+
+    /// Objects to inputs for which only the old version would compute NaN.
+    fn invalid_argument(&self) -> Option<Obstacle> {
+        let reason = "the versions differ only if the old one calls a function such as SQRT outside its domain";
+        (!self.runs[Old].mirrored.is_subset(&self.runs[New].mirrored) && !self.is_general()).then(|| {
+            Obstacle::new(Cause::UnusualInputs, reason)
+                .with_help("state the ranges of the inputs under `[guard] assume` in camfort.toml")
+        })
+    }
+}

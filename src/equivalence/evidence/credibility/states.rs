@@ -1,0 +1,80 @@
+//! Objections to runs that start from a state which the program may never have.
+
+use camfort_interpreter::execution::Element;
+use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_project::workspace::Side::{New, Old};
+use camfort_syntax::ConstructKind;
+use rustc_hash::FxHashSet;
+
+use super::Critic;
+use crate::cause::Cause;
+use crate::obstacle::Obstacle;
+use crate::runs::differences::Difference;
+use crate::runs::excerpts::constrained_variables;
+
+/// Returns the `g` of `g%dx(i)`.
+fn root_name(element: &Element) -> &str {
+    element.variable.split_once('%').map_or(&element.variable, |(root, _)| root)
+}
+
+/// Returns whether an output is local to a unit, or a scalar of its host. From `d = a - b` to `d = b - a`, a later
+/// `d*d` is the same.
+fn is_temporary(unit: ProgramUnit<'_>, output: &Element) -> bool {
+    let is_scalar = output.subscripts.is_empty();
+    is_local(unit, output) || is_scalar && unit.host_procedure().is_some_and(|host| is_local(host, output))
+}
+
+fn is_local(unit: ProgramUnit<'_>, element: &Element) -> bool {
+    unit.declared(root_name(element)).is_some_and(|variable| {
+        let symbol = variable.symbol();
+        symbol.scope == unit.scope() && !(variable.is_global() || symbol.is_dummy || symbol.is_result)
+    })
+}
+
+impl Critic<'_> {
+    /// Objects to a difference in an excerpt, unless it is one of plain arithmetic on the same inputs. An edit from
+    /// `a/dx` to `a*rdx` may rely on an earlier `rdx = 1/dx`.
+    pub(super) fn invented_state(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let excerpt = &self.runner.excerpt.as_ref()?[New];
+        let unit = ProgramUnit { id: excerpt.unit, ..self.runner.variant.units[New] };
+        let constrained = constrained_variables(unit, &excerpt.statements);
+        let sources = self.direct_sources(difference);
+        let [old, new] = sources
+            .each_ref()
+            .map(|sources| FxHashSet::from_iter(sources.inputs.iter().map(|input| input.element.key)));
+        let is_credible = match difference {
+            Difference::Rounding(..) => true,
+            Difference::Value(_, output) => {
+                let mut elements = sources[New].inputs.iter().map(|input| &input.element).chain([&output.element]);
+                output.value.data.type_().is_floating()
+                    && !is_temporary(unit, &output.element)
+                    && old == new
+                    && elements.all(|element| !constrained.contains(root_name(element)))
+                    && self.is_general()
+                    && self.runner.coverage[New].goals.values().all(|goal| !goal.has_condition)
+            }
+            Difference::Assigned(..) | Difference::Call(..) | Difference::Order(_) | Difference::Fault(..) => false,
+        };
+        let reason = "no run of the whole procedure tested the edit, and the statements around it differ for values \
+                      that the earlier statements may never produce";
+        (!is_credible).then(|| Obstacle::new(Cause::UnusualInputs, reason))
+    }
+
+    /// Objects to a fault after a SELECT TYPE in which no guard matched. An invented object has its declared type, so
+    /// `type is (dense); p => s%cells` leaves `p` without the target that it always has in the program.
+    pub(super) fn unmatched_type(&self, difference: Difference<'_>) -> Option<Obstacle> {
+        let Difference::Fault(..) = difference else { return None };
+        let site = self.runs[Old].executed.keys().copied().filter(|&site| self.is_unmatched_selection(site)).min()?;
+        let reason = "the fault follows a SELECT TYPE that needs objects of extended types, which no run has";
+        Some(Obstacle::new(Cause::NotModelled, reason).at(Old, site))
+    }
+
+    /// Returns whether a statement of the old version is in a SELECT TYPE construct whose branches never ran.
+    fn is_unmatched_selection(&self, site: Site) -> bool {
+        let Some(file) = self.runner.program(Old).file(site.file) else { return false };
+        file.tree.constructs_around(site.statement).next().is_some_and(|construct| {
+            construct.kind == ConstructKind::SelectType
+                && !construct.headers[1..].iter().any(|&guard| self.runs[Old].executed.contains_key(&file.site(guard)))
+        })
+    }
+}

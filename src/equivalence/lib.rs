@@ -1,0 +1,372 @@
+//! `guard --same-results`: runs the old and the new version of each changed procedure on the same invented inputs.
+//!
+//! Versions with the same normal form need no run. For all others, this is a test with a witness, and not a proof: a
+//! procedure counts as the same only if all outputs agree in every run, and a slip in each change would have shown.
+//!
+//! The crate takes the [pairs](camfort_guard::pairing) of procedures, variables and elements from `camfort-guard`. It
+//! knows nothing of stencils, nor of how the pairs were found.
+//!
+//! Entry point: [`ResultComparer::compare`]; result: [`ComparedResults`].
+//!
+//! Each step is a folder, and imports only the steps before it in this list:
+//!
+//! 1. `term` is the normal form of expressions and statements.
+//! 2. `changes` pairs the two versions of a unit, and finds its changed statements and operands.
+//! 3. `equality` tries to prove that the changed statements together make no difference.
+//! 4. `selection` lists the procedures that need a verdict.
+//! 5. `coverage` states what the runs must show for each changed statement.
+//! 6. `runs` executes both versions in one scenario, and compares their outputs.
+//! 7. `evidence` decides whether a difference is credible, and blames an edit.
+//! 8. `search` chooses scenarios until the changes are tested or the versions differ.
+//! 9. `verdict` sums up.
+//! 10. `acceptance` applies the `allow` comments.
+//! 11. `account` checks that these steps have dealt with every changed line.
+//!
+//! The steps share the `rules`, the `obstacle` that keeps a procedure from being compared, its `cause`, and some
+//! `wording`.
+
+mod acceptance;
+mod account;
+mod cause;
+mod changes;
+mod coverage;
+mod equality;
+mod evidence;
+mod obstacle;
+mod rules;
+mod runs;
+mod search;
+mod selection;
+mod term;
+mod verdict;
+mod wording;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+
+use camfort_diagnostics::counts::counted;
+use camfort_diagnostics::{Finding, Registry};
+use camfort_guard::ProgramComparison;
+use camfort_interpreter::execution::{Budget, Resource};
+use camfort_interpreter::inputs::Assumption;
+use camfort_interpreter::program::{Program, ProgramUnit};
+use camfort_project::workspace::Side::{New, Old};
+use camfort_project::workspace::program::Versions;
+use camfort_project::workspace::words::WordCache;
+use camfort_project::workspace::{Driver, OtherFiles, Project};
+use camfort_source::join_with_and;
+
+use self::acceptance::Allowances;
+use self::acceptance::other_edits::Retrial;
+use self::account::Auditor;
+pub use self::account::ChangeRecord;
+pub use self::cause::Cause;
+use self::changes::files::{Files, ForeignFiles};
+use self::changes::versions::{ProgramPair, Surroundings, with_internal_procedures};
+pub use self::evidence::witness::DifferenceRecord;
+pub use self::rules::RULES;
+use self::selection::ChangedProcedure;
+pub use self::selection::RunPolicy;
+use self::selection::dependents::{DependentSearch, Dependents};
+use self::selection::paths::PathSelection;
+use self::verdict::judgement::judge;
+use self::verdict::unpaired;
+pub use self::verdict::{ProcedureResult, ResultRecord, Verdict, closing_text};
+
+/// The number of steps for all procedures whose own statements changed, and the maximum for any one procedure.
+const EDITED_STEPS: u64 = 50_000_000;
+/// The number of further steps for their callers.
+const CALLER_STEPS: u64 = 10_000_000;
+/// The number of steps that a small procedure gets however many others have changed. A full search of a loop nest over
+/// three dimensions fits into it.
+const SMALL_PROCEDURE_STEPS: u64 = 5_000_000;
+/// The maximum number of executable statements in a small procedure.
+const MAX_SMALL_STATEMENTS: usize = 40;
+/// The memory of one run while procedures run in parallel.
+const PARALLEL_RUN_BYTES: usize = 100 << 20;
+
+/// The events that a progress bar shows.
+#[derive(Clone, Copy, Debug)]
+pub enum ResultProgress {
+    /// This number of further procedures will be run.
+    Planned(usize),
+    /// One procedure has its verdict.
+    Finished,
+}
+
+/// Returns the old and the new project. `other_files` are the files of each that only supply modules and callees.
+pub fn index_versions(driver: &Driver, versions: &Versions, other_files: &[Vec<PathBuf>; 2]) -> [Project; 2] {
+    [(&versions.old, Old), (&versions.new, New)].map(|(program, side)| {
+        let paths = program.paths();
+        let others = || other_files[side].clone();
+        driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
+    })
+}
+
+/// The outcome of `--same-results`.
+#[derive(Debug, Default)]
+pub struct ComparedResults {
+    /// The verdicts, in the order of the files and of the procedures in them. New procedures and other changes follow.
+    pub results: Vec<ProcedureResult>,
+    /// The account of each changed line.
+    pub changes: Vec<ChangeRecord>,
+    allowances: Allowances,
+    foreign_files: ForeignFiles,
+}
+
+impl ComparedResults {
+    /// Returns the findings that no `allow` comment accepts. A procedure counts as the same if its verdict is at most
+    /// `accepted`.
+    pub fn findings(&mut self, accepted: Verdict) -> Vec<Finding> {
+        let mut findings = Vec::from_iter(self.results.iter().flat_map(|result| &result.findings).cloned());
+        if accepted >= Verdict::SameUpToRounding {
+            findings.retain(|finding| finding.rule != &rules::ROUNDING_DIFFERS);
+        }
+        findings.retain(|finding| !self.allowances.accepts(finding));
+        findings
+    }
+
+    /// Returns a finding for each `allow` comment that has accepted none of the [findings](Self::findings).
+    pub fn unused_suppressions(&self) -> impl Iterator<Item = Finding> {
+        self.allowances.unused_findings()
+    }
+
+    /// Returns the line that counts the changed files in other languages, if there are any.
+    pub fn foreign_files_text(&self) -> Option<String> {
+        let counts = [(self.foreign_files.c, "C file"), (self.foreign_files.build, "build file")];
+        let parts = Vec::from_iter(
+            counts.into_iter().filter(|&(count, _)| count > 0).map(|(count, noun)| counted(count, noun)),
+        );
+        (!parts.is_empty()).then(|| format!("{} changed; only Fortran is compared", join_with_and(parts)))
+    }
+}
+
+/// Compares the results of two versions of a program.
+pub struct ResultComparer<'c> {
+    /// The driver that runs procedures in parallel.
+    pub driver: &'c Driver,
+    /// All files of the project, as far as both versions are known.
+    pub versions: &'c Versions,
+    /// The paths that select the changes, and the files there.
+    pub named: (&'c [PathBuf], &'c Versions),
+    /// The submodules of git that have changed, and are not checked out.
+    pub missing_submodules: &'c BTreeSet<PathBuf>,
+    /// The rules that `allow` comments can name.
+    pub rules: Registry,
+    /// The words of the texts that the run has already scanned.
+    pub word_cache: &'c WordCache,
+    /// The old and the new project, as [`index_versions`] returns them. They are indexed only if a file was edited.
+    pub projects: &'c dyn Fn() -> &'c [Project; 2],
+    /// The changes of layouts, through which the elements of arrays are matched.
+    pub comparison: &'c ProgramComparison,
+    /// The relations between inputs that the user has stated.
+    pub assumptions: &'c [Assumption],
+    /// The procedures to run.
+    pub policy: RunPolicy,
+}
+
+impl ResultComparer<'_> {
+    /// Returns the verdicts, and the account of the changed lines.
+    ///
+    /// # Errors
+    ///
+    /// If no inputs of some procedure satisfy the assumptions.
+    pub fn compare(&self, progress: &mut dyn FnMut(ResultProgress)) -> anyhow::Result<ComparedResults> {
+        let files = Files::new(self.driver, self.versions, self.word_cache);
+        let mut compared =
+            if files.texts.is_empty() { ComparedResults::default() } else { self.compare_files(&files, progress)? };
+        compared.foreign_files = files.foreign;
+        for directory in self.missing_submodules {
+            account::missing_submodule(directory).add_to(&mut compared.results);
+        }
+        Ok(compared)
+    }
+
+    fn compare_files(
+        &self,
+        files: &Files,
+        progress: &mut dyn FnMut(ResultProgress),
+    ) -> anyhow::Result<ComparedResults> {
+        let ResultComparer { driver, assumptions, .. } = *self;
+        let projects = (self.projects)();
+        let primary = &projects.each_ref().map(Program::new);
+        let mut surroundings = driver.install(|| Surroundings::new(self.versions, primary, files, self.comparison));
+        let search = DependentSearch { driver, projects, primary, surroundings: &surroundings, files };
+        let dependents = &search.run(&Vec::from_iter(files.edited()));
+        let selection = &PathSelection::new(&search, self.named, dependents.files());
+        surroundings.changed_names = dependents.changed_names();
+
+        let programs = [primary].into_iter().chain(&dependents.further_programs);
+        let pairs = Vec::from_iter(programs.map(|programs| ProgramPair::new(programs, &surroundings)));
+        let procedures = &self.changed_procedures(files, dependents, &pairs, selection);
+        let mut results = self.run_all(procedures, &surroundings, progress)?;
+
+        let readings = &dependents.readings(&pairs, files);
+        let mut allowances = Allowances::new(readings, self.rules);
+        let budget = Budget { steps: EDITED_STEPS, bytes: runs::MAX_RUN_BYTES };
+        verdict::acquit_cleared_procedures(&mut results);
+        // The retrial comes before `merge_causes`, because it needs each finding with the procedure that has it.
+        Retrial { driver, projects, assumptions, budget }.add_hidden_edits(
+            procedures,
+            &mut results,
+            &mut allowances,
+        )?;
+        verdict::merge_causes(&mut results);
+        unpaired::require_callers(procedures, &mut results);
+        verdict::inherit_from_callees(procedures, &mut results);
+        let unpaired = unpaired::unpaired_results(&pairs[0], readings, &results);
+        results.extend(unpaired.into_iter().filter(|result| selection.has_path(&result.path)));
+
+        // The account comes last, because the class of a line depends on the final verdicts.
+        let auditor = Auditor {
+            project: &projects[New],
+            primary: &pairs[0],
+            files,
+            dependents,
+            readings,
+            selection,
+            procedures,
+            results: &results,
+        };
+        let (changes, untested) = driver.install(|| auditor.audit(&mut allowances));
+        untested.into_iter().for_each(|change| change.add_to(&mut results));
+        Ok(ComparedResults { results, changes, allowances, ..ComparedResults::default() })
+    }
+
+    /// Returns the procedures that need a verdict. `pairs` has an entry for each build of the `dependents`.
+    fn changed_procedures<'p>(
+        &self,
+        files: &Files,
+        dependents: &Dependents<'_>,
+        pairs: &'p [ProgramPair<'p>],
+        selection: &PathSelection,
+    ) -> Vec<ChangedProcedure<'p>> {
+        let policy = self.policy;
+        let pairs = if policy == RunPolicy::All { &pairs[..1] } else { pairs };
+        let lists = self.driver.map(&Vec::from_iter(dependents.files()), |&index| {
+            let builds = pairs.iter().zip(&dependents.builds).filter(|(_, build)| build.files.contains(&index));
+            let pairs = Vec::from_iter(builds.map(|(pair, _)| pair));
+            let mut procedures = selection::changed_procedures(&files.pairs[index], &pairs, policy);
+            procedures.retain(|procedure| selection.has_name(index, procedure.unit().name()));
+            procedures
+        });
+        lists.into_iter().flatten().collect()
+    }
+
+    /// Runs the procedures whose own statements changed. Then decides for their callers, which need no run unless a
+    /// changed callee differs, and for the procedures with new arguments, which only their callers can test. That
+    /// includes a procedure that differs although its callers may make up for that.
+    fn run_all(
+        &self,
+        procedures: &[ChangedProcedure<'_>],
+        surroundings: &Surroundings,
+        progress: &mut dyn FnMut(ResultProgress),
+    ) -> anyhow::Result<Vec<ProcedureResult>> {
+        let mut results: BTreeMap<usize, ProcedureResult> = BTreeMap::new();
+        let indices = || (0..procedures.len()).filter(|&index| !procedures[index].has_new_arguments);
+        let (edited, callers): (Vec<usize>, Vec<usize>) =
+            indices().partition(|&index| procedures[index].has_changed_statements);
+        let mut steps = EDITED_STEPS;
+        self.run_some(procedures, &edited, &mut steps, &mut results, progress)?;
+
+        // If `step(dx)` becomes `step(rdx)`, it differs on equal arguments, but its callers may now pass `1/dx`.
+        let callers_of = |callee: usize| {
+            edited.iter().copied().filter(move |&caller| procedures[caller].has_changed_call(&procedures[callee]))
+        };
+        let is_unconfirmed = |&index: &usize| {
+            results[&index].verdict == Verdict::Differs
+                && procedures[index].variants[0].signature().assumed_argument().is_some()
+                && callers_of(index).next().is_some()
+        };
+        let unconfirmed = Vec::from_iter(edited.iter().copied().filter(is_unconfirmed));
+        surroundings
+            .unconfirmed_arguments
+            .get_or_init(|| unconfirmed.iter().map(|&index| procedures[index].unit().path()).collect());
+        let repeated = BTreeSet::from_iter(unconfirmed.iter().flat_map(|&index| callers_of(index)));
+        let mut doubtful_callers = Vec::from_iter(repeated.into_iter().filter(|index| !unconfirmed.contains(index)));
+        results.retain(|index, _| !unconfirmed.contains(index));
+
+        for index in callers {
+            if procedures[index].edited_callees.iter().any(|&callee| may_differ(callee, procedures, &results)) {
+                doubtful_callers.push(index);
+            } else {
+                results.insert(index, ProcedureResult::without_runs(&procedures[index]));
+            }
+        }
+        steps += CALLER_STEPS;
+        self.run_some(procedures, &doubtful_callers, &mut steps, &mut results, progress)?;
+
+        let through_callers = Vec::from_iter(
+            (0..procedures.len())
+                .filter(|index| !results.contains_key(index))
+                .map(|index| (index, ProcedureResult::from_callers(&procedures[index], results.values()))),
+        );
+        results.extend(through_callers);
+        Ok(results.into_values().collect())
+    }
+
+    /// Runs some procedures in parallel, each with an equal share of the remaining `steps`. Those that need more are
+    /// then run again one by one, with the steps that the others have left and with more memory. The shares do not
+    /// depend on the number of threads.
+    fn run_some(
+        &self,
+        procedures: &[ChangedProcedure<'_>],
+        indices: &[usize],
+        steps: &mut u64,
+        results: &mut BTreeMap<usize, ProcedureResult>,
+        progress: &mut dyn FnMut(ResultProgress),
+    ) -> anyhow::Result<()> {
+        progress(ResultProgress::Planned(indices.len()));
+        let share = |steps: u64, count: usize| EDITED_STEPS.min(steps / count.max(1) as u64);
+        let first_share = share(*steps, indices.len());
+        let first = |index: usize| budget(&procedures[index], first_share, PARALLEL_RUN_BYTES);
+        let assumptions = self.assumptions;
+        let run = |&index: &usize| (index, judge(&procedures[index], assumptions, first(index)));
+        let error = self.driver.for_each(indices, run, |(index, result)| {
+            progress(ResultProgress::Finished);
+            result.map_or_else(ControlFlow::Break, |result| {
+                *steps = steps.saturating_sub(result.steps.min(first_share));
+                results.insert(index, result);
+                ControlFlow::Continue(())
+            })
+        });
+        if let Some(error) = error {
+            return Err(error);
+        }
+
+        let cut_short = Vec::from_iter(indices.iter().filter(|index| results[index].shortage.is_some()));
+        progress(ResultProgress::Planned(cut_short.len()));
+        for (position, &index) in cut_short.iter().copied().enumerate() {
+            let second = budget(&procedures[index], share(*steps, cut_short.len() - position), runs::MAX_RUN_BYTES);
+            // A second search starts from the beginning, so a slightly larger budget would mostly repeat the first.
+            if second.steps >= 2 * first(index).steps || results[&index].shortage == Some(Resource::Memory) {
+                let result = self.driver.install(|| judge(&procedures[index], assumptions, second))?;
+                *steps = steps.saturating_sub(result.steps);
+                results.insert(index, result);
+            }
+            progress(ResultProgress::Finished);
+        }
+        Ok(())
+    }
+}
+
+/// Returns the budget of a procedure, given its share of the steps.
+fn budget(procedure: &ChangedProcedure<'_>, share: u64, bytes: usize) -> Budget {
+    let unit = procedure.unit();
+    let statements = with_internal_procedures(unit).flat_map(ProgramUnit::statements);
+    let is_small = statements.filter(|&&id| unit.file.is_executable(id)).count() <= MAX_SMALL_STATEMENTS;
+    Budget { steps: if is_small { share.max(SMALL_PROCEDURE_STEPS) } else { share }, bytes }
+}
+
+/// Returns whether an edited callee has given other bits, or has no verdict yet. Its callers must then be run.
+fn may_differ(
+    callee: ProgramUnit<'_>,
+    procedures: &[ChangedProcedure<'_>],
+    results: &BTreeMap<usize, ProcedureResult>,
+) -> bool {
+    let is_callee = |unit: ProgramUnit<'_>| unit.file.id == callee.file.id && unit.path() == callee.path();
+    let index = procedures.iter().position(|procedure| is_callee(procedure.unit()));
+    let result = index.and_then(|index| results.get(&index));
+    result.is_none_or(|result| !matches!(result.verdict, Verdict::Same | Verdict::NotCompared))
+}

@@ -1,0 +1,91 @@
+//! Finds the callees that may change an integer which the edit reads at another time than before.
+//!
+//! A callee that is not executed is taken to keep all sizes. That would hide the slip in
+//! `n = alive; call drop_last(); total = sum(mass(1:n))`, so such a callee is executed.
+
+use camfort_interpreter::program::{Entity, Program, ProgramUnit};
+use camfort_project::workspace::Side;
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Intent, StatementId, StatementKind};
+use rustc_hash::FxHashSet;
+
+use crate::changes::statements::callees_at;
+use crate::changes::variant::Variant;
+
+/// The integers that the added, removed and moved assignments to integers read.
+#[derive(Default)]
+pub(super) struct CopiedIntegers<'p> {
+    /// The module and COMMON variables among them.
+    globals: Vec<Entity<'p>>,
+    /// The names of the subroutines that may change one of them through an argument.
+    receivers: FxHashSet<&'p str>,
+}
+
+impl<'p> CopiedIntegers<'p> {
+    pub(super) fn new(variant: &Variant<'p>) -> Self {
+        let mut copied = CopiedIntegers::default();
+        for (side, unit) in Side::enumerate(variant.units) {
+            let statements = variant.changed_statements(side, unit);
+            let displaced = statements.iter().filter(|changed| changed.counterpart.is_none());
+            let ids = displaced.flat_map(|changed| changed.crossed.iter().chain([&changed.id]));
+            let sources = Vec::from_iter(ids.flat_map(|&id| sources(unit, id)));
+            copied.globals.extend(sources.iter().filter(|source| source.is_global()));
+            for &id in unit.statements() {
+                copied.add_receivers(&variant.pair.programs[side], (unit, id), &sources);
+            }
+        }
+        copied
+    }
+
+    /// Adds the callees of a CALL that may change one of some variables through an argument.
+    fn add_receivers(
+        &mut self,
+        program: &Program<'_>,
+        (unit, id): (ProgramUnit<'p>, StatementId),
+        variables: &[Entity<'_>],
+    ) {
+        let file = unit.file;
+        let StatementKind::Call { procedure, launch: None } = file.tree.statements[id].kind.executed_statement() else {
+            return;
+        };
+        for (position, argument) in procedure.arguments().enumerate() {
+            let actual = argument.reference().and_then(|actual| file.names.symbol_at(id, actual.parts[0].name.name));
+            if !variables.iter().any(|variable| Some(variable.id) == actual) {
+                continue;
+            }
+            for callee in callees_at(file, id) {
+                let Some(body) = program.procedure(file, unit.scope(), callee) else { continue };
+                let dummies = body.dummies();
+                let names = dummies.iter().map(|dummy| dummy.map_or("*", Entity::name));
+                let dummy =
+                    argument.dummy_index(position, names, &file.tree.names).and_then(|index| *dummies.get(index)?);
+                if dummy
+                    .is_some_and(|dummy| dummy.symbol().intent != Some(Intent::In) && program.may_change(body, dummy))
+                {
+                    self.receivers.insert(callee);
+                }
+            }
+        }
+    }
+
+    pub(super) fn may_change_in(&self, program: &Program<'_>, callee: ProgramUnit<'_>) -> bool {
+        self.receivers.contains(callee.name()) || self.globals.iter().any(|&global| program.may_change(callee, global))
+    }
+}
+
+/// Returns the variables from which a statement reads integers, if it assigns an integer.
+fn sources(ProgramUnit { file, .. }: ProgramUnit<'_>, id: StatementId) -> Vec<Entity<'_>> {
+    let kind = file.tree.statements[id].kind.executed_statement();
+    let is_integer = |reference| file.names.type_of(&file.tree, id, reference).is_some_and(|type_| type_.is_integer());
+    let mut sources = Vec::new();
+    if matches!(kind, StatementKind::Assignment { target, .. } if is_integer(target)) {
+        walk_references(&file.tree.names, kind, &mut |reference, access| {
+            if access == Access::Read && is_integer(reference) {
+                sources.extend(file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id }));
+            }
+        });
+    }
+    sources.retain(|source| matches!(source.symbol().kind, SymbolKind::Variable));
+    sources
+}

@@ -1,0 +1,351 @@
+//! Answers the interpreter's questions about the other version, and decides which callees are inlined.
+
+use std::cell::RefCell;
+use std::ops::RangeInclusive;
+
+use camfort_guard::pairing::unqualified_name;
+use camfort_interpreter::program::{Component, Entity, File, Program, ProgramUnit, Site, UnitKey};
+use camfort_interpreter::{DummyRole, Environment, Layout, Move};
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::names::SymbolKind;
+use camfort_source::contains_word;
+use camfort_syntax::print::{Style, expression_text, statement_text};
+use camfort_syntax::{StatementId, StatementKind};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::constants::one_sided_literals;
+use super::copies::CopiedIntegers;
+use super::shortcuts::Shortcuts;
+use crate::changes::layouts::run_layout;
+use crate::changes::moves::Moves;
+use crate::changes::statements::{called_names, callees_at};
+use crate::changes::variant::Variant;
+use crate::changes::versions::with_internal_procedures;
+
+/// The maximum number of executable statements in an unchanged callee that is inlined.
+const MAX_SHORT_STATEMENTS: usize = 40;
+
+/// The reasons to inline a callee.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Inlining {
+    /// The callee is internal, new or deleted, has new arguments, or changed outside the named paths, so only its
+    /// callers can test it.
+    Dependent,
+    /// The callee changed, and has a verdict of its own.
+    Changed,
+    /// The callee is unchanged, but is short, is called by only one version, or may adapt to a new layout by itself.
+    Optional,
+    Never,
+}
+
+/// The environment of one version of a procedure.
+pub(crate) struct OtherVersion<'p> {
+    variant: Variant<'p>,
+    side: Side,
+    /// The names that only one version calls, and the subroutines that one calls more often than the other.
+    one_sided_callees: FxHashSet<String>,
+    recounted_callees: FxHashSet<String>,
+    /// The names that a changed statement calls, if it mentions an array whose layout has changed.
+    layout_callees: FxHashSet<&'p str>,
+    /// The words that the changed statements of only one version have.
+    pub(crate) one_sided_words: FxHashSet<String>,
+    copied_integers: CopiedIntegers<'p>,
+    appended_length: u32,
+    rounded_literals: Vec<f64>,
+    pub(crate) shortcuts: Shortcuts,
+    roles: Vec<DummyRole<'p>>,
+    moves: Moves,
+    /// The unchanged callees that the interpreter could not execute, by their paths, each with a clause that says why.
+    pub(crate) opaque: FxHashMap<String, String>,
+    /// The decision for each callee that a run has reached.
+    pub(crate) decisions: RefCell<FxHashMap<UnitKey, Inlining>>,
+    shared_variables: RefCell<FxHashMap<String, bool>>,
+    /// The answers of [`Environment::may_skip`], by the first and the last statement.
+    skippable: RefCell<FxHashMap<(Site, StatementId), bool>>,
+}
+
+impl<'p> OtherVersion<'p> {
+    pub(crate) fn new(variant: Variant<'p>, side: Side) -> Self {
+        let [old_words, new_words] = variant.changed_words();
+        let mut surplus: FxHashMap<String, i64> = FxHashMap::default();
+        for (side, sign) in [(Old, -1), (New, 1)] {
+            let file = variant.units[side].file;
+            let is_call = |&id: &StatementId| {
+                matches!(file.tree.statements[id].kind.executed_statement(), StatementKind::Call { .. })
+            };
+            let names = variant.changed_ids(side).filter(is_call).flat_map(|id| callees_at(file, id));
+            // A renamed callee is counted under both names, so that its old and new calls cancel.
+            let names = names.flat_map(|name| variant.with_other_names(side, FxHashSet::from_iter([name.to_owned()])));
+            names.for_each(|name| *surplus.entry(name).or_default() += sign);
+        }
+
+        let [old_callees, new_callees] = [Old, New].map(|side| {
+            variant.with_other_names(side, called_names(variant.units[side]).into_iter().map(str::to_owned).collect())
+        });
+
+        let signature = variant.signature();
+        let file = variant.units[New].file;
+        let arrays = Vec::from_iter(variant.pair.surroundings.layouts.names().map(unqualified_name));
+        let has_layout =
+            |&id: &StatementId| arrays.iter().any(|name| contains_word(file.source_text(id), name.as_bytes()));
+        let layout_callees = variant.changed_ids(New).filter(has_layout).flat_map(|id| callees_at(file, id)).collect();
+        OtherVersion {
+            variant,
+            side,
+            layout_callees,
+            roles: signature.roles(side),
+            moves: Moves::new(&variant.pair.surroundings.correspondence, &signature, side, variant.units[side]),
+            one_sided_callees: &old_callees ^ &new_callees,
+            recounted_callees: surplus.into_iter().filter_map(|(name, count)| (count != 0).then_some(name)).collect(),
+            one_sided_words: &old_words ^ &new_words,
+            copied_integers: CopiedIntegers::new(&variant),
+            appended_length: appended_length(variant.units[Old]).max(appended_length(variant.units[New])),
+            rounded_literals: one_sided_literals(&variant),
+            shortcuts: Shortcuts::default(),
+            skippable: RefCell::default(),
+            opaque: FxHashMap::default(),
+            decisions: RefCell::default(),
+            shared_variables: RefCell::default(),
+        }
+    }
+
+    fn inlining(&self, callee: ProgramUnit<'_>) -> Inlining {
+        let Some(changes) = self.variant.changes(self.side, callee) else { return Inlining::Dependent };
+        // These callees have no separate runs that could test them.
+        if changes.has_new_arguments || callee.host_procedure().is_some() || self.has_unconfirmed_arguments(callee) {
+            return Inlining::Dependent;
+        }
+        if !changes.is_empty() {
+            let path = &callee.file.tree.source.texts.root().path;
+            let is_named = self.variant.pair.surroundings.named_paths[self.side].contains(path);
+            return if is_named { Inlining::Changed } else { Inlining::Dependent };
+        }
+        if self.opaque.contains_key(&callee.path()) {
+            return Inlining::Never;
+        }
+
+        // The other version may have a loop in place of `call scale(a, n)`, and only executing the call compares them.
+        let may_replace_code = !takes_only_strings(callee);
+        if may_replace_code && self.one_sided_callees.contains(callee.name()) {
+            return Inlining::Optional;
+        }
+        if self.copied_integers.may_change_in(&self.variant.pair.programs[self.side], callee) {
+            return Inlining::Optional;
+        }
+        // A callee that declares `a(:,:)` may adapt to a new layout by itself.
+        if self.layout_callees.contains(callee.name()) && !changes.has_moves {
+            return Inlining::Optional;
+        }
+
+        let statements = || callee.statements().iter().filter(|&&id| callee.file.is_executable(id));
+        if statements().count() > MAX_SHORT_STATEMENTS {
+            return Inlining::Never;
+        }
+        let mut kinds = statements().map(|&id| callee.file.tree.statements[id].kind.executed_statement());
+        let only_computes =
+            !kinds.any(|kind| matches!(kind, StatementKind::Call { .. } | StatementKind::InputOutput(_)));
+        if only_computes || may_replace_code && self.recounted_callees.contains(callee.name()) {
+            Inlining::Optional
+        } else {
+            Inlining::Never
+        }
+    }
+
+    /// Returns whether the first runs of a callee have cast doubt on the pairing of its arguments.
+    fn has_unconfirmed_arguments(&self, callee: ProgramUnit<'_>) -> bool {
+        let Some(paths) = self.variant.pair.surroundings.unconfirmed_arguments.get() else { return false };
+        let new = if self.side == New { Some(callee) } else { self.variant.counterpart(Old, callee) };
+        new.is_some_and(|unit| paths.contains(&unit.path()))
+    }
+
+    /// Returns whether the other version has the same statements, with the same callees.
+    fn are_unchanged(&self, unit: ProgramUnit<'_>, statements: &RangeInclusive<StatementId>) -> Option<bool> {
+        let side = self.side;
+        let changes = self.variant.changes(self.side, unit)?;
+        let first = changes.twin(side, *statements.start())?;
+        let others = if statements.start() == statements.end() {
+            first..=first
+        } else {
+            self.variant.counterpart(side, unit)?.file.extent(first)
+        };
+        let ids = unit.statements().iter().filter(|&id| statements.contains(id));
+        let mut callees = ids
+            .flat_map(|&id| callees_at(unit.file, id))
+            .filter_map(|name| self.variant.pair.programs[side].procedure(unit.file, unit.scope(), name));
+        Some(
+            changes.within(side, statements.clone()).chain(changes.within(side.other(), others)).next().is_none()
+                && callees.all(|callee| matches!(self.inlining(callee), Inlining::Optional | Inlining::Never)),
+        )
+    }
+
+    /// Returns whether the other version has a variable that can get the same input, and be compared as an output.
+    fn has_counterpart(&self, variable: Entity<'_>) -> Option<bool> {
+        let name = variable.qualified_name();
+        if self.find_move(&name).is_some_and(|found| found.identity.is_some()) {
+            return Some(true);
+        } else if variable.symbol().in_common {
+            return Some(!self.variant.pair.surroundings.correspondence.is_unshared_member(self.side, &name));
+        }
+        let other = self.variant.counterpart(self.side, variable.owner()?)?.declared(variable.name())?;
+        let rank = |entity: Entity<'_>| entity.symbol().shape.as_ref().map(|shape| shape.rank);
+
+        let symbol = other.symbol();
+        let is_local = !variable.symbol().use_associated;
+        let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer);
+        // Invented values would hide a table whose order does not follow its new layout.
+        let is_alike = if is_local {
+            symbol.is_saved || other.declaration().has_data
+        } else {
+            let is_reordered =
+                symbol.type_.is_some_and(|type_| self.variant.pair.surroundings.has_reordered_type(other.file, type_));
+            let has_other_table =
+                self.layout(variable.file, &name).is_some() && initial_values(variable) != initial_values(other);
+            !(has_other_table || is_reordered && other.declaration().is_initialised())
+        };
+        Some(is_variable && is_alike && (rank(variable) == rank(other) || self.layout(variable.file, &name).is_some()))
+    }
+}
+
+/// Returns the total length of the assignments with a concatenation in a procedure. That is enough for the literals
+/// that they append, as in `path = trim(path)//'/salt.dat'`.
+fn appended_length(procedure: ProgramUnit<'_>) -> u32 {
+    let file = procedure.file;
+    let mut length = 0;
+    for &id in with_internal_procedures(procedure).flat_map(ProgramUnit::statements) {
+        let text = file.source_text(id);
+        if let StatementKind::Assignment { .. } = file.tree.statements[id].kind.executed_statement()
+            && contains_word(text, b"//")
+        {
+            length += text.len() as u32;
+        }
+    }
+    length
+}
+
+/// Returns whether a procedure has arguments, and all but the optional ones are strings, as in `call start('solver')`.
+/// It is then a timer or a logger, and not code that was moved.
+fn takes_only_strings(procedure: ProgramUnit<'_>) -> bool {
+    let dummies = procedure.dummies();
+    let mut required = dummies.iter().flatten().filter(|dummy| !dummy.symbol().is_optional);
+    !dummies.is_empty() && required.all(|dummy| dummy.symbol().type_.is_some_and(|type_| type_.is_character()))
+}
+
+/// Returns the texts of a variable's initialiser and of its DATA statements.
+fn initial_values(variable: Entity<'_>) -> Vec<String> {
+    let tree = &variable.file.tree;
+    let values = variable.declaration().values.iter();
+    let mut texts = Vec::from_iter(values.map(|value| expression_text(value, &tree.names, Style::Fortran)));
+    for &id in variable.file.declaring_statements(variable.symbol().scope, variable.symbol().name) {
+        if let kind @ StatementKind::Data(_) = &tree.statements[id].kind {
+            texts.push(statement_text(kind, &tree.names, Style::Fortran));
+        }
+    }
+    texts
+}
+
+impl Environment for OtherVersion<'_> {
+    fn inlines(&self, callee: ProgramUnit<'_>) -> bool {
+        *self.decisions.borrow_mut().entry(callee.key()).or_insert_with(|| self.inlining(callee)) != Inlining::Never
+    }
+
+    fn shares_variable(&self, variable: Entity<'_>) -> bool {
+        *self
+            .shared_variables
+            .borrow_mut()
+            .entry(variable.qualified_name())
+            .or_insert_with(|| self.has_counterpart(variable) == Some(true))
+    }
+
+    fn shares_component(&self, component: &Component<'_>) -> bool {
+        let rank = |component: &Component<'_>| component.declaration.shape.map(|shape| shape.dimensions.len());
+        let name = format!("{}%{}", component.owner.name(), component.name);
+        let has_layout = self.layout(component.owner.file, &name).is_some();
+        let look_up = || {
+            let program = &self.variant.pair.programs[self.side.other()];
+            let unit = self.variant.counterpart(self.side, component.owner.owner());
+            let types = unit
+                .and_then(|unit| program.derived_type(unit.file, unit.scope(), component.owner.name()))
+                .map(|type_| program.ancestry(type_));
+            // A type that moved to another module most likely kept its components.
+            types.is_none_or(|types| {
+                types
+                    .iter()
+                    .flat_map(|type_| type_.own_components())
+                    .any(|other| other.name == component.name && (rank(&other) == rank(component) || has_layout))
+            })
+        };
+        *self.shared_variables.borrow_mut().entry(name).or_insert_with(look_up)
+    }
+
+    fn is_one_sided(&self, name: &str) -> bool {
+        self.one_sided_words.contains(name)
+    }
+
+    fn appended_length(&self) -> u32 {
+        self.appended_length
+    }
+
+    fn rounded_literals(&self) -> &[f64] {
+        &self.rounded_literals
+    }
+
+    fn other_program(&self) -> &Program<'_> {
+        &self.variant.pair.programs[self.side.other()]
+    }
+
+    fn dummy_role(&self, position: usize) -> Option<&DummyRole<'_>> {
+        self.roles.get(position)
+    }
+
+    fn find_move(&self, path: &str) -> Option<&Move> {
+        self.moves.moves.get(path)
+    }
+
+    fn shared_storage(&self, storage: u64) -> u64 {
+        self.moves.storages.get(&storage).copied().unwrap_or(storage)
+    }
+
+    fn shared_name(&self, procedure: ProgramUnit<'_>) -> String {
+        let has_moved = self.side == Old && self.variant.pair.surroundings.moved_procedures.contains(procedure.name());
+        let new = if has_moved { self.variant.counterpart(Old, procedure) } else { None };
+        new.map_or(procedure.name(), ProgramUnit::name).to_owned()
+    }
+
+    fn old_site(&self, statement: Site) -> Site {
+        let old = if self.side == New { self.variant.twin(New, statement) } else { None };
+        old.map_or(statement, |(unit, id)| unit.file.site(id))
+    }
+
+    fn layout(&self, file: &File, array: &str) -> Option<Layout> {
+        Some(run_layout(self.variant.pair.surroundings.layouts.get(self.side, array, || Some(file))?, self.side))
+    }
+
+    fn may_skip(&self, unit: ProgramUnit<'_>, statements: RangeInclusive<StatementId>) -> bool {
+        // It is better not to execute such a callee at all, because its results are then ordinary inputs.
+        if self.decisions.borrow().get(&unit.key()) == Some(&Inlining::Optional) {
+            return false;
+        }
+        *self
+            .skippable
+            .borrow_mut()
+            .entry((unit.file.site(*statements.start()), *statements.end()))
+            .or_insert_with(|| self.are_unchanged(unit, &statements) == Some(true))
+    }
+
+    fn skips(&self, statement: Site) -> bool {
+        self.shortcuts.skipped.contains(&statement)
+    }
+
+    fn max_iterations(&self, header: Site) -> Option<u32> {
+        self.shortcuts.max_iterations(header)
+    }
+
+    fn may_shrink(&self, constant: Entity<'_>, value: i64) -> bool {
+        let other = || self.variant.counterpart(self.side, constant.owner()?)?.declared(constant.name());
+        self.shortcuts.may_shrink(value)
+            && matches!(constant.symbol().kind, SymbolKind::Parameter(_))
+            && other().is_none_or(
+                |other| matches!(other.symbol().kind, SymbolKind::Parameter(Some(other_value)) if other_value == value),
+            )
+    }
+}

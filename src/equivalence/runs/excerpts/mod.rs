@@ -1,0 +1,166 @@
+//! Finds the *excerpts* of a procedure and its internal procedures: the smallest blocks that hold its edits.
+//!
+//! All statements outside the excerpts are alike. So the versions agree if each excerpt turns every state into the same
+//! live values, and is left in the same way. The converse does not hold, because an invented state may be impossible.
+//!
+//! Entry point: [`find_excerpts`]. `split` finds the ranges, and this file checks that an invented state can stand for
+//! the true one.
+
+mod split;
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use camfort_interpreter::Excerpt;
+use camfort_interpreter::program::{Entity, ProgramUnit};
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::flow::Jumps;
+use camfort_syntax::visit::Access;
+use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Intent, Reference, StatementId, StatementKind};
+use rustc_hash::FxHashSet;
+
+use self::split::{Ranges, Splitter};
+use super::mentions::{Mention, mentions};
+use crate::changes::liveness::Liveness;
+use crate::changes::meaning::Meanings;
+use crate::changes::statements::{running_units, statement_words};
+use crate::changes::variant::Variant;
+
+/// The intrinsic functions that ask for the bounds of an array or the length of a string.
+const BOUND_INQUIRIES: [&str; 5] = ["lbound", "len", "shape", "size", "ubound"];
+
+/// Returns both versions of each excerpt. Returns `None` if the procedure can only be compared as a whole.
+pub(crate) fn find_excerpts(variant: &Variant<'_>) -> Option<Vec<[Excerpt; 2]>> {
+    if may_rely_on_bounds(variant) {
+        return None;
+    }
+    let mut excerpts = Vec::new();
+    for new in running_units(variant.units[New]) {
+        // An internal procedure of only one version is run through its calls, which have changed.
+        let Some(old) = variant.counterpart(New, new) else { continue };
+        let units = [old, new];
+        // Whether `w(i + 7) = y` may cross `x = w(j)` depends on how earlier statements have computed `j`.
+        let has_other_order = variant.changed_statements(New, new).iter().any(|moved| !moved.crossed.is_empty());
+        if has_other_order || !has_same_state(variant, units) {
+            return None;
+        }
+
+        let changed = [Old, New].map(|side| variant.changed_ids(side).collect());
+        let bodies = units.map(ProgramUnit::body);
+        for ranges in (Splitter { units, changed }).split(&bodies) {
+            let is_whole = ranges == bodies && new.host_procedure().is_none();
+            if is_whole || has_side_entry(old, &ranges[Old]) || has_side_entry(new, &ranges[New]) {
+                return None;
+            }
+            let dead_variables = dead_variables(variant, units, &ranges);
+            excerpts.push([Old, New].map(|side| Excerpt {
+                unit: units[side].id,
+                statements: ranges[side].clone(),
+                dead_variables: dead_variables.clone(),
+            }));
+        }
+    }
+    (!excerpts.is_empty()).then_some(excerpts)
+}
+
+/// Returns whether equal names denote equal variables in both versions of a unit, and their declarations describe them.
+fn has_same_state(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2]) -> bool {
+    let [old, new] = [Old, New].map(|side| {
+        let meanings = Meanings::new(units[side], side, variant.pair);
+        let executable = units[side].statements().iter().filter(|&&id| units[side].file.is_executable(id));
+        FxHashSet::from_iter(executable.flat_map(|&id| meanings.names(id)))
+    });
+    let lost_names = FxHashSet::from_iter(old.difference(&new).map(|&(name, _)| name));
+    let is_redeclared = new.difference(&old).any(|(name, _)| lost_names.contains(name));
+    !is_redeclared
+        && !variant.pair.changes(units).has_moves
+        && !Side::enumerate(units).any(|(side, unit)| has_stale_bounds(variant, side, unit))
+}
+
+/// Returns whether the procedure may change a variable that the declarations of a unit read. After `n = n - 1`, the
+/// array `a(n)` no longer has `n` elements.
+fn has_stale_bounds(variant: &Variant<'_>, side: Side, unit: ProgramUnit<'_>) -> bool {
+    let declarations = unit.file.tree.units[unit.id].first..unit.body().start;
+    let program = &variant.pair.programs[side];
+    let units = running_units(variant.units[side]);
+    mentions(unit, &declarations).into_iter().any(|Mention { variable, access, .. }| {
+        access == Access::Read
+            && variable.symbol().intent != Some(Intent::In)
+            && units.iter().any(|&writer| program.may_change(writer, variable))
+    })
+}
+
+/// Returns whether the edit may rely on bounds that earlier statements choose, and that the runs would have to guess.
+/// Whether `a = 0` equals `a(1:n) = 0` depends on the ALLOCATE statement.
+fn may_rely_on_bounds(variant: &Variant<'_>) -> bool {
+    let mut uses = [Old, New].map(|_| BTreeMap::<&str, Vec<_>>::new());
+    let mut open_arrays = FxHashSet::default();
+    for (side, unit) in Side::enumerate(variant.units) {
+        for id in variant.changed_ids(side) {
+            // The reference is the same in `size(a)` and `ubound(a, 1)`.
+            let words = statement_words(unit.file, [id]);
+            let inquiries = BOUND_INQUIRIES.map(|name| words.contains(name));
+            for Mention { variable, reference, .. } in mentions(unit, &(id..id + 1)) {
+                let text = unit.file.tree.excerpt(id, reference.span());
+                uses[side].entry(variable.name()).or_default().push((text, inquiries));
+                if uses_deferred_bounds(variable, reference) {
+                    open_arrays.insert(variable.name());
+                }
+            }
+        }
+        uses[side].values_mut().for_each(|texts| texts.sort_unstable());
+    }
+    open_arrays.iter().any(|name| uses[Old].get(name) != uses[New].get(name))
+}
+
+/// Returns whether a reference such as `a` or `a(2:)` may use a bound that the declaration leaves open.
+fn uses_deferred_bounds(variable: Entity<'_>, reference: &Reference) -> bool {
+    let mut dimensions = variable.declaration().shape.into_iter().flat_map(|shape| &shape.dimensions);
+    let may_be_deferred = reference.parts.len() > 1
+        || variable.symbol().is_allocatable
+        || dimensions.any(|dimension| matches!(dimension, DimensionSpec::Colon(_)));
+    let mut subscripts = reference.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
+    let is_whole = reference.parts.last().is_some_and(|part| part.lists.is_empty());
+    may_be_deferred && (is_whole || subscripts.any(omits_bound))
+}
+
+fn omits_bound(subscript: &Argument) -> bool {
+    matches!(&subscript.value, ArgumentValue::Section(range) if range.lower.is_none() || range.upper.is_none())
+}
+
+/// Returns whether a jump may lead from outside into some statements. One that was not parsed may lead anywhere.
+fn has_side_entry(unit: ProgramUnit<'_>, range: &Range<StatementId>) -> bool {
+    let tree = &unit.file.tree;
+    let jumps = Jumps::new(tree, unit.statements());
+    unit.statements().iter().filter(|&id| !range.contains(id)).any(|&id| {
+        matches!(tree.statements[id].kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_))
+            || jumps.targets(id).any(|target| range.contains(&target))
+    })
+}
+
+/// See [`Excerpt::dead_variables`].
+fn dead_variables(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2], ranges: &Ranges) -> FxHashSet<String> {
+    let mut dead = FxHashSet::default();
+    let mut live = FxHashSet::default();
+    for (side, unit) in Side::enumerate(units) {
+        let liveness = Liveness::new(&variant.pair.programs[side], unit);
+        let symbols = FxHashSet::from_iter(mentions(unit, &ranges[side]).iter().map(|mention| mention.variable.id));
+        for id in symbols {
+            let names = if liveness.is_live_after(&ranges[side], id) { &mut live } else { &mut dead };
+            names.insert(Entity { file: unit.file, id }.qualified_name());
+        }
+    }
+    &dead - &live
+}
+
+/// Returns the names of the variables that the rest of an excerpt's unit may change, or tests before it enters the
+/// excerpt. Invented values need not be possible for them.
+pub(crate) fn constrained_variables<'p>(unit: ProgramUnit<'p>, range: &Range<StatementId>) -> FxHashSet<&'p str> {
+    let body = unit.body();
+    let outside = [body.start..range.start, range.end..body.end].map(|part| mentions(unit, &part));
+    let changed =
+        outside.into_iter().flatten().filter(|mention| !matches!(mention.access, Access::Read | Access::Output));
+    let headers = unit.file.tree.constructs_around(range.start).flat_map(|construct| &construct.headers);
+    let tested = headers.filter(|&&id| id < range.start).flat_map(|&id| mentions(unit, &(id..id + 1)));
+    changed.chain(tested).map(|mention| mention.variable.name()).collect()
+}

@@ -1,0 +1,105 @@
+//! Decides whether the runs of a whole procedure count, or the runs of its [excerpts](crate::runs::excerpts).
+//!
+//! The whole procedure comes first, because its runs have only states that its own statements can produce.
+
+use camfort_interpreter::execution::Budget;
+use camfort_project::workspace::Side::{self, New, Old};
+
+use super::Search;
+use crate::cause::Cause;
+use crate::runs::excerpts::find_excerpts;
+
+/// The result of searching the excerpts of a procedure.
+enum Outcome<'p> {
+    /// The searches of all excerpts, which have tested every edit and found at most rounding.
+    Cleared(Vec<Search<'p>>),
+    /// The search of the only excerpt. Of several, one may make up for another.
+    Differs(Box<Search<'p>>),
+    Undecided,
+}
+
+impl<'p> Search<'p> {
+    /// Makes all runs of a changed procedure. Returns the searches that decide its verdict, and the steps of all runs.
+    pub(crate) fn run(mut self) -> (Vec<Search<'p>>, u64) {
+        self.start();
+        let mut outcome = None;
+        if self.runner.has_long_runs() && self.lacks_only_runs() {
+            outcome = Some(self.search_excerpts());
+        }
+        if !matches!(outcome, Some(Outcome::Cleared(_))) {
+            self.finish();
+            if self.is_cleared() || !self.lacks_only_runs() {
+                outcome = Some(Outcome::Undecided);
+            }
+        }
+
+        let outcome = outcome.unwrap_or_else(|| self.search_excerpts());
+        let steps = self.runner.steps;
+        // If the edit has run with the rest of the procedure and made no difference, its values may be of no use.
+        let has_run = self.runner.coverage.iter().flat_map(|coverage| coverage.goals.values()).any(|goal| goal.has_run);
+        let searches = match outcome {
+            Outcome::Cleared(mut searches) => {
+                // These can only be about rounding, which the excerpts need not show again.
+                searches[0].findings.append(&mut self.findings);
+                searches
+            }
+            Outcome::Differs(search) if !has_run => vec![*search],
+            Outcome::Differs(_) | Outcome::Undecided => vec![self],
+        };
+        (searches, steps)
+    }
+
+    /// Returns whether the runs so far have given no reason to suspect the edit or the assumptions.
+    fn lacks_only_runs(&self) -> bool {
+        let cause = self.runner.obstacle.as_ref().map(|obstacle| obstacle.cause);
+        let has_contradiction = self.runner.failed_assumption.is_some() && !self.runner.has_passed_assumptions;
+        self.differing_runs == 0
+            && !has_contradiction
+            && self.precondition.is_none()
+            && !self.has_difference()
+            && matches!(cause, None | Some(Cause::Budget | Cause::NotModelled))
+    }
+
+    /// Returns whether a finished search has tested all its goals, and has found at most rounding.
+    fn is_cleared(&self) -> bool {
+        self.runner.run_count > 0
+            && self.runner.shortage.is_none()
+            && !self.is_settled()
+            && self.gaps(Old).is_empty()
+            && self.gaps(New).is_empty()
+    }
+
+    /// Searches each excerpt, at the expense of this search's budget.
+    fn search_excerpts(&mut self) -> Outcome<'p> {
+        let Some(excerpts) = find_excerpts(&self.runner.variant) else { return Outcome::Undecided };
+        let is_single = excerpts.len() == 1;
+        let mut searches = Vec::new();
+        for excerpt in excerpts {
+            // Half is kept for the further excerpts, or for the whole procedure if this one fails.
+            let steps = self.runner.budget.steps.saturating_sub(self.runner.steps) / 2;
+            // Assumptions hold on entry, and need not hold at the start of an excerpt.
+            let mut search = Search::new(self.runner.variant, &[], Budget { steps, ..self.runner.budget });
+            search.runner.restrict_to(excerpt);
+            search.start();
+            search.finish();
+            self.runner.steps += search.runner.steps;
+
+            if !search.is_cleared() {
+                let is_shown = search.has_difference()
+                    || search.runner.obstacle.as_ref().is_some_and(|obstacle| obstacle.difference.is_some());
+                return if is_single && is_shown { Outcome::Differs(Box::new(search)) } else { Outcome::Undecided };
+            }
+            searches.push(search);
+        }
+
+        let is_complete = [Old, New].into_iter().all(|side| self.is_covered_by(side, &searches));
+        if is_complete { Outcome::Cleared(searches) } else { Outcome::Undecided }
+    }
+
+    /// Returns whether each goal is also a goal of some other search. A goal without probes has only been crossed.
+    fn is_covered_by(&self, side: Side, searches: &[Search<'_>]) -> bool {
+        let coverage = &self.runner.coverage[side];
+        let mut sites = coverage.goals.keys().filter(|site| coverage.probes.statements.contains(site));
+        sites.all(|site| searches.iter().any(|search| search.runner.coverage[side].goals.contains_key(site)))
+    }
+}

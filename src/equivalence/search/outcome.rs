@@ -1,0 +1,260 @@
+//! Tests one scenario, and adds its outcome to the search: findings, objections, and evidence for the goals.
+
+use std::cell::LazyCell;
+use std::rc::Rc;
+
+use camfort_interpreter::execution::Hazard;
+use camfort_interpreter::inputs::{Reals, Scenario};
+use camfort_interpreter::program::Site;
+use camfort_interpreter::{Execution, Halt, HaltKind};
+use camfort_project::workspace::Side::{self, New, Old};
+
+use super::Search;
+use super::slips::{Influences, SlipTest};
+use crate::cause::Cause;
+use crate::evidence::credibility::guessed_bounds;
+use crate::evidence::{Evidence, Report, explain, is_alike};
+use crate::obstacle::Obstacle;
+use crate::rules;
+use crate::runs::differences::{RunComparison, compare_runs, fault};
+use crate::wording::last_name;
+
+/// The number of unconfirmed scenarios beyond which only those for a further edit are kept.
+const MAX_UNCONFIRMED: usize = 4;
+/// The number of runs that are not repeated with slips, because the sweeps of the next few settle most operands.
+const RUNS_WITHOUT_SLIPS: usize = 2;
+
+impl Search<'_> {
+    /// Runs both versions in a scenario, and records their differences and the evidence for the goals.
+    pub(super) fn test(&mut self, mut scenario: Scenario) {
+        if self.runner.has_given_up() || self.is_refuted() || self.is_confirmed() {
+            return;
+        }
+        self.runner.inputs.forget_scenario();
+        let Some(runs) = self.runner.valid_runs(&mut scenario) else { return };
+        if runs[New].violations.first().is_some_and(|violation| self.runner.inputs.is_between_sizes(violation)) {
+            self.assume_precondition(&runs);
+            return;
+        }
+        if self.may_fail_by_invented_zero(&runs) {
+            return;
+        }
+
+        // The statements before an excerpt may have made an alias, as `p => a` does, or have filled a new cache.
+        if self.runner.excerpt.is_some() && runs.iter().any(|run| run.has_invented_target || run.has_own_state) {
+            let reason = "the statements need a pointer or a new saved variable that earlier ones have set";
+            self.runner.give_up(Obstacle::new(Cause::NotModelled, reason));
+            return;
+        }
+
+        self.runner.run_count += 1;
+        let comparison = compare_runs(runs.each_ref());
+        // After a fault, the other differences may be only its consequences.
+        let differences = fault(&runs[New]).map_or_else(|| comparison.differences.clone(), |fault| vec![fault]);
+        self.differing_runs += usize::from(comparison.has_exact_difference() || fault(&runs[New]).is_some());
+        let reports = explain(&self.runner, &runs, &differences);
+
+        let pinned = self.runner.with_switches_pinned(&scenario, &runs.each_ref());
+        let inputs = &self.runner.inputs;
+        self.constants.extend(
+            runs[New].constants.iter().filter(|(_, id)| inputs.is_size(*id)).map(|(name, id)| (*id, Rc::clone(name))),
+        );
+        if self.shortcuts.is_empty() {
+            self.shortcuts = self.runner.shortcuts_in(&runs[New], false);
+        }
+        self.count(&runs, &comparison, &scenario, &pinned);
+
+        let hazard = match (&runs[Old].hazard, &runs[New].hazard) {
+            (None, Some(Hazard { site, message })) => Some(Obstacle::new(Cause::Hazard, message).at(New, *site)),
+            _ => None,
+        };
+        let doubt = comparison.doubt;
+        let guessed_array = self.guessed_array(&runs);
+        // Weighing the reports may need further runs, and so the memory of these.
+        drop(runs);
+        let objection = self.add_reports(reports, &pinned, guessed_array.as_deref());
+        if self.runner.obstacle.is_none() {
+            self.runner.obstacle = hazard.or(objection).or(doubt);
+        }
+
+        if self.has_enough_evidence() {
+            self.steps_at_evidence.get_or_insert(self.runner.steps);
+        } else {
+            self.steps_at_evidence = None;
+        }
+    }
+
+    /// Keeps the findings of the credible reports of a scenario. Returns the first objection to any other.
+    fn add_reports(
+        &mut self,
+        reports: Vec<Report>,
+        pinned: &Scenario,
+        guessed_array: Option<&str>,
+    ) -> Option<Obstacle> {
+        let mut first_objection = None;
+        let mut size_objection = None;
+        for Report { evidence, finding, objection, edit, is_forced } in reports {
+            let is_known = self.findings.iter().any(|(known, other)| *known >= evidence && is_alike(&finding, other));
+            let objection = match objection {
+                // A forced path may be impossible, so the difference counts only if real inputs confirm it.
+                None if is_forced => {
+                    if let Some(edit) = &edit {
+                        self.await_confirmation(edit.site, pinned);
+                    }
+                    Some(Obstacle::new(
+                        Cause::ForcedComparison,
+                        "the versions differ only when comparisons of reals are forced, which no inputs confirmed",
+                    ))
+                }
+                // This check needs further runs, so it is made at most once for all reports.
+                None if !is_known && finding.rule != &rules::ROUNDING_DIFFERS => {
+                    size_objection.get_or_insert_with(|| self.objection_to_sizes(pinned, guessed_array)).clone()
+                }
+                objection => objection,
+            };
+            if let Some(objection) = objection {
+                first_objection.get_or_insert(objection.against(finding, edit));
+                continue;
+            }
+
+            // Enough refutations end the search, so one that may come from rounding or a forced path does not count.
+            self.refuting_runs +=
+                usize::from(evidence >= Evidence::Unlocated && finding.rule != &rules::ROUNDING_DIFFERS);
+            if !is_known {
+                self.findings.retain(|(_, other)| !is_alike(&finding, other));
+                self.findings.push((evidence, finding));
+                self.quotations.extend(edit.and_then(|edit| edit.quotation));
+            }
+        }
+        first_objection
+    }
+
+    /// Keeps a forced scenario, so that ordinary inputs for its difference are looked for later.
+    fn await_confirmation(&mut self, edit: Site, scenario: &Scenario) {
+        if self.unconfirmed.len() < MAX_UNCONFIRMED || self.unconfirmed.iter().all(|&(known, _)| known != edit) {
+            self.unconfirmed.push((edit, scenario.clone()));
+        }
+    }
+
+    /// Returns an array whose bounds some runs have guessed, preferring one that a changed statement names.
+    fn guessed_array(&self, runs: &[Execution; 2]) -> Option<String> {
+        if self.differing_runs == 0 {
+            return None;
+        }
+        let words = LazyCell::new(|| self.runner.variant.changed_words());
+        let names = runs.iter().flat_map(|run| &run.guessed_bounds).map(|(name, _)| &**name);
+        names.min_by_key(|name| !words.iter().any(|words| words.contains(last_name(name)))).map(str::to_owned)
+    }
+
+    /// Objects to the differences in a scenario if they vanish with other sizes that the program may have.
+    fn objection_to_sizes(&mut self, scenario: &Scenario, guessed_array: Option<&str>) -> Option<Obstacle> {
+        let true_sizes = self.with_true_sizes(scenario);
+        let mut tight = Scenario { has_tight_bounds: true, ..scenario.clone() };
+        // Tight bounds do not shrink an array to fit an empty loop.
+        tight.pinned.retain(|&input, value| *value > 2 || !self.runner.inputs.is_size(input));
+        if let Some(array) = guessed_array {
+            let agrees = self.try_agreement(tight);
+            if agrees == Some(true) {
+                return Some(guessed_bounds(array));
+            }
+        }
+
+        for (size, with_true_size) in true_sizes {
+            let is_named = self.runner.environments[New].one_sided_words.contains(&*self.constants[&size]);
+            let agrees = self.try_agreement(Scenario { reals: scenario.reals, ..with_true_size });
+            // If the true size is too large to run, the edit may still rely on the value of a constant that it names.
+            if agrees.unwrap_or(is_named) {
+                let reason = "the versions differ with reduced sizes, which no run with the true sizes confirmed";
+                return Some(Obstacle::new(Cause::Shortcut, reason));
+            }
+        }
+        None
+    }
+
+    /// Runs a scenario, and returns whether the versions agree up to rounding. Returns `None` if it has no valid run.
+    fn try_agreement(&mut self, mut scenario: Scenario) -> Option<bool> {
+        let runs = self.runner.optional_runs(&mut scenario)?;
+        Some(fault(&runs[New]).is_none() && !compare_runs(runs.each_ref()).has_exact_difference())
+    }
+
+    /// Records a fault of the new version that a relation between two sizes avoids, and lets later runs satisfy it.
+    /// For example, `a(1:m)` needs `m <= n` if the declaration is `a(n)`.
+    fn assume_precondition(&mut self, runs: &[Execution; 2]) {
+        // The program may always satisfy this relation. The other runs show whether that is all that changed.
+        if self.precondition.is_none() && !runs[New].is_forced {
+            self.precondition = explain(&self.runner, runs, fault(&runs[New]).as_slice()).pop();
+        }
+        for violation in &runs[New].violations {
+            if self.runner.inputs.is_between_sizes(violation) {
+                self.runner.inputs.avoid(violation);
+            }
+        }
+    }
+
+    /// Returns whether a fault of the new version may come from the inputs, and not from the change.
+    fn may_fail_by_invented_zero(&self, runs: &[Execution; 2]) -> bool {
+        // A division by an invented zero spoils a value in both versions, but only a branch on it halts the run.
+        let has_zeros = !matches!(self.runner.inputs.scenario().reals, Reals::Positive | Reals::Signed);
+        let has_halted = matches!(runs[New].halt, Some(Halt { kind: HaltKind::Fault(_), .. }));
+        has_zeros && has_halted && runs[Old].outputs.iter().any(|output| !output.value.data.is_usable())
+    }
+
+    /// Adds the evidence of a scenario to the goals. `pinned` is the scenario with its switches fixed.
+    fn count(&mut self, runs: &[Execution; 2], comparison: &RunComparison<'_>, scenario: &Scenario, pinned: &Scenario) {
+        let agrees = !comparison.has_exact_difference() && fault(&runs[New]).is_none();
+        let may_repeat = !self.is_settled() && self.runner.run_count > RUNS_WITHOUT_SLIPS;
+        let influences = [Old, New].map(|side| Influences::new(&runs[side], &comparison.roots[side]));
+
+        let has_extra_comparison = |side: Side| !runs[side].comparisons.is_subset(&runs[side.other()].comparisons);
+        // Rewritten checks may end both runs before they have made the same comparisons.
+        let ends_at_new_check = |side: Side| {
+            let goal =
+                self.runner.early_exit(side, &runs[side]).and_then(|test| self.runner.coverage[side].goals.get(&test));
+            goal.is_some_and(|goal| goal.counterpart.is_none())
+        };
+        let has_other_comparisons = has_extra_comparison(Old)
+            && has_extra_comparison(New)
+            && !(ends_at_new_check(Old) && ends_at_new_check(New));
+
+        let mut executed_count = 0;
+        for (side, influences) in Side::enumerate(&influences) {
+            let runner = &mut self.runner;
+            runner.coverage[side].observe(&runs[side], &runner.inputs, pinned, &influences.statements);
+            let mut goals = std::mem::take(&mut runner.coverage[side].goals);
+            let mut test = SlipTest { runner, runs: runs.each_ref(), side, influences, may_repeat };
+            for (&site, goal) in &mut goals {
+                goal.has_other_comparisons |= has_other_comparisons;
+                let has_run = runs[side].executed.contains_key(&site);
+                let is_evidence = goal.compare_digests([&runs[side], &runs[side.other()]], site);
+                if is_evidence && agrees && has_run {
+                    test.test(site, goal);
+                }
+                executed_count += usize::from(has_run);
+            }
+            self.runner.coverage[side].goals = goals;
+            self.runner.follow(side, &runs[side], scenario);
+        }
+
+        // This may change the inputs of the scenario, so it must follow the runs with slips.
+        self.runner.inputs.observe_limits(&runs[Old], &influences[Old].sensitive);
+        self.scenarios.push((executed_count, pinned.clone()));
+    }
+
+    /// Adds the fault of the new version that a relation between two sizes avoids, if there was one.
+    pub(super) fn add_precondition(&mut self) {
+        let Some(Report { mut finding, objection, edit, .. }) = self.precondition.take() else { return };
+        if let Some(objection) = objection {
+            self.runner.obstacle.get_or_insert(objection.against(finding, edit));
+            return;
+        }
+        if !self.has_difference() && self.runner.run_count > 0 {
+            finding.rule = &rules::EFFECTS_DIFFER;
+            finding.add_remark("The results are the same for the sizes that avoid this fault");
+            finding.set_help(
+                "correct the edit, or state the relation of the sizes under `[guard] assume` in camfort.toml",
+            );
+        }
+        self.findings.insert(0, (Evidence::True, finding));
+        self.quotations.extend(edit.and_then(|edit| edit.quotation));
+    }
+}

@@ -1,0 +1,117 @@
+//! Compares the attributes and sentinel lines of CUDA Fortran, which no run can test.
+//!
+//! A changed launch or kernel needs nothing here: it is a changed statement, and the interpreter refuses to run it.
+
+use std::collections::BTreeSet;
+
+use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_source::words;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::{Attribute, CudaMemory, CudaTarget, Prefix, StatementId, StatementKind};
+
+use crate::cause::Cause;
+use crate::changes::variant::Variant;
+use crate::changes::versions::is_procedure;
+use crate::obstacle::Obstacle;
+
+/// Returns the obstacle for two versions of a procedure or a module that use a device in different ways.
+pub(super) fn changed_device_use(variant: &Variant<'_>) -> Option<Obstacle> {
+    let [old, new] = variant.units.map(DeviceUse::new);
+    let changed_names = &variant.pair.surroundings.changed_names;
+    let change = if old.lines != new.lines {
+        "a `!$cuf` or `!@cuf` line has changed, or the code around it"
+    } else if changed_names.iter().any(|name| new.line_words.contains(name.as_bytes())) {
+        "a name in a `!$cuf` or `!@cuf` line has another declaration"
+    } else if old != new {
+        "an attribute of CUDA Fortran has changed"
+    } else {
+        return None;
+    };
+    let help = "compare the results on a GPU, and then accept this with `! camfort: allow(G015)`";
+    Some(Obstacle::new(Cause::NotModelled, format!("{change}, which no run can test")).with_help(help))
+}
+
+/// The attributes and sentinel lines of one version of a unit.
+#[derive(Default, PartialEq)]
+struct DeviceUse<'p> {
+    targets: Vec<CudaTarget>,
+    /// The values in prefixes such as `launch_bounds(256, 2)`.
+    prefix_values: Vec<String>,
+    /// The variables and components with a CUDA attribute, each after the name of its unit or type.
+    memories: BTreeSet<(Option<&'p str>, &'p str, CudaMemory)>,
+    /// If there are sentinel lines, their texts among those of the statements. Any statement may matter to such a line,
+    /// as `parameter (c = 2)` does to `!@cuf x = c`.
+    lines: Vec<&'p [u8]>,
+    /// The words in the sentinel lines, in lower case.
+    line_words: BTreeSet<Vec<u8>>,
+}
+
+impl<'p> DeviceUse<'p> {
+    fn new(unit: ProgramUnit<'p>) -> Self {
+        let (file, tree) = (unit.file, &unit.file.tree);
+        let bounds = &tree.units[unit.id];
+        // The procedures of a module have verdicts of their own, unlike internal procedures and interface bodies.
+        let end = if is_procedure(unit) { bounds.last } else { bounds.contains.unwrap_or(bounds.last) };
+        let statements = (bounds.first.index()..end.index()).map(StatementId::new).chain([end, bounds.last]);
+        let statements = BTreeSet::from_iter(statements);
+        let lines = Vec::from_iter(tree.cuda_lines().filter(|line| statements.contains(&line.next_statement)));
+
+        let line_words = lines.iter().flat_map(|line| words(tree.source.texts.bytes(line.span)));
+        let line_words = line_words.map(<[u8]>::to_ascii_lowercase).collect();
+        let mut device_use = DeviceUse { line_words, ..DeviceUse::default() };
+        for id in statements {
+            device_use.add_prefixes(file, id);
+            device_use.add_memories(file, id);
+            if !lines.is_empty() {
+                let lines_before = lines.iter().filter(|line| line.next_statement == id);
+                device_use.lines.extend(lines_before.map(|line| tree.source.texts.bytes(line.span).trim_ascii_end()));
+                device_use.lines.push(file.source_text(id));
+            }
+        }
+        device_use
+    }
+
+    fn add_prefixes(&mut self, file: &File, id: StatementId) {
+        let (StatementKind::Subroutine(header) | StatementKind::Function(header)) = &file.tree.statements[id].kind
+        else {
+            return;
+        };
+        self.targets.extend(header.cuda_targets());
+        for prefix in &header.prefixes {
+            if let Prefix::Other(_, Some(list)) = prefix
+                && header.cuda_targets().next().is_some()
+            {
+                let values = list.items.iter().filter_map(|item| item.expression());
+                self.prefix_values.extend(values.map(|value| expression_text(value, &file.tree.names, Style::Fortran)));
+            }
+        }
+    }
+
+    fn add_memories(&mut self, file: &'p File, id: StatementId) {
+        let tree = &file.tree;
+        let kind = &tree.statements[id].kind;
+        let (attributes, entities) = if let StatementKind::TypeDeclaration(declaration) = kind {
+            (declaration.attributes.as_slice(), &declaration.entities)
+        } else if let StatementKind::AttributeStatement { attribute, entities, .. } = kind {
+            (std::slice::from_ref(attribute), entities)
+        } else {
+            return;
+        };
+        for attribute in attributes {
+            let Attribute::Cuda(memory) = attribute else { continue };
+            let owner = owner_name(file, id);
+            self.memories.extend(entities.iter().map(|entity| (owner, file.text(entity.name.name), *memory)));
+        }
+    }
+}
+
+/// Returns the name of the derived type or else of the unit in which a declaration stands.
+fn owner_name(file: &File, id: StatementId) -> Option<&str> {
+    let tree = &file.tree;
+    if let Some(construct) = tree.constructs_around(id).next()
+        && let StatementKind::DerivedType { name, .. } = &tree.statements[construct.headers[0]].kind
+    {
+        return Some(file.text(name.name));
+    }
+    Some(file.text(tree.unit_name(tree.unit_of[id]?)?))
+}

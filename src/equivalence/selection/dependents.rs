@@ -1,0 +1,323 @@
+//! Follows a change to all files that may depend on it, in each configuration of the preprocessor.
+//!
+//! The facts of the edited files show which names have changed. A file that mentions such a name, and uses its module
+//! directly or not, is examined in turn, until no further name changes.
+
+use std::collections::BTreeSet;
+
+use camfort_interpreter::program::{Entity, File, Program};
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::words::FileWords;
+use camfort_project::workspace::{Driver, FileView, Project};
+use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_source::{Configuration, is_name_byte};
+use camfort_syntax::{StatementKind, UseItem};
+use rustc_hash::FxHashSet;
+
+use crate::changes::facts::{Aspect, ChangedFact, changed_facts};
+use crate::changes::files::{FilePair, Files};
+use crate::changes::statements::statement_words;
+use crate::changes::versions::{ProgramPair, Surroundings};
+use crate::wording::last_name;
+
+/// The number of files whose facts are compared in one task.
+const BATCH: usize = 4;
+
+/// The files that are compared in one configuration.
+#[derive(Default)]
+pub(crate) struct Build {
+    pub(crate) files: BTreeSet<usize>,
+    /// The files whose facts have not been compared yet.
+    pending: Vec<usize>,
+    /// The changed names. A further configuration omits those that change just as in the primary one.
+    names: FxHashSet<String>,
+    /// The modules and external procedures through which a file can see these names.
+    providers: FileWords,
+}
+
+/// One version of a source file in one configuration.
+#[derive(Clone, Copy)]
+pub(crate) struct Reading<'p> {
+    pub(crate) pair: &'p ProgramPair<'p>,
+    pub(crate) side: Side,
+    /// The index among the pairs of files.
+    pub(crate) index: usize,
+    pub(crate) file: &'p File,
+    pub(crate) other_version: Option<&'p File>,
+}
+
+/// The files that may depend on a change, and the facts that have changed in them.
+pub(crate) struct Dependents<'p> {
+    /// The primary configuration, followed by one for each of the `further_programs`.
+    pub(crate) builds: Vec<Build>,
+    pub(crate) further_programs: Vec<[Program<'p>; 2]>,
+    pub(crate) facts: BTreeSet<ChangedFact>,
+}
+
+impl Dependents<'_> {
+    /// Returns the names that have changed in any configuration.
+    pub(crate) fn changed_names(&self) -> FxHashSet<String> {
+        self.builds.iter().flat_map(|build| &build.names).cloned().collect()
+    }
+
+    /// Returns both versions of each file in each of its configurations. `pairs` has an entry for each build.
+    pub(crate) fn readings<'r>(&self, pairs: &'r [ProgramPair<'r>], files: &Files) -> Vec<Reading<'r>> {
+        let mut readings = Vec::new();
+        for (build, pair) in self.builds.iter().zip(pairs) {
+            for &index in &build.files {
+                let versions = versions_of(pair.programs, &files.pairs[index]);
+                for (side, file) in Side::enumerate(versions) {
+                    readings.extend(file.map(|file| Reading {
+                        pair,
+                        side,
+                        index,
+                        file,
+                        other_version: versions[side.other()],
+                    }));
+                }
+            }
+        }
+        readings
+    }
+
+    pub(crate) fn files(&self) -> BTreeSet<usize> {
+        self.builds.iter().flat_map(|build| &build.files).copied().collect()
+    }
+}
+
+/// The search for [`Dependents`].
+pub(crate) struct DependentSearch<'s, 'p> {
+    pub(crate) driver: &'s Driver,
+    pub(crate) projects: &'p [Project; 2],
+    pub(crate) primary: &'s [Program<'p>; 2],
+    pub(crate) surroundings: &'s Surroundings,
+    pub(crate) files: &'s Files,
+}
+
+impl<'p> DependentSearch<'_, 'p> {
+    /// Returns the dependents of some edited files, which include these files.
+    pub(crate) fn run(&self, edited: &[usize]) -> Dependents<'p> {
+        let pairs = &self.files.pairs;
+        let mut found =
+            Dependents { builds: vec![Build::default()], further_programs: Vec::new(), facts: BTreeSet::new() };
+        // A new layout or list of arguments concerns unchanged files too, so their users are examined from the start.
+        let is_edited = |name: &&String| edited.iter().any(|&index| pairs[index].words.contains(name));
+        let names = Vec::from_iter(self.surroundings.affecting_names.iter().filter(is_edited));
+        let users = (0..pairs.len()).filter(|&index| names.iter().any(|name| pairs[index].words.contains(name)));
+        self.add_files(&mut found, 0, edited.iter().copied().chain(users).collect());
+
+        while let Some(index) = found.builds.iter().position(|build| !build.pending.is_empty()) {
+            let programs = index.checked_sub(1).map_or(self.primary, |further| &found.further_programs[further]);
+            let build = &mut found.builds[index];
+            for fact in self.compare_facts(programs, std::mem::take(&mut build.pending)) {
+                let is_new = found.facts.insert(fact.clone());
+                let subject = &fact.subject;
+                // Only these aspects change the meanings of statements in other files. The account judges the other
+                // facts at their declarations.
+                if is_new
+                    && subject.is_shared
+                    && matches!(subject.aspect, Aspect::Visibility | Aspect::Declaration | Aspect::Binding)
+                {
+                    build.names.insert(last_name(&subject.name).to_owned());
+                    build.providers.add_defined(&subject.owner);
+                }
+            }
+            self.add_aliases(programs, build);
+            let users = self.users(build);
+            self.add_files(&mut found, index, users);
+        }
+        found
+    }
+
+    fn compare_facts(&self, programs: &[Program<'_>; 2], indices: Vec<usize>) -> Vec<ChangedFact> {
+        // A declaration can move only between edited files.
+        let (edited, others): (Vec<_>, Vec<_>) =
+            indices.into_iter().partition(|&index| !self.files.pairs[index].texts.is_empty());
+        let batches = Vec::from_iter([&edited[..]].into_iter().chain(others.chunks(BATCH)));
+        let pair = ProgramPair::new(programs, self.surroundings);
+        let load = |&index: &usize| (index, versions_of(programs, &self.files.pairs[index]));
+        self.driver.map(&batches, |batch| changed_facts(&pair, &Vec::from_iter(batch.iter().map(load)))).concat()
+    }
+
+    /// Adds the names under which modules pass on a changed name: `g` after `use planet, only: g => gravity`.
+    fn add_aliases(&self, programs: &[Program<'_>; 2], build: &mut Build) {
+        let mut aliases = Vec::new();
+        for file in build.files.iter().filter_map(|&index| versions_of(programs, &self.files.pairs[index])[New]) {
+            for statement in &file.tree.statements {
+                let StatementKind::Use { items, .. } = &statement.kind else { continue };
+                let renamings = items.iter().filter_map(UseItem::renaming);
+                aliases.extend(renamings.map(|(local, remote)| (file.text(local.name), file.text(remote.name))));
+            }
+        }
+        while let Some(position) = aliases.iter().position(|(_, remote)| build.names.contains(*remote)) {
+            build.names.insert(aliases.swap_remove(position).0.to_owned());
+        }
+    }
+
+    /// Returns the further files that can see a changed name, and mention it.
+    fn users(&self, build: &mut Build) -> BTreeSet<usize> {
+        let pairs = &self.files.pairs;
+        let mut users = BTreeSet::new();
+        let mut known_count = None;
+        // A module may export again the names that it imports, so each user becomes a provider.
+        while known_count != Some(users.len()) {
+            known_count = Some(users.len());
+            for (index, pair) in pairs.iter().enumerate() {
+                if pair.words.uses(&build.providers) {
+                    users.insert(index);
+                    build.providers.add_modules(&pair.words);
+                }
+            }
+        }
+        // No word shows that a file uses an operator.
+        let is_mentioned =
+            |index: usize, name: &str| !name.bytes().all(is_name_byte) || pairs[index].words.contains(name);
+        users
+            .retain(|&index| !build.files.contains(&index) && build.names.iter().any(|name| is_mentioned(index, name)));
+        users
+    }
+
+    /// Adds some files to a build, and to its combinations with their own further configurations.
+    fn add_files(&self, found: &mut Dependents<'p>, build: usize, indices: BTreeSet<usize>) {
+        let programs = build.checked_sub(1).map_or(self.primary, |further| &found.further_programs[further]);
+        let outer = programs.each_ref().map(|program| program.configuration().clone());
+        let indices = Vec::from_iter(indices);
+        let configurations = self.driver.map(&indices, |&index| self.configurations(&self.files.pairs[index]));
+        for (&index, configurations) in indices.iter().zip(configurations) {
+            let files = self.with_partners(index);
+            let combined =
+                configurations.iter().map(|inner| [Old, New].map(|side| combine(&outer[side], &inner[side])));
+            let builds = Vec::from_iter(combined.map(|configuration| self.build_for(found, configuration)));
+            for build in builds.into_iter().chain([build]) {
+                let build = &mut found.builds[build];
+                build.pending.extend(files.difference(&build.files));
+                build.files.extend(&files);
+            }
+        }
+    }
+
+    /// Returns the index of the build with a further configuration, which is added if necessary.
+    fn build_for(&self, found: &mut Dependents<'p>, wanted: [Configuration; 2]) -> usize {
+        let is_wanted =
+            |programs: &[Program<'_>; 2]| programs.each_ref().map(Program::configuration) == wanted.each_ref();
+        if let Some(index) = [self.primary].into_iter().chain(&found.further_programs).position(is_wanted) {
+            return index;
+        }
+        found.further_programs.push([Old, New].map(|side| self.primary[side].in_configuration(wanted[side].clone())));
+        found.builds.push(Build::default());
+        found.further_programs.len()
+    }
+
+    /// Returns a file, and the files with which it has exchanged units.
+    fn with_partners(&self, index: usize) -> BTreeSet<usize> {
+        let mut indices = BTreeSet::from([index]);
+        let moves =
+            self.surroundings.correspondence.units().iter().map(|unit| &unit.files).filter(|[old, new]| old != new);
+        for names in BTreeSet::from_iter(moves) {
+            let has = |index: usize, side| self.files.pairs[index].is_named(side, &names[side]);
+            if has(index, Old) || has(index, New) {
+                indices.extend(self.files.edited().filter(|&other| has(other, Old) || has(other, New)));
+            }
+        }
+        indices
+    }
+
+    /// Returns the files with a constant that depends on a macro, if only one version of the edited lines names that
+    /// constant, or one that is computed from it. Writing `1000.` for `density` may be right in only one build.
+    fn varying_modules(&self, pair: &FilePair, side: Side) -> Vec<FileView<'p>> {
+        let Some(file) = versions_of(self.primary, pair)[side] else { return Vec::new() };
+        let [words, other_words] = [side, side.other()].map(|version| {
+            let items = pair.texts.iter().flat_map(|&index| self.files.texts[index].changed_items(version));
+            FxHashSet::from_iter(items.flat_map(|item| item.words()))
+        });
+
+        let program = &self.primary[side];
+        let entities = (0..file.names.symbols().count()).map(|index| Entity { file, id: SymbolId::from_usize(index) });
+        let mut pending = Vec::from_iter(
+            entities.filter(|entity| words.contains(entity.name()) && !other_words.contains(entity.name())),
+        );
+        let mut seen = FxHashSet::default();
+        let mut paths = BTreeSet::new();
+        while let Some(entity) = pending.pop() {
+            let is_new = seen.insert((entity.file.id, entity.id));
+            if !is_new || !matches!(entity.symbol().kind, SymbolKind::Parameter(_)) {
+                continue;
+            }
+            let constant = program.home(entity);
+            let symbol = constant.symbol();
+            let statements = constant.file.declaring_statements(symbol.scope, symbol.name);
+            let names = statement_words(constant.file, statements.iter().copied());
+            pending.extend(names.iter().filter_map(|name| program.entity_named(constant.file, symbol.scope, name)));
+
+            let source = &constant.file.tree.source;
+            if symbol.declaration_span.is_some_and(|span| source.conditionals.iter().any(|lines| lines.encloses(span)))
+            {
+                paths.insert(&source.texts.root().path);
+            }
+        }
+        paths.into_iter().filter_map(|path| self.projects[side].read(path).ok()).collect()
+    }
+
+    /// Returns the further configurations of a file in either version, each as it applies to both.
+    fn configurations(&self, file: &FilePair) -> Vec<[Configuration; 2]> {
+        let views = [Old, New].map(|side| self.projects[side].read(file.paths[side].as_ref()?).ok());
+        let texts = || file.texts.iter().map(|&index| &self.files.texts[index]);
+        let has_changed_header = texts().any(|text| Some(text.path(New)) != file.paths[New].as_ref());
+        let mut wanted = Vec::new();
+        for view in views.iter().rev().flatten() {
+            let mut further = view.configurations().split_off(1);
+            further.extend(view.depends_on_openmp().then(|| view.in_openmp_build()));
+            // The usual configurations omit the branches of a header that contain only declarations.
+            if has_changed_header {
+                further.extend(view.declaration_configurations());
+            }
+            wanted.extend(further.iter().map(FileView::configuration).cloned());
+        }
+        for side in [Old, New] {
+            let modules = self.varying_modules(file, side);
+            wanted.extend(
+                modules
+                    .iter()
+                    .flat_map(|view| view.configurations().split_off(1))
+                    .map(|view| view.configuration().clone()),
+            );
+        }
+
+        let options = self.projects[New].options();
+        if options.max_configurations > 0 {
+            let chosen = Vec::from_iter(
+                options.defines.iter().chain(&options.undefines).filter_map(|text| text.split('=').next()),
+            );
+            for mut configuration in texts().flat_map(|text| text.configurations.iter().flatten()).cloned() {
+                // A macro that the user has defined or undefined keeps that setting.
+                configuration.overrides.retain(|setting| !chosen.contains(&setting.name.as_str()));
+                wanted.push(configuration);
+            }
+        }
+        wanted
+            .iter()
+            .map(|configuration| views.each_ref().map(|view| translate(view.as_ref(), configuration)))
+            .collect()
+    }
+}
+
+/// Returns the two versions of a file in some programs.
+pub(crate) fn versions_of<'p>(programs: &'p [Program<'_>; 2], file: &FilePair) -> [Option<&'p File>; 2] {
+    [Old, New].map(|side| programs[side].file_at(file.paths[side].as_ref()?))
+}
+
+/// Returns a configuration as it applies to one version of a file.
+fn translate(view: Option<&FileView<'_>>, configuration: &Configuration) -> Configuration {
+    view.map_or_else(|| configuration.clone(), |view| view.branch_model().equivalent_configuration(configuration))
+}
+
+/// Returns `outer`, with the settings of `inner` for the macros that it leaves open.
+fn combine(outer: &Configuration, inner: &Configuration) -> Configuration {
+    let further =
+        inner.overrides.iter().filter(|setting| outer.overrides.iter().all(|known| known.name != setting.name));
+    Configuration {
+        overrides: outer.overrides.iter().chain(further).cloned().collect(),
+        has_openmp: outer.has_openmp || inner.has_openmp,
+        unexpanded: inner.unexpanded.clone(),
+    }
+}

@@ -1,0 +1,296 @@
+//! Runs a procedure in each configuration, and draws one verdict from all searches.
+
+use anyhow::bail;
+use camfort_diagnostics::{Finding, Location};
+use camfort_interpreter::execution::{Budget, Resource};
+use camfort_interpreter::hash::hash_text;
+use camfort_interpreter::inputs::Assumption;
+use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_source::join_with_and;
+use rustc_hash::FxHashSet;
+
+use super::gaps::{gap_obstacle, newly_optional_argument};
+use super::{Position, ProcedureResult, Verdict};
+use crate::cause::Cause;
+use crate::changes::variant::Variant;
+use crate::evidence::{Evidence, is_alike};
+use crate::obstacle::Obstacle;
+use crate::rules;
+use crate::runs::Runner;
+use crate::search::Search;
+use crate::selection::ChangedProcedure;
+use crate::wording::{listed, location};
+
+fn position(variant: &Variant<'_>, side: Side, site: Site) -> Option<Position> {
+    let file = variant.pair.programs[side].file(site.file)?;
+    let Location { path, start, .. } = location(file, site.statement);
+    let statements = variant.changed_statements(side, variant.unit_at(side, site)?);
+    let meaning = statements.iter().find(|changed| changed.id == site.statement).map(|changed| changed.meaning);
+    Some((side, path, start, meaning.unwrap_or_else(|| hash_text(file.source_text(site.statement)))))
+}
+
+/// Runs a procedure in the configurations that its changed statements need. `budget` has the steps for all runs.
+///
+/// # Errors
+///
+/// If the assumptions excluded every run.
+pub(crate) fn judge(
+    procedure: &ChangedProcedure<'_>,
+    assumptions: &[Assumption],
+    budget: Budget,
+) -> anyhow::Result<ProcedureResult> {
+    let mut result = ProcedureResult::new(procedure, Verdict::Same, None);
+    let mut tally = Tally::default();
+    for variant in &procedure.variants {
+        // A change that an earlier configuration has tested is not tested again.
+        if result.runs > 0 && !tally.has_open_change(variant) {
+            continue;
+        }
+
+        let mut search =
+            Search::new(*variant, assumptions, Budget { steps: budget.steps.saturating_sub(result.steps), ..budget });
+        for side in [Old, New] {
+            search.runner.coverage[side].goals.retain(|&site, _| tally.is_open(variant, side, site));
+        }
+        let (searches, steps) = if procedure.is_unchanged { search.run_unchanged() } else { search.run() };
+        result.steps += steps;
+        for mut search in searches {
+            if let Some(index) = search.runner.failed_assumption
+                && !search.runner.has_passed_assumptions
+            {
+                bail!(
+                    "no inputs of '{}' satisfy the assumption '{}' together with the others; they may contradict each other",
+                    result.procedure,
+                    assumptions[index].text()
+                );
+            }
+
+            add_runs(&mut result, &mut search);
+            tally.add_coverage(&search);
+            // With more steps, the runs might have closed the gaps.
+            if search.runner.is_spent() && !tally.gaps.is_empty() {
+                result.shortage.get_or_insert(Resource::Steps);
+            }
+            tally.add_outcome(search);
+        }
+    }
+
+    let obstacle = tally.main_obstacle(procedure, result.shortage);
+    Ok(conclude(result, tally.findings, procedure.variants[0], obstacle))
+}
+
+/// A changed statement that the runs in one configuration did not test.
+struct UntestedStatement<'p> {
+    variant: Variant<'p>,
+    side: Side,
+    site: Site,
+    obstacle: Obstacle,
+}
+
+/// The outcomes of the searches in the configurations so far.
+#[derive(Default)]
+struct Tally<'p> {
+    findings: Vec<(Evidence, Finding)>,
+    /// The first obstacle of any search.
+    obstacle: Option<(Variant<'p>, Obstacle)>,
+    /// The changed statements that some configuration has tested. No other needs to test them again.
+    tested: FxHashSet<Position>,
+    gaps: Vec<UntestedStatement<'p>>,
+}
+
+impl<'p> Tally<'p> {
+    /// Returns whether no configuration has tested a statement yet.
+    fn is_open(&self, variant: &Variant<'_>, side: Side, site: Site) -> bool {
+        position(variant, side, site).is_some_and(|position| !self.tested.contains(&position))
+    }
+
+    fn has_open_change(&self, variant: &Variant<'_>) -> bool {
+        [Old, New].into_iter().any(|side| {
+            variant.changed_ids(side).any(|id| self.is_open(variant, side, variant.units[side].file.site(id)))
+        })
+    }
+
+    /// Records which statements a finished search has tested, and which it has not.
+    fn add_coverage(&mut self, search: &Search<'p>) {
+        let variant = search.runner.variant;
+        for side in [New, Old] {
+            let gaps = search.gaps(side);
+            for (&site, goal) in &search.runner.coverage[side].goals {
+                // A constant that disables a statement may have another value in the next configuration.
+                if !goal.is_disabled() && gaps.iter().all(|&(open, _)| open != site) {
+                    self.tested.extend(position(&variant, side, site));
+                }
+            }
+            for (site, gap) in gaps {
+                let obstacle = gap_obstacle(&search.runner, (side, site), gap);
+                self.gaps.push(UntestedStatement { variant, side, site, obstacle });
+            }
+        }
+    }
+
+    /// Takes the obstacle and the new findings of a finished search.
+    fn add_outcome(&mut self, search: Search<'p>) {
+        let Search { runner, mut findings, .. } = search;
+        let rejection = (runner.run_count == 0).then(|| no_valid_inputs(runner.rejection));
+        if let Some(obstacle) = runner.obstacle.or(rejection) {
+            self.obstacle.get_or_insert((runner.variant, obstacle));
+        }
+
+        findings.retain(|(_, finding)| !self.findings.iter().any(|(_, known)| is_alike(finding, known)));
+        self.findings.append(&mut findings);
+    }
+
+    /// Returns the obstacle of the first statement that no configuration has tested, with the lines of the others.
+    fn first_gap(&self) -> Option<(Variant<'p>, Obstacle)> {
+        let mut gaps = self.gaps.iter().filter(|gap| self.is_open(&gap.variant, gap.side, gap.site));
+        let first = gaps.next()?;
+        let others = gaps.filter_map(|gap| position(&gap.variant, gap.side, gap.site));
+        let mut lines = Vec::from_iter(others.map(|(side, _, start, _)| match side {
+            Old => format!("{} (old)", start.line),
+            New => start.line.to_string(),
+        }));
+        lines.dedup();
+
+        let mut obstacle = first.obstacle.clone();
+        if !lines.is_empty() {
+            let noun = if lines.len() == 1 { "line" } else { "lines" };
+            obstacle.reason += &format!("; the runs also failed to test {noun} {}", listed(lines));
+        }
+        Some((first.variant, obstacle))
+    }
+
+    /// Returns the one obstacle to report, with its configuration.
+    fn main_obstacle(
+        &self,
+        procedure: &ChangedProcedure<'p>,
+        shortage: Option<Resource>,
+    ) -> Option<(Variant<'p>, Obstacle)> {
+        let mut obstacle = self.obstacle.clone().or_else(|| self.first_gap());
+
+        // A lack of budget may explain any obstacle, except for a difference that a run has shown.
+        let shows_difference = obstacle.as_ref().is_some_and(|(_, known)| known.difference.is_some());
+        if let Some(resource) = shortage
+            && !shows_difference
+        {
+            let (variant, known) =
+                obstacle.unwrap_or_else(|| (procedure.variants[0], Obstacle::new(Cause::Budget, "")));
+            let reason = format!("the runs were cut short, because the budget for {resource} ran out");
+            let help = "the budget is fixed, and all changed procedures share it: run the command again with only this \
+                        file as its path";
+            obstacle =
+                Some((variant, Obstacle { cause: Cause::Budget, reason, is_shortage: true, ..known }.with_help(help)));
+        }
+
+        match obstacle {
+            Some((variant, obstacle)) => Some((variant, obstacle.with_doubt(&variant))),
+            None => Some((procedure.variants[0], procedure.untestable_change.clone()?)),
+        }
+    }
+}
+
+/// Returns the obstacle of a search without a valid run, given the latest reason why a scenario had none.
+fn no_valid_inputs(rejection: Option<Obstacle>) -> Obstacle {
+    let Some(rejection) = rejection else { return Obstacle::new(Cause::NoValidInputs, "no valid inputs were found") };
+    let reason = format!("no valid inputs were found, because {}", rejection.reason);
+    Obstacle { cause: Cause::NoValidInputs, reason, ..rejection }
+        .with_help("state the relations between the inputs under `[guard] assume` in camfort.toml")
+}
+
+/// Adds the counts, the shortcuts and the callees of a finished search to a result.
+fn add_runs(result: &mut ProcedureResult, search: &mut Search<'_>) {
+    let runner = &search.runner;
+    result.runs += runner.run_count;
+    result.differing_runs += search.differing_runs;
+    result.shortage = result.shortage.or(runner.shortage);
+    result.quotations.append(&mut search.quotations);
+    if !search.shortcuts.is_empty() {
+        result.has_shortcuts = true;
+        result.reason = Some(join_with_and(std::mem::take(&mut search.shortcuts)));
+    }
+
+    result.tested_callees.extend(tested_callees(runner));
+    for (side, reached) in Side::enumerate(&mut result.reached) {
+        let path = |&(file, id): &UnitKey| Some(ProgramUnit { file: runner.program(side).file(file)?, id }.path());
+        reached.extend(runner.tested_callees[side].iter().filter_map(path));
+    }
+}
+
+/// Returns the [tested callees](ProcedureResult::tested_callees) of a finished search.
+fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
+    let callees = runner.tested_callees[New].iter().filter_map(|&(file, id)| {
+        let callee = ProgramUnit { file: runner.program(New).file(file)?, id };
+        let old_callee = runner.variant.counterpart(New, callee)?;
+        Some((callee.path(), disabled_statements(runner, [old_callee, callee])))
+    });
+    callees.collect()
+}
+
+/// Returns the changed statements in both versions of a callee that constants kept from running.
+fn disabled_statements(runner: &Runner<'_>, callee: [ProgramUnit<'_>; 2]) -> Vec<Position> {
+    let mut disabled = Vec::new();
+    for (side, unit) in Side::enumerate(callee) {
+        for (&site, goal) in &runner.coverage[side].goals {
+            let is_in_callee = site.file == unit.file.id && unit.file.tree.unit_of[site.statement] == Some(unit.id);
+            if !is_in_callee || !goal.is_disabled() {
+                continue;
+            }
+            let condition = match &goal.lead {
+                Some(lead) if !goal.has_run => lead.obstacle,
+                _ => site.statement,
+            };
+            // No unchanged caller can reach the code under `if (present(mask))`, if that argument is new.
+            if side == Old || newly_optional_argument(callee, condition).is_none() {
+                disabled.extend(position(&runner.variant, side, site));
+            }
+        }
+    }
+    disabled
+}
+
+/// Chooses the findings to report, and the verdict. A difference outweighs an obstacle, which outweighs rounding.
+fn conclude<'p>(
+    mut result: ProcedureResult,
+    mut findings: Vec<(Evidence, Finding)>,
+    variant: Variant<'p>,
+    mut obstacle: Option<(Variant<'p>, Obstacle)>,
+) -> ProcedureResult {
+    let is_rounding = |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS;
+    if findings.iter().any(|(_, finding)| is_rounding(finding)) {
+        // If `x` is rounded differently, `if (x > limit)` may take the other branch without any slip.
+        let count = findings.len();
+        findings.retain(|(evidence, finding)| *evidence > Evidence::RoundedDecision || is_rounding(finding));
+        let reason = "the exact values differ in a run in which rounding decided a comparison";
+        if findings.len() < count {
+            obstacle.get_or_insert((variant, Obstacle::new(Cause::RoundedComparison, reason)));
+        }
+    }
+
+    // A slip shows in many runs, and those with weaker evidence say nothing new about it.
+    let strongest = findings
+        .iter()
+        .filter(|(_, finding)| finding.rule == &rules::RESULTS_DIFFER)
+        .map(|(evidence, _)| *evidence)
+        .max();
+    findings.retain(|(evidence, finding)| finding.rule != &rules::RESULTS_DIFFER || Some(*evidence) == strongest);
+    result.findings = findings.into_iter().map(|(_, finding)| finding).collect();
+    // Keep the gravest finding of each line. The codes are in that order: results, effects, rounding.
+    result.findings.sort_by_key(|finding| finding.rule.code);
+    let mut lines = FxHashSet::default();
+    result.findings.retain(|finding| lines.insert((finding.location.path.clone(), finding.location.start.line)));
+
+    if !result.findings.iter().all(is_rounding) {
+        result.verdict = Verdict::Differs;
+        // More budget cannot change this verdict, so the procedure need not be run again.
+        result.shortage = None;
+    } else if let Some((variant, obstacle)) = obstacle {
+        result.cause = Some(obstacle.cause);
+        let (reason, finding) = obstacle.report(&variant);
+        result.findings.push(finding);
+        result.verdict = Verdict::NotCompared;
+        result.reason = Some(reason);
+    } else if !result.findings.is_empty() {
+        result.verdict = Verdict::SameUpToRounding;
+    }
+    result
+}

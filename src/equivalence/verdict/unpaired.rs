@@ -1,0 +1,118 @@
+//! Withholds the verdicts that the correspondence cannot support: those of procedures whose arguments were reordered
+//! without all callers following, and of procedures that may replace deleted ones.
+
+use camfort_guard::pairing::Caller;
+use camfort_project::workspace::Side::{New, Old};
+
+use super::not_compared::not_compared;
+use super::{ProcedureResult, Verdict};
+use crate::cause::Cause;
+use crate::changes::versions::{ProgramPair, units};
+use crate::obstacle::Obstacle;
+use crate::selection::ChangedProcedure;
+use crate::selection::dependents::Reading;
+use crate::wording::listed;
+
+/// Withdraws the verdict "same" from each procedure whose arguments were reordered, unless it has callers and all of
+/// them are the same. `results` has an entry for each of the `procedures`.
+pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut [ProcedureResult]) {
+    for (index, procedure) in procedures.iter().enumerate() {
+        let variant = &procedure.variants[0];
+        let name = procedure.unit().name();
+        // A procedure with new arguments is never run alone, so its verdict already comes from its callers.
+        if results[index].verdict >= Verdict::NotCompared
+            || procedure.has_new_arguments
+            || !variant.signature().is_reordered()
+        {
+            continue;
+        }
+
+        let correspondence = &variant.pair.surroundings.correspondence;
+        let callers = correspondence.callers(name).unwrap_or_default();
+        let verdict = |Caller { path, file }: &Caller| {
+            let is_caller = |result: &&ProcedureResult| {
+                result.path.ends_with(file)
+                    && (*path == result.procedure || path.starts_with(&format!("{}::", result.procedure)))
+            };
+            results.iter().find(is_caller).map(|result| result.verdict)
+        };
+
+        let doubtful =
+            callers.iter().find(|caller| verdict(caller).is_none_or(|verdict| verdict >= Verdict::NotCompared));
+        let cause = match doubtful {
+            _ if correspondence.may_be_called_indirectly(name) => "it may be called under another name".to_owned(),
+            _ if callers.is_empty() => "no caller shows that its calls follow".to_owned(),
+            Some(caller) if verdict(caller).is_none() => {
+                format!("its caller '{}' is outside the given paths", caller.path)
+            }
+            Some(Caller { path: caller, .. }) => {
+                // The finding of that caller says what to do.
+                results[index].withdraw_clearance(
+                    Cause::ChangedArguments,
+                    format!("its arguments were reordered, and '{caller}' is not the same"),
+                );
+                continue;
+            }
+            None => continue,
+        };
+        let help = "add all its callers to the paths; or check them, and accept this with `! camfort: allow(G015)`";
+        let obstacle = Obstacle::new(Cause::ChangedArguments, format!("its arguments were reordered, and {cause}"))
+            .with_help(help);
+        results[index] = ProcedureResult::untested(procedure, obstacle);
+    }
+}
+
+/// Returns a result for each added procedure that no run has reached, if there is such a deleted procedure too.
+pub(crate) fn unpaired_results(
+    pair: &ProgramPair<'_>,
+    readings: &[Reading<'_>],
+    results: &[ProcedureResult],
+) -> Vec<ProcedureResult> {
+    let [deleted, added] = [Old, New].map(|side| {
+        let unpaired = pair.surroundings.correspondence.unpaired(side).iter();
+        let untested =
+            unpaired.filter(|procedure| !results.iter().any(|result| result.reached[side].contains(&procedure.path)));
+        let find = |path: &str, file: &str| {
+            let mut file_units = pair
+                .edited_files(side)
+                .filter(|edited| edited.tree.source.texts.root().path.ends_with(file))
+                .flat_map(units);
+            file_units.find(|unit| unit.path() == path && unit.file.tree.subprogram(unit.id).is_some())
+        };
+        Vec::from_iter(
+            untested.filter_map(|procedure| Some((find(&procedure.path, &procedure.file)?, &procedure.candidates))),
+        )
+    });
+    // If nothing was deleted, an added procedure replaces nothing, and has no old results to keep.
+    if deleted.is_empty() {
+        return Vec::new();
+    }
+
+    let mut unreached = Vec::new();
+    for (unit, candidates) in added {
+        // Namesakes in two renamed files have no pairs, but each was compared with the old version of its own file.
+        let old_file = readings
+            .iter()
+            .find(|reading| std::ptr::eq(reading.file, unit.file))
+            .and_then(|reading| reading.other_version);
+        if old_file.into_iter().flat_map(units).any(|old| old.path() == unit.path()) {
+            continue;
+        }
+
+        let quoted = |paths: Vec<String>| listed(paths.iter().map(|path| format!("'{path}'")).collect());
+        let reason = match candidates.len() {
+            0 => format!(
+                "it is new and no run reached it, and it may replace the deleted {}",
+                quoted(deleted.iter().map(|(old, _)| old.path()).collect())
+            ),
+            1 => format!("it resembles the deleted {}, but so does another new procedure", quoted(candidates.clone())),
+            _ => format!("it resembles the deleted {} equally", quoted(candidates.clone())),
+        };
+        let help = "if it replaces a deleted procedure, rename that in a commit of its own; if not, accept this with `! camfort: allow(G015)`";
+        let mut result = ProcedureResult::for_units([unit; 2], Verdict::NotCompared, Some(reason.clone()));
+        result.cause = Some(Cause::UnpairedProcedure);
+        result.findings.push(not_compared(unit, &reason, Some(help)));
+        unreached.push(result);
+    }
+    unreached
+}
