@@ -8,7 +8,8 @@
 //! `statements` aligns the executable statements by their `meaning`, and finds their changed `operands`. A meaning is
 //! the term that the `normaliser` builds from `constants`, `moved` entities, and the `declarations`, `types` and
 //! `resolution` of names. `facts` compares all other statements.
-//! `liveness` knows which statements cannot affect a result.
+//! `liveness` knows which statements cannot affect a result, `mentions` lists the names that they use, and `literals`
+//! finds the constants that may have been rounded.
 
 mod conditions;
 mod constants;
@@ -16,8 +17,10 @@ pub(super) mod declarations;
 pub(super) mod facts;
 pub(super) mod files;
 pub(crate) mod layouts;
+pub(super) mod literals;
 pub(super) mod liveness;
 pub(super) mod meaning;
+pub(super) mod mentions;
 mod moved;
 pub(super) mod moves;
 pub(super) mod normaliser;

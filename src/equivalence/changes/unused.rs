@@ -1,4 +1,4 @@
-//! Finds the dummy arguments that are at most handed down to subroutines which do not use them either.
+//! Finds the dummy arguments that neither a procedure nor its callees use.
 
 use camfort_interpreter::program::{Entity, Program, ProgramUnit};
 use camfort_semantics::names::SymbolKind;

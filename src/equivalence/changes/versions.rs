@@ -15,6 +15,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::files::Files;
 use super::layouts::Layouts;
+use super::literals::{Literals, long_literals};
 use super::moves::check_initial_values;
 use super::statements::UnitChanges;
 
@@ -182,16 +183,23 @@ pub(crate) struct ProgramPair<'p> {
     pub(crate) surroundings: &'p Surroundings,
     /// The changes of the units that have been compared, by their two versions.
     changes: Mutex<FxHashMap<[UnitKey; 2], Arc<UnitChanges>>>,
+    module_literals: [OnceLock<Literals>; 2],
 }
 
 impl<'p> ProgramPair<'p> {
     pub(crate) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings) -> Self {
-        ProgramPair { programs, surroundings, changes: Mutex::default() }
+        ProgramPair { programs, surroundings, changes: Mutex::default(), module_literals: Default::default() }
     }
 
     pub(crate) fn edited_files(&self, side: Side) -> impl Iterator<Item = &'p File> + use<'p> {
         let program = &self.programs[side];
         self.surroundings.edited_paths[side].iter().filter_map(|path| program.file_at(path))
+    }
+
+    /// Returns the long literals outside the procedures of the edited files.
+    pub(super) fn module_literals(&self, side: Side) -> &Literals {
+        let modules = self.edited_files(side).flat_map(units).filter(|&unit| !is_procedure(unit));
+        self.module_literals[side].get_or_init(|| long_literals(modules))
     }
 
     /// Returns the other version of a unit of `side`. `near` is a file of the other version that decides between

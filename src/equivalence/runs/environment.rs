@@ -13,10 +13,10 @@ use camfort_syntax::print::{Style, expression_text, statement_text};
 use camfort_syntax::{StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::constants::one_sided_literals;
 use super::copies::CopiedIntegers;
 use super::shortcuts::Shortcuts;
 use crate::changes::layouts::run_layout;
+use crate::changes::literals::one_sided_literals;
 use crate::changes::moves::Moves;
 use crate::changes::statements::{called_names, callees_at};
 use crate::changes::variant::Variant;

@@ -5,8 +5,8 @@ use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::{walk_indices, walk_references};
 use camfort_syntax::{Argument, DoControl, StatementId, StatementKind, forms};
 
-use super::mentions::{Mention, mentions};
 use crate::changes::liveness::Liveness;
+use crate::changes::mentions::{Mention, variable_mentions};
 use crate::changes::statements::callees_at;
 
 /// Returns a statement, followed by the rest of the construct if the statement opens one.
@@ -71,17 +71,17 @@ fn has_independent_iterations<'p>(program: &'p Program<'p>, unit: ProgramUnit<'p
     let is_counter = |subscript: &Argument| subscript.expression().and_then(forms::as_name) == Some(counter);
     let dimension = |mention: &Mention<'_>| mention.reference.parts[0].lists.first()?.items.iter().position(is_counter);
     let whole = header..*file.extent(header).end() + 1;
-    let all = mentions(unit, &whole);
+    let all = variable_mentions(unit, &whole);
     let liveness = Liveness::new(program, unit);
     all.iter().filter(|mention| mention.access.requires_variable()).all(|change| {
-        let symbol = change.variable.id;
+        let symbol = change.entity.id;
         if dimension(change).is_some() {
-            let mut uses = all.iter().filter(|other| other.variable.id == symbol);
-            return !change.variable.symbol().may_have_aliases()
+            let mut uses = all.iter().filter(|other| other.entity.id == symbol);
+            return !change.entity.symbol().may_have_aliases()
                 && uses.all(|other| dimension(other) == dimension(change));
         }
         // A temporary must be dead both in the next iteration and after the loop, and the header leads to both.
-        let is_counter = change.variable.symbol().name == counter;
+        let is_counter = change.entity.symbol().name == counter;
         !liveness.is_live_after(&if is_counter { whole.clone() } else { header..header + 1 }, symbol)
     })
 }

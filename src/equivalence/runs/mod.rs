@@ -4,13 +4,11 @@
 //! which callees are executed. If a run halts, `remedies` chooses a measure, such as one of the `shortcuts`.
 //! `excerpts` finds the blocks that can be run in place of the whole procedure.
 
-mod constants;
 mod copies;
 pub(super) mod differences;
 mod environment;
 pub(super) mod excerpts;
 pub(super) mod loops;
-mod mentions;
 mod remedies;
 pub(super) mod shortcuts;
 

@@ -8,8 +8,8 @@ use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 
 use super::Lowering;
-use super::usage::Mention;
 use super::variables::Binding;
+use crate::changes::mentions::Mention;
 use crate::changes::statements::callees_at;
 use crate::term::{Operator, Term};
 

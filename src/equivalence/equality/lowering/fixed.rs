@@ -8,11 +8,11 @@ use camfort_semantics::names::SymbolKind;
 use camfort_syntax::visit::Access;
 use camfort_syntax::*;
 
-use super::usage::Mention;
 use super::variables::Binding;
 use super::{Frame, Lowering};
 use crate::changes::declarations::MAX_EVALUATED_BYTES;
 use crate::changes::facts::exports::Accessibility;
+use crate::changes::mentions::Mention;
 use crate::changes::signature::{Fate, Signature};
 use crate::term::{Operator, Term, fingerprint};
 

@@ -9,13 +9,7 @@ use camfort_syntax::visit::{self, Access, StatementVisitor, Visitor};
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-/// A reference that starts with some name.
-#[derive(Clone, Copy)]
-pub(super) struct Mention<'u> {
-    pub(super) statement: StatementId,
-    pub(super) reference: &'u Reference,
-    pub(super) access: Access,
-}
+use crate::changes::mentions::{Mention, mentions};
 
 pub(super) struct Usage<'u> {
     unit: ProgramUnit<'u>,
@@ -48,6 +42,9 @@ impl<'u> Usage<'u> {
         };
         for (symbol, position) in effects(tree, names, &ids).changes {
             usage.changes.entry(symbol).or_default().insert(ids[position.index()]);
+        }
+        for mention in mentions(unit.file, &(first..last + 1)) {
+            usage.mentions.entry(mention.entity.id).or_default().push(mention);
         }
         for &id in &ids {
             visit::walk_statement(&mut Collector { usage: &mut usage, file: unit.file, id }, &tree.statements[id].kind);
@@ -161,9 +158,6 @@ impl<'u> Visitor<'u> for Collector<'_, 'u> {
     }
 
     fn reference(&mut self, reference: &'u Reference, access: Access) {
-        if let Some(symbol) = self.file.names.symbol_at(self.id, reference.parts[0].name.name) {
-            self.usage.mentions.entry(symbol).or_default().push(Mention { statement: self.id, reference, access });
-        }
         if reference.arguments().next().is_some() {
             self.add_arguments(reference, access);
         }

@@ -6,7 +6,7 @@ use camfort_semantics::names::{ExpressionType, SymbolKind, TypeCategory};
 use camfort_syntax::*;
 
 use super::Lowering;
-use super::usage::Mention;
+use crate::changes::mentions::Mention;
 use crate::changes::statements::called_names;
 use crate::changes::versions::with_internal_procedures;
 use crate::equality::graph::{Action, Storage};

@@ -20,9 +20,9 @@ use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Intent, Reference, 
 use rustc_hash::FxHashSet;
 
 use self::split::{Ranges, Splitter};
-use super::mentions::{Mention, mentions};
 use crate::changes::liveness::Liveness;
 use crate::changes::meaning::Meanings;
+use crate::changes::mentions::{Mention, variable_mentions};
 use crate::changes::statements::{running_units, statement_words};
 use crate::changes::variant::Variant;
 
@@ -83,7 +83,7 @@ fn has_stale_bounds(variant: &Variant<'_>, side: Side, unit: ProgramUnit<'_>) ->
     let declarations = unit.file.tree.units[unit.id].first..unit.body().start;
     let program = &variant.pair.programs[side];
     let units = running_units(variant.units[side]);
-    mentions(unit, &declarations).into_iter().any(|Mention { variable, access, .. }| {
+    variable_mentions(unit, &declarations).into_iter().any(|Mention { entity: variable, access, .. }| {
         access == Access::Read
             && variable.symbol().intent != Some(Intent::In)
             && units.iter().any(|&writer| program.may_change(writer, variable))
@@ -100,7 +100,7 @@ fn may_rely_on_bounds(variant: &Variant<'_>) -> bool {
             // The reference is the same in `size(a)` and `ubound(a, 1)`.
             let words = statement_words(unit.file, [id]);
             let inquiries = BOUND_INQUIRIES.map(|name| words.contains(name));
-            for Mention { variable, reference, .. } in mentions(unit, &(id..id + 1)) {
+            for Mention { entity: variable, reference, .. } in variable_mentions(unit, &(id..id + 1)) {
                 let text = unit.file.tree.excerpt(id, reference.span());
                 uses[side].entry(variable.name()).or_default().push((text, inquiries));
                 if uses_deferred_bounds(variable, reference) {
@@ -144,7 +144,8 @@ fn dead_variables(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2], ranges: &R
     let mut live = FxHashSet::default();
     for (side, unit) in Side::enumerate(units) {
         let liveness = Liveness::new(&variant.pair.programs[side], unit);
-        let symbols = FxHashSet::from_iter(mentions(unit, &ranges[side]).iter().map(|mention| mention.variable.id));
+        let symbols =
+            FxHashSet::from_iter(variable_mentions(unit, &ranges[side]).iter().map(|mention| mention.entity.id));
         for id in symbols {
             let names = if liveness.is_live_after(&ranges[side], id) { &mut live } else { &mut dead };
             names.insert(Entity { file: unit.file, id }.qualified_name());
@@ -157,10 +158,10 @@ fn dead_variables(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2], ranges: &R
 /// excerpt. Invented values need not be possible for them.
 pub(crate) fn constrained_variables<'p>(unit: ProgramUnit<'p>, range: &Range<StatementId>) -> FxHashSet<&'p str> {
     let body = unit.body();
-    let outside = [body.start..range.start, range.end..body.end].map(|part| mentions(unit, &part));
+    let outside = [body.start..range.start, range.end..body.end].map(|part| variable_mentions(unit, &part));
     let changed =
         outside.into_iter().flatten().filter(|mention| !matches!(mention.access, Access::Read | Access::Output));
     let headers = unit.file.tree.constructs_around(range.start).flat_map(|construct| &construct.headers);
-    let tested = headers.filter(|&&id| id < range.start).flat_map(|&id| mentions(unit, &(id..id + 1)));
-    changed.chain(tested).map(|mention| mention.variable.name()).collect()
+    let tested = headers.filter(|&&id| id < range.start).flat_map(|&id| variable_mentions(unit, &(id..id + 1)));
+    changed.chain(tested).map(|mention| mention.entity.name()).collect()
 }

@@ -2,35 +2,38 @@
 
 use std::collections::BTreeSet;
 
-use camfort_project::workspace::Side::{self, New, Old};
+use camfort_interpreter::program::ProgramUnit;
+use camfort_project::workspace::Side::{New, Old};
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{ExpressionKind, Literal, LiteralKind};
 
-use crate::changes::variant::Variant;
-use crate::changes::versions::{is_procedure, units, with_internal_procedures};
+use super::variant::Variant;
+use super::versions::with_internal_procedures;
+
+/// The relative difference up to which two numbers agree in the six digits that single precision keeps.
+const TOLERANCE: f64 = 1e-6;
+
+/// The bits of some long real literals. A literal has no sign, so the bits are in the order of the values.
+pub(super) type Literals = BTreeSet<u64>;
 
 /// Returns the values of the long real literals that only one version has, in the procedure or in an edited module.
-pub(super) fn one_sided_literals(variant: &Variant<'_>) -> Vec<f64> {
-    let [old, new] = [Old, New].map(|side| long_literals(variant, side));
+pub(crate) fn one_sided_literals(variant: &Variant<'_>) -> Vec<f64> {
+    let [old, new] = [Old, New]
+        .map(|side| &long_literals(with_internal_procedures(variant.units[side])) | variant.pair.module_literals(side));
     let literals = old.symmetric_difference(&new).map(|&bits| f64::from_bits(bits));
     // Two close literals in one version, as in `1.234567 - 1.2345675`, are meant to differ.
     literals.filter(|&literal| count_close(&old, literal) <= 1 && count_close(&new, literal) <= 1).collect()
 }
 
-fn count_close(literals: &BTreeSet<u64>, value: f64) -> usize {
-    literals.iter().filter(|&&bits| is_close(f64::from_bits(bits), value)).count()
+fn count_close(literals: &Literals, value: f64) -> usize {
+    let [lowest, highest] = [1.0 - TOLERANCE, 1.0 + TOLERANCE].map(|factor| (factor * value).to_bits());
+    literals.range(lowest..=highest).count()
 }
 
-/// Returns whether two positive numbers agree in the six digits that single precision keeps.
-fn is_close(one: f64, other: f64) -> bool {
-    (one - other).abs() <= 1e-6 * other
-}
-
-/// Returns the bits of the long literals in one version.
-fn long_literals(variant: &Variant<'_>, side: Side) -> BTreeSet<u64> {
-    let modules = variant.pair.edited_files(side).flat_map(units).filter(|&unit| !is_procedure(unit));
-    let mut literals = BTreeSet::new();
-    for unit in with_internal_procedures(variant.units[side]).chain(modules) {
+/// Returns the long literals in the statements of some units.
+pub(super) fn long_literals<'p>(units: impl Iterator<Item = ProgramUnit<'p>>) -> Literals {
+    let mut literals = Literals::new();
+    for unit in units {
         let tree = &unit.file.tree;
         for &id in unit.statements() {
             walk_expressions(&tree.names, &tree.statements[id].kind, &mut |expression| {
@@ -48,5 +51,6 @@ fn long_literals(variant: &Variant<'_>, side: Side) -> BTreeSet<u64> {
 fn long_value(literal: &str) -> Option<f64> {
     let value: f64 = literal.split('_').next()?.replace('d', "e").parse().ok()?;
     let short: f64 = format!("{value:.3e}").parse().ok()?;
-    ((2.0 * value).fract() != 0.0 && !is_close(short, value)).then_some(value)
+    let is_long = (2.0 * value).fract() != 0.0 && (short - value).abs() > TOLERANCE * value;
+    is_long.then_some(value)
 }
