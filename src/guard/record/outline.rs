@@ -48,7 +48,7 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
     let outline = |(id, statements, callees): (UnitId, Vec<StatementId>, _)| {
         let unit = &tree.units[id];
         let context = recorder.context(tree.units[id].last);
-        let unit_symbols = symbols.get(&resolved.scope_of(unit.last)).into_iter().flatten();
+        let unit_symbols = symbols.get(&resolved.scope_of_unit(id)).into_iter().flatten();
         let writer = OutlineWriter::new(&recorder, unit.last);
         // The statements of an unchanged file are not outlined.
         let outlined_statements = if is_changed { &statements[..] } else { &[] };

@@ -120,7 +120,7 @@ impl File {
             if let Some(name) = tree.unit_name(id)
                 && unit.kind != UnitKind::InterfaceBody
             {
-                units.insert((unit.parent.map(|host| names.scope_of(tree.units[host].last)), name), id);
+                units.insert((unit.parent.map(|host| names.scope_of_unit(host)), name), id);
             }
         }
 

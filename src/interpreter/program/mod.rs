@@ -69,7 +69,7 @@ impl<'p> ProgramUnit<'p> {
 
     /// Returns the scope of the unit's own names.
     pub fn scope(self) -> ScopeId {
-        self.file.names.scope_of(self.file.tree.units[self.id].last)
+        self.file.names.scope_of_unit(self.id)
     }
 
     /// Returns the statements of the unit, without those of the units that it contains.

@@ -155,7 +155,7 @@ impl<'v> ResolvedStatement<'v> {
     /// Tests whether the statement is in a pure procedure that does not own a variable.
     fn is_outside_pure_procedure(&self, symbol: &Symbol) -> bool {
         let Some(unit) = self.tree.unit_of[self.id] else { return false };
-        let procedure_scope = self.resolved.scope_of(self.tree.units[unit].last);
+        let procedure_scope = self.resolved.scope_of_unit(unit);
         let mut scopes = std::iter::successors(Some(symbol.scope), |&scope| self.resolved.parent_scope(scope));
         self.tree.subprogram(unit).is_some_and(Subprogram::is_pure)
             && (symbol.use_associated || symbol.in_common || !scopes.any(|scope| scope == procedure_scope))

@@ -45,6 +45,7 @@ mod operators;
 mod placeholders;
 mod resolve;
 mod resolved;
+mod scope_view;
 mod scopes;
 mod summary;
 pub mod symbol;

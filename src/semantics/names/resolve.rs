@@ -22,7 +22,8 @@ use super::entity::{EntityProperties, resolve_derived_type, resolve_properties, 
 use super::evidence::NameEvidence;
 use super::index::{LookupResult, ModuleIndex, UseTarget};
 use super::placeholders::mark_placeholder_bounds;
-use super::resolved::{Resolved, ScopeView};
+use super::resolved::Resolved;
+use super::scope_view::ScopeView;
 use super::scopes::{FILE_SCOPE, Scope, ScopeKind, Scopes, UnseenCode};
 use super::summary::{declared_type, module_summaries, summary_name};
 use super::symbol::*;

@@ -123,7 +123,7 @@ impl<'t> RegionScopes<'t> {
 
     /// Returns the value of a named constant in a unit.
     fn constant(&self, name: &str, unit: Option<UnitId>) -> Option<i64> {
-        let scope = self.resolved.scope_of(self.tree.units[unit?].first);
+        let scope = self.resolved.scope_of_unit(unit?);
         let symbol = self.resolved.find(scope, self.tree.names.get(name)?)?;
         if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
     }
@@ -205,7 +205,7 @@ impl<'t> RegionScopes<'t> {
 
     /// Returns the modules that a unit and its hosts use, innermost first.
     fn modules_used(&self, unit: UnitId) -> impl Iterator<Item = &'t str> {
-        let scope = self.resolved.scope_of(self.tree.units[unit].first);
+        let scope = self.resolved.scope_of_unit(unit);
         self.resolved.used_modules(scope).into_iter().map(|(module, _)| module)
     }
 
