@@ -80,6 +80,52 @@ fn an_edit_in_one_copy_of_a_module_leaves_the_other_copies_alone() {
     assert!(result.status == 0 && needs_no_run, "{document:#}");
 }
 
+/// Asserts that an edit passes, whether `guard` runs in the root of the repository or in a directory below it.
+#[track_caller]
+fn assert_passes_in_any_directory(old: &[(&str, &str)], new: &[(&str, &str)]) {
+    let folder = Folder::with(old);
+    for arguments in [&["init", "--quiet", "."][..], &["add", "."], &["commit", "--quiet", "--message", "First"]] {
+        git(&folder, ".", arguments, "");
+    }
+    new.iter().for_each(|(name, text)| std::fs::write(folder.path(name), text).unwrap());
+    for (directory, path) in [(".", "."), ("src", "."), ("src", "..")] {
+        let result = folder.run_in(directory, &["guard", "--same-results", path]);
+        assert_eq!(result.status, 0, "'{path}' in '{directory}': {}{}", result.output, result.notes);
+    }
+}
+
+#[test]
+fn the_callers_of_reordered_arguments_are_found_from_any_directory() {
+    let callee = |arguments| format!("subroutine lower({arguments})\nx = x - c\nend\n");
+    let caller = |arguments| format!("subroutine step(x, c)\ncall lower({arguments})\nend\n");
+    assert_passes_in_any_directory(
+        &[("src/a.f90", &callee("x, c")), ("src/b.f90", &caller("x, c"))],
+        &[("src/a.f90", &callee("c, x")), ("src/b.f90", &caller("c, x"))],
+    );
+}
+
+#[test]
+fn a_procedure_is_followed_to_another_file_from_any_directory() {
+    let lower = |name| format!("subroutine {name}(x, c)\nx = x - c\nif (x < 0) x = 0\nend\n");
+    let step = |name| format!("subroutine step(x, c)\ncall {name}(x, 2*c)\nend\n");
+    let idle = "subroutine idle\nend\n";
+    assert_passes_in_any_directory(
+        &[("src/a.f90", &(lower("lower") + &step("lower"))), ("src/b.f90", idle)],
+        &[("src/a.f90", &step("reduce")), ("src/b.f90", &(lower("reduce") + idle))],
+    );
+}
+
+#[test]
+fn the_layout_in_one_copy_of_a_module_is_found_from_any_directory() {
+    let module = |bounds, element| {
+        format!("module m\nreal :: t({bounds})\ncontains\nsubroutine f(x)\nx = t({element})\nend\nend\n")
+    };
+    assert_passes_in_any_directory(
+        &[("src/full/m.f90", &module("4,6", "1,2")), ("src/simple/m.f90", &module("4,6", "3,2"))],
+        &[("src/full/m.f90", &module("6,4", "2,1")), ("src/simple/m.f90", &module("4,6", "3,1+1"))],
+    );
+}
+
 #[test]
 fn only_a_new_syntax_error_fails() {
     let (right, wrong) = ("b = (a + c)*b", "b = (a + c*b");

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::paths;
+use camfort_interpreter::program::File;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::{SourceFile, Versions};
 use camfort_project::workspace::words::{FileWords, WordCache, WordScanner};
 use camfort_project::workspace::{Driver, discovery};
 use camfort_source::SourceText;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::text::ChangedText;
 
@@ -31,10 +32,26 @@ pub(crate) struct FilePair {
     pub(crate) texts: Vec<usize>,
 }
 
-impl FilePair {
-    /// Returns whether one version of the file has the name by which the correspondence knows a file.
-    pub(crate) fn is_named(&self, side: Side, name: &str) -> bool {
-        self.paths[side].as_ref().is_some_and(|path| paths::normalised(path).ends_with(name))
+/// The names by which the correspondence knows the compared files. Unlike a path, a name does not depend on the working
+/// directory.
+pub(crate) struct FileNames([FxHashMap<PathBuf, String>; 2]);
+
+impl FileNames {
+    pub(crate) fn new(versions: &Versions) -> Self {
+        let programs = [&versions.old, &versions.new];
+        FileNames(
+            programs.map(|program| program.files.iter().map(|file| (file.path.clone(), file.name.clone())).collect()),
+        )
+    }
+
+    /// Returns the name of a file of one version, or `None` if the file only supplies modules and callees.
+    pub(crate) fn at(&self, side: Side, path: &Path) -> Option<&str> {
+        self.0[side].get(path).map(String::as_str)
+    }
+
+    /// Like [`FileNames::at`], for a file that has been read.
+    pub(crate) fn of(&self, side: Side, file: &File) -> Option<&str> {
+        self.at(side, &file.tree.source.texts.root().path)
     }
 }
 

@@ -1,10 +1,14 @@
 //! The changed layouts through which the elements of arrays are matched.
 
+use std::sync::Arc;
+
 use camfort_diagnostics::Location;
 use camfort_guard::pairing::{ElementMap, ElementMaps, KeptDimension, Mapping, Resizing};
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_interpreter::{Axis, Layout, Margins};
 use camfort_project::workspace::Side::{self, Old};
+
+use super::files::FileNames;
 
 /// Returns how the runs match one version's elements with the other's.
 pub(crate) fn run_layout(map: &ElementMap, side: Side) -> Layout {
@@ -27,7 +31,10 @@ fn margins(resizing: Resizing, side: Side) -> Margins {
 }
 
 /// The changed layouts of a program, which are looked up by the entities of the interpreter.
-pub(crate) struct Layouts(pub(super) ElementMaps);
+pub(crate) struct Layouts {
+    pub(super) maps: ElementMaps,
+    pub(super) file_names: Arc<FileNames>,
+}
 
 impl Layouts {
     /// Returns the worst mapping of the arrays and components that a plain name may denote in a run of a new unit.
@@ -35,7 +42,7 @@ impl Layouts {
         let is_meant = |array: &str| {
             array.contains('%') || unit.declared(name).is_none_or(|local| local.qualified_name() == array)
         };
-        let arrays = self.0.incomplete_mappings(name).iter().filter(|(array, _)| is_meant(array));
+        let arrays = self.maps.incomplete_mappings(name).iter().filter(|(array, _)| is_meant(array));
         arrays.map(|&(_, mapping)| mapping).max().unwrap_or(Mapping::Complete)
     }
 
@@ -46,7 +53,7 @@ impl Layouts {
     /// Returns the layout of an array of one version, given its qualified name. `file` returns the file that declares
     /// it, if that is known.
     pub(crate) fn get<'f>(&self, side: Side, array: &str, file: impl Fn() -> Option<&'f File>) -> Option<&ElementMap> {
-        self.0.get(side, array, |name| file().is_none_or(|file| file.tree.source.texts.root().path.ends_with(name)))
+        self.maps.get(side, array, |name| file().is_none_or(|file| self.file_names.of(side, file) == Some(name)))
     }
 
     /// Returns the layout of a variable of one version.
@@ -56,11 +63,11 @@ impl Layouts {
 
     /// Returns the qualified names of the arrays in the new version.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
-        self.0.mapped_arrays()
+        self.maps.mapped_arrays()
     }
 
     /// Returns whether the use at a location of the new version is up to date.
     pub(crate) fn is_up_to_date(&self, location: &Location) -> bool {
-        self.0.is_up_to_date(location)
+        self.maps.is_up_to_date(location)
     }
 }

@@ -13,7 +13,7 @@ use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::files::Files;
+use super::files::{FileNames, Files};
 use super::layouts::Layouts;
 use super::literals::{Literals, long_literals};
 use super::moves::check_initial_values;
@@ -26,7 +26,7 @@ pub(crate) struct Surroundings {
     /// For the files of each version, their paths in the other one.
     other_paths: [FxHashMap<PathBuf, PathBuf>; 2],
     /// The files of each version whose changed procedures get a verdict.
-    pub(crate) named_paths: [FxHashSet<PathBuf>; 2],
+    pub(crate) file_names: Arc<FileNames>,
     /// The module arrays and components that have a new layout whose elements could not be matched.
     pub(crate) unmatched_arrays: FxHashSet<String>,
     /// The names that have another layout, place or list of arguments, which may concern an unchanged file.
@@ -68,7 +68,8 @@ impl Surroundings {
 
         let moved =
             correspondence.units().iter().filter(|pair| pair.has_other_arguments || pair.paths[Old] != pair.paths[New]);
-        let layouts = Layouts(comparison.element_maps());
+        let file_names = Arc::new(FileNames::new(versions));
+        let layouts = Layouts { maps: comparison.element_maps(), file_names: Arc::clone(&file_names) };
         // If the result of a function has a new layout, its calls mean something else although their text is the same.
         let has_other_result =
             |unit: &ProgramUnit<'_>| unit.result().is_some_and(|result| layouts.of(New, result).is_some());
@@ -102,7 +103,7 @@ impl Surroundings {
             moved_procedures,
             correspondence,
             unconfirmed_arguments: OnceLock::new(),
-            named_paths: [&versions.old, &versions.new].map(|program| program.paths().into_iter().collect()),
+            file_names,
             other_paths: [Old, New].map(|side| sources.other_paths(side).collect()),
             edited_paths,
             layouts,
@@ -118,7 +119,7 @@ impl Surroundings {
         // The names of other arrays are those of a procedure, followed by their own.
         let is_in_module = |name: &str| name.rsplit_once("::").is_some_and(|(owner, _)| modules.contains(owner));
         let is_global = |name: &&str| is_in_module(name) || name.contains(['%', '/']);
-        let names = self.layouts.0.unmapped_arrays().filter(is_global);
+        let names = self.layouts.maps.unmapped_arrays().filter(is_global);
         self.unmatched_arrays = names.map(|name| unqualified_name(name).to_owned()).collect();
 
         let arrays = self.layouts.names().filter(is_global).map(unqualified_name);
@@ -196,6 +197,12 @@ impl<'p> ProgramPair<'p> {
         self.surroundings.edited_paths[side].iter().filter_map(|path| program.file_at(path))
     }
 
+    /// Returns the edited file of one version that the correspondence knows by a name.
+    pub(crate) fn edited_file(&self, side: Side, name: &str) -> Option<&'p File> {
+        let Surroundings { edited_paths, file_names, .. } = self.surroundings;
+        self.programs[side].file_at(edited_paths[side].iter().find(|path| file_names.at(side, path) == Some(name))?)
+    }
+
     /// Returns the long literals outside the procedures of the edited files.
     pub(super) fn module_literals(&self, side: Side) -> &Literals {
         let modules = self.edited_files(side).flat_map(units).filter(|&unit| !is_procedure(unit));
@@ -210,25 +217,21 @@ impl<'p> ProgramPair<'p> {
         unit: ProgramUnit<'_>,
         near: Option<&'p File>,
     ) -> Option<ProgramUnit<'p>> {
+        let Surroundings { correspondence, file_names, other_paths, .. } = self.surroundings;
         let other = &self.programs[side.other()];
         let unit_path = unit.path();
-        let file_path = &unit.file.tree.source.texts.root().path;
-        let pair = self.surroundings.correspondence.unit(side, &unit_path, file_path);
-
-        // A project may hold several copies of a module, so the pair may be that of a namesake in another file.
-        if !pair.is_some_and(|pair| file_path.ends_with(&pair.files[side])) {
-            let same_file = self.surroundings.other_paths[side].get(file_path).and_then(|path| other.file_at(path));
-            if let Some(kept) = same_file.into_iter().flat_map(units).find(|candidate| candidate.path() == unit_path) {
-                return Some(kept);
-            }
-        }
-
+        let pair = file_names.of(side, unit.file).and_then(|file| correspondence.unit(side, &unit_path, file));
         let path = pair.map_or(&unit_path, |pair| &pair.paths[side.other()]);
-        let paired_file = pair.and_then(|pair| {
-            let mut paths = self.surroundings.edited_paths[side.other()].iter();
-            other.file_at(paths.find(|path| path.ends_with(&pair.files[side.other()]))?)
-        });
-        let mut known = near.into_iter().chain(paired_file).flat_map(units);
+
+        // Only the units of changed files have pairs. Any other unit is still in the same file.
+        let files = match pair {
+            Some(pair) => [near, self.edited_file(side.other(), &pair.files[side.other()])],
+            None => {
+                let same_file = other_paths[side].get(&unit.file.tree.source.texts.root().path);
+                [same_file.and_then(|path| other.file_at(path)), near]
+            }
+        };
+        let mut known = files.into_iter().flatten().flat_map(units);
         known
             .find(|candidate| candidate.path() == *path)
             .or_else(|| other.unit_at(near.or_else(|| self.edited_files(side.other()).next())?, path))

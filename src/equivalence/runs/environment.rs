@@ -116,8 +116,7 @@ impl<'p> OtherVersion<'p> {
             return Inlining::Dependent;
         }
         if !changes.is_empty() {
-            let path = &callee.file.tree.source.texts.root().path;
-            let is_named = self.variant.pair.surroundings.named_paths[self.side].contains(path);
+            let is_named = self.variant.pair.surroundings.file_names.of(self.side, callee.file).is_some();
             return if is_named { Inlining::Changed } else { Inlining::Dependent };
         }
         if self.opaque.contains_key(&callee.path()) {

@@ -214,7 +214,10 @@ impl<'p> DependentSearch<'_, 'p> {
         let moves =
             self.surroundings.correspondence.units().iter().map(|unit| &unit.files).filter(|[old, new]| old != new);
         for names in BTreeSet::from_iter(moves) {
-            let has = |index: usize, side| self.files.pairs[index].is_named(side, &names[side]);
+            let has = |index: usize, side: Side| {
+                let path = self.files.pairs[index].paths[side].as_ref();
+                path.is_some_and(|path| self.surroundings.file_names.at(side, path) == Some(&names[side]))
+            };
             if has(index, Old) || has(index, New) {
                 indices.extend(self.files.edited().filter(|&other| has(other, Old) || has(other, New)));
             }

@@ -7,7 +7,7 @@ use camfort_project::workspace::Side::{New, Old};
 use super::not_compared::not_compared;
 use super::{ProcedureResult, Verdict};
 use crate::cause::Cause;
-use crate::changes::versions::{ProgramPair, units};
+use crate::changes::versions::{ProgramPair, Surroundings, units};
 use crate::obstacle::Obstacle;
 use crate::selection::ChangedProcedure;
 use crate::selection::dependents::Reading;
@@ -27,11 +27,11 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
             continue;
         }
 
-        let correspondence = &variant.pair.surroundings.correspondence;
+        let Surroundings { correspondence, file_names, .. } = variant.pair.surroundings;
         let callers = correspondence.callers(name).unwrap_or_default();
         let verdict = |Caller { path, file }: &Caller| {
             let is_caller = |result: &&ProcedureResult| {
-                result.path.ends_with(file)
+                file_names.at(New, &result.path) == Some(file)
                     && (*path == result.procedure || path.starts_with(&format!("{}::", result.procedure)))
             };
             results.iter().find(is_caller).map(|result| result.verdict)
@@ -73,11 +73,8 @@ pub(crate) fn unpaired_results(
         let untested =
             unpaired.filter(|procedure| !results.iter().any(|result| result.reached[side].contains(&procedure.path)));
         let find = |path: &str, file: &str| {
-            let mut file_units = pair
-                .edited_files(side)
-                .filter(|edited| edited.tree.source.texts.root().path.ends_with(file))
-                .flat_map(units);
-            file_units.find(|unit| unit.path() == path && unit.file.tree.subprogram(unit.id).is_some())
+            units(pair.edited_file(side, file)?)
+                .find(|unit| unit.path() == path && unit.file.tree.subprogram(unit.id).is_some())
         };
         Vec::from_iter(
             untested.filter_map(|procedure| Some((find(&procedure.path, &procedure.file)?, &procedure.candidates))),

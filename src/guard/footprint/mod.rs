@@ -19,7 +19,6 @@ mod formula;
 mod pairing;
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use camfort_project::workspace::Side::Old;
 use camfort_stencil::computations::RootKind;
@@ -97,7 +96,7 @@ fn arrays_of(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &str)> {
 
 /// Returns the new text of each name in the old version of a unit that has changed.
 fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> FxHashMap<String, String> {
-    let pair = correspondence.unit(Old, &without_file(&unit.name).0, Path::new(&unit.file));
+    let pair = correspondence.unit(Old, &without_file(&unit.name).0, &unit.file);
     pair.into_iter().flat_map(|pair| pair.new_names.clone()).collect()
 }
 

@@ -17,7 +17,6 @@ mod variables;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use std::path::Path;
 
 use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashMap;
@@ -293,10 +292,10 @@ impl Correspondence {
         unit.mentions.iter().chain(&unit.variables).filter_map(rename).collect()
     }
 
-    /// Returns the pair of a unit of one version. `file` decides between copies.
-    pub fn unit(&self, side: Side, path: &str, file: &Path) -> Option<&UnitPair> {
-        let pairs = self.units.iter().filter(|pair| pair.paths[side] == path);
-        pairs.min_by_key(|pair| !file.ends_with(&pair.files[side]))
+    /// Returns the pair of a unit in a file of one version. A namesake in another file, such as a copy of its module, is
+    /// another unit.
+    pub fn unit(&self, side: Side, path: &str, file: &str) -> Option<&UnitPair> {
+        self.units.iter().find(|pair| pair.paths[side] == path && pair.files[side] == file)
     }
 
     /// Returns the old and the new qualified name of each array that has a pair outside the arguments.
