@@ -1,5 +1,5 @@
 -- Opens a namelist file with the set-up of editors/nvim.md, and tries each feature of the server on it.
-local project, patience = vim.fn.getcwd() .. "/tests/fixtures/editor", 600000
+local project, patience = vim.fn.getcwd() .. "/tests/fixtures/server/namelists", 600000
 
 local function check(holds, message)
   if not holds then

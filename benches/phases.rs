@@ -29,7 +29,7 @@ const SIZE: usize = 1 << 20;
 /// Returns the paths and contents of the input files with one extension.
 fn files(extension: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let root = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
-    let mut paths: Vec<PathBuf> = ["corpus/examples", "tests/fixtures/infer"]
+    let mut paths: Vec<PathBuf> = ["corpus/examples", "tests/fixtures/infer/specifications"]
         .iter()
         .flat_map(|folder| std::fs::read_dir(root.join(folder)).expect("the folder is part of the repository"))
         .filter_map(|entry| Some(entry.ok()?.path()))

@@ -20,9 +20,13 @@ pub fn folders_in(name: &str) -> Vec<PathBuf> {
     entries(&fixture(name)).into_iter().filter(|path| path.is_dir()).collect()
 }
 
-/// Returns the file or folder of each case in `marked`.
+/// Returns the file or folder of each marked case of any command, sorted by topic and name.
 pub fn marked_cases() -> Vec<PathBuf> {
-    folders_in("marked").iter().flat_map(|topic| entries(topic)).collect()
+    let folders = folders_in("").into_iter().map(|command| command.join("marked")).filter(|folder| folder.is_dir());
+    let topics = folders.flat_map(|folder| entries(&folder));
+    let mut cases: Vec<PathBuf> = topics.flat_map(|topic| entries(&topic)).collect();
+    cases.sort_by_cached_key(|case| [case.parent().unwrap(), case].map(|path| path.file_name().unwrap().to_owned()));
+    cases
 }
 
 /// Returns the name and the text of each file of a case, which is a file or a folder.

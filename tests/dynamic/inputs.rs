@@ -18,7 +18,7 @@ use crate::{trial, trial_for_each};
 type Found = (String, u64, u64, String);
 
 pub fn trials() -> Vec<Trial> {
-    let mut trials = trial_for_each(fortran_files(&base().join("kinds")), has_its_plan_and_findings);
+    let mut trials = trial_for_each(fortran_files(&base().join("plans")), has_its_plan_and_findings);
     for program in programs() {
         let name = format!("inputs/{}", program["name"].as_str().unwrap());
         trials.push(trial(name, move || exactly_the_faults_in_the_data_are_found(&program)));
@@ -40,7 +40,7 @@ fn exactly_the_faults_in_the_data_are_found(program: &Value) {
     }
 }
 
-/// Tests the small program for one feature of plans. `kinds/x.plan` is the plan of `kinds/x.f90`, and comments
+/// Tests the small program for one feature of plans. `plans/x.plan` is the plan of `plans/x.f90`, and comments
 /// `!! NAME=TEXT ; … -> CODE PLACE …` give the expected findings. `UPDATE_PLANS=1` regenerates the plans.
 fn has_its_plan_and_findings(program: &Path) {
     let plan = program.with_extension("plan");

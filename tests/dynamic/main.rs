@@ -1,20 +1,19 @@
-//! One test for each fixture, named after its path in `tests/fixtures`: `cargo test --test dynamic results/`.
+//! One test for each fixture, named after its path in `tests/fixtures`: `cargo test --test dynamic guard/`.
+//!
+//! The modules follow the folders there, except for `marked` and `slips`, whose formats several commands share.
 #![allow(unreachable_pub, reason = "a test program exports nothing")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 #[path = "../common/mod.rs"]
 mod common;
 
-mod changes;
-mod equality;
-mod infer_fixtures;
+mod front_end;
+mod guard;
+mod infer;
 mod inputs;
 mod marked;
-mod parse_cases;
 mod requires;
-mod requires_running;
-mod results;
-mod robust;
+mod safety;
 mod slips;
 mod survey;
 
@@ -25,16 +24,16 @@ use libtest_mimic::{Arguments, Trial};
 
 fn main() -> ExitCode {
     let groups = [
-        changes::trials(),
-        equality::trials(),
-        infer_fixtures::trials(),
+        front_end::trials(),
+        guard::changes::trials(),
+        guard::normal_form::trials(),
+        guard::same_results::trials(),
+        infer::trials(),
         inputs::trials(),
         marked::trials(),
-        parse_cases::trials(),
-        requires::trials(),
-        requires_running::trials(),
-        results::trials(),
-        robust::trials(),
+        requires::conditions::trials(),
+        requires::valid_programs::trials(),
+        safety::trials(),
         slips::trials(),
         survey::trials(),
     ];

@@ -1,4 +1,4 @@
-//! The self-describing cases in `tests/fixtures/marked/TOPIC`. The README in that folder explains their format.
+//! The self-describing cases in `tests/fixtures/COMMAND/marked/TOPIC`. `tests/README.md` explains their format.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,7 +13,7 @@ use crate::common::Folder;
 use crate::common::fixtures::{marked_cases, read_files};
 use crate::trial_for_each;
 
-/// Returns a test for each case, named `marked/TOPIC/CASE`, and the tests of this runner.
+/// Returns a test for each case, named `COMMAND/marked/TOPIC/CASE`, and the tests of this runner.
 pub fn trials() -> Vec<Trial> {
     let cases = trial_for_each(marked_cases(), |case| run(&read_files(case)).unwrap_or_else(|fault| panic!("{fault}")));
     let runner_test = Trial::test("marked::wrong_expectations_fail", || {

@@ -8,8 +8,8 @@
 //! | `!comments at most N`, `!characters at most N` | limits on the inferred comments |
 //! | `!hints N` | the number of slips that a hint of `check` undoes, if it is not 0 |
 //!
-//! `check` judges the edits in `edits` after `infer`, and those in `schemes` by the operators that they have already.
-//! `guard` judges those in `guarded` and `edits/operators` without any comment.
+//! `check` judges the edits in `infer/slips` after `infer`, and those in `check/schemes` by the operators that they
+//! have already. `guard` judges those in `guard/slips` and `infer/slips/operators` without any comment.
 
 use std::fs;
 use std::path::Path;
@@ -25,9 +25,9 @@ use crate::common::{Folder, annotated, fortran_files};
 use crate::trial_for_each;
 
 pub fn trials() -> Vec<Trial> {
-    let mut trials = trial_for_each(fortran_files(&fixture("edits")), inferred_comments_catch_each_slip);
-    trials.extend(trial_for_each(fortran_files(&fixture("schemes")), written_operators_catch_each_slip));
-    trials.extend(trial_for_each(fortran_files(&fixture("guarded")), guard_reports_each_slip));
+    let mut trials = trial_for_each(fortran_files(&fixture("infer/slips")), inferred_comments_catch_each_slip);
+    trials.extend(trial_for_each(fortran_files(&fixture("check/schemes")), written_operators_catch_each_slip));
+    trials.extend(trial_for_each(fortran_files(&fixture("guard/slips")), guard_reports_each_slip));
     trials
 }
 
@@ -42,7 +42,7 @@ fn inferred_comments_catch_each_slip(path: &Path) {
     }
     let expected_hints = text.lines().find_map(|line| line.strip_prefix("!hints ")).unwrap_or("0");
     assert_eq!(hint_count.to_string(), expected_hints, "the number of hints that undo a slip");
-    if path.starts_with(fixture("edits/operators")) {
+    if path.starts_with(fixture("infer/slips/operators")) {
         guard_reports_each_slip(path);
     }
 }

@@ -1,4 +1,4 @@
-//! Tests the classification of the files in `tests/fixtures/survey`.
+//! Tests the classification of the files in `tests/fixtures/survey/classification`.
 //!
 //! Above each assignment, a line `!~ ARRAY key=value …` gives the expected classes for each array that it reads. Blanks
 //! in values are written as `_`. A file is named after the class that it shows, with `times` for `*`. A file that
@@ -17,7 +17,7 @@ use crate::common::fortran_files;
 use crate::trial_for_each;
 
 pub fn trials() -> Vec<Trial> {
-    trial_for_each(fortran_files(&fixture("survey")), |path| assert_eq!(mismatches(path), [""; 0]))
+    trial_for_each(fortran_files(&fixture("survey/classification")), |path| assert_eq!(mismatches(path), [""; 0]))
 }
 
 /// Returns all properties of a computation that a mark can state.

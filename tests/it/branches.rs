@@ -1,5 +1,5 @@
 //! Further configurations of the preprocessor: their choice, and the merging of their results. The simplest cases are
-//! in `tests/fixtures/marked/branches`.
+//! in the topic `branches` of the marked cases.
 
 use crate::common::{Folder, Ran};
 

@@ -194,10 +194,11 @@ mod long {
     use rayon::prelude::*;
 
     use super::*;
+    use crate::common::fixtures::marked_cases;
     use crate::common::random::Random;
-    use crate::common::{root, setting};
+    use crate::common::setting;
 
-    /// The topics of `tests/fixtures/marked` whose cases with several files are edited.
+    /// The topics whose marked cases with several files are edited.
     const TOPICS: [&str; 9] =
         ["axes", "branches", "calls", "effects", "facts", "false_alarms", "modules", "parallel", "undefined"];
 
@@ -276,10 +277,10 @@ mod long {
     /// Set `CAMFORT_SEED` and `CAMFORT_EDITS` for a longer search.
     #[test]
     fn random_edits_never_leave_a_stale_result() {
-        let topics =
-            TOPICS.iter().flat_map(|topic| fs::read_dir(root().join("tests/fixtures/marked").join(topic)).unwrap());
-        let mut cases: Vec<PathBuf> = topics.flatten().map(|entry| entry.path()).filter(|path| path.is_dir()).collect();
-        cases.sort();
+        let is_in = |case: &Path, topic: &str| case.parent().unwrap().ends_with(topic);
+        let mut cases: Vec<PathBuf> = marked_cases();
+        assert!(TOPICS.iter().all(|topic| cases.iter().any(|case| is_in(case, topic))), "a topic is missing");
+        cases.retain(|case| case.is_dir() && TOPICS.iter().any(|topic| is_in(case, topic)));
         let (seed, count) = (setting("CAMFORT_SEED").unwrap_or(1), setting("CAMFORT_EDITS").unwrap_or(8));
         let edit = |(index, case): (usize, &PathBuf)| {
             EditedProject::new(files_below(case)).survive_edits(seed + index as u64, count)

@@ -1,4 +1,4 @@
-//! CUDA Fortran under `guard`. The cases for `lint` are in `tests/fixtures/marked/reading`.
+//! CUDA Fortran under `guard`. The cases for `lint` are in `tests/fixtures/lint/marked/reading`.
 
 use serde_json::Value;
 

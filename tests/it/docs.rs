@@ -9,7 +9,7 @@ fn root() -> &'static Path {
 
 /// Returns the Markdown files at the top level, below `docs`, and in the folders that have a README.
 fn documents() -> Vec<PathBuf> {
-    let folders = ["", "corpus", "fuzz", "grammar", "packaging/action", "tests/schemas"];
+    let folders = ["", "corpus", "fuzz", "grammar", "packaging/action", "tests", "tests/schemas"];
     let entries = folders.iter().flat_map(|folder| std::fs::read_dir(root().join(folder)).unwrap());
     let mut files: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     files.extend(walkdir::WalkDir::new(root().join("docs")).into_iter().map(|entry| entry.unwrap().into_path()));

@@ -29,7 +29,7 @@ fn analyse_alone<A: Analysis>(path: &Path, options: A::Options) -> A::Outcome {
 
 #[test]
 fn the_inferred_specifications_hold_and_none_is_missing() {
-    for path in [files_in("corpus/examples"), files_in("tests/fixtures/infer")].concat() {
+    for path in [files_in("corpus/examples"), files_in("tests/fixtures/infer/specifications")].concat() {
         let outcome =
             analyse_alone::<Check>(&path, CheckOptions { require: Some(Annotation::All), ..CheckOptions::default() });
         let stencil_findings: Vec<_> =
@@ -45,7 +45,7 @@ fn check_counts_every_specification() {
         let text = ["!= ", "c= ", "C= ", "*= "].iter().find_map(|sign| line.trim_start().strip_prefix(sign));
         text.is_some_and(|text| text.starts_with("stencil ") || text.starts_with("access "))
     };
-    for path in files_in("tests/fixtures/marked/check") {
+    for path in files_in("tests/fixtures/check/marked/specifications") {
         let written_count = std::fs::read_to_string(&path).unwrap().lines().filter(is_specification).count();
         let checked_count = analyse_alone::<Check>(&path, CheckOptions::default()).verdicts.specification_count;
         assert!(checked_count >= written_count, "{}: {checked_count} of {written_count}", path.display());

@@ -1,12 +1,12 @@
 //! Tests the changed reads and ranges that `guard` shows, and its repairs of stale uses. The README in
-//! `tests/fixtures/changes` describes the cases.
+//! `tests/fixtures/guard/changes` describes the cases.
 
 use std::fs;
 
 use crate::common::{Folder, Ran, git, root};
 
 fn fixture(name: &str) -> String {
-    fs::read_to_string(root().join("tests/fixtures/changes").join(name)).expect("part of the repository")
+    fs::read_to_string(root().join("tests/fixtures/guard/changes").join(name)).expect("part of the repository")
 }
 
 fn versions(case: &str, file: &str) -> Folder {

@@ -1,4 +1,4 @@
-//! The command `lint`. The findings of its rule families are tested by the cases in `tests/fixtures/marked`.
+//! The command `lint`. The findings of its rule families are tested by the cases in `tests/fixtures/lint/marked`.
 
 use serde_json::Value;
 
@@ -25,7 +25,7 @@ fn findings(folder: &Folder, options: &[&str]) -> Vec<String> {
     document["findings"].as_array().unwrap().iter().map(describe).collect()
 }
 
-const ALL_FAMILIES: &str = include_str!("../fixtures/marked/lint/all_families.f90");
+const ALL_FAMILIES: &str = include_str!("../fixtures/lint/marked/general/all_families.f90");
 
 #[test]
 fn a_clean_project_needs_no_arguments() {

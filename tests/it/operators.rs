@@ -1,5 +1,5 @@
 //! Tests the messages about operators, the notes for stencils that were never right, and hostile input. The edits in
-//! `tests/fixtures/edits/operators` and the oracle in `tests/it/long` test the weights themselves.
+//! `tests/fixtures/infer/slips/operators` and the oracle in `tests/it/long` test the weights themselves.
 
 use serde_json::{Value, json};
 

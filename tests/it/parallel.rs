@@ -1,4 +1,4 @@
-//! The P rules through `lint`. The cases in `tests/fixtures/marked/parallel` cover what is and is not found.
+//! The P rules through `lint`. The cases in `tests/fixtures/lint/marked/parallel` cover what is and is not found.
 
 use crate::common::Folder;
 

@@ -1,5 +1,5 @@
 //! The comments of a plain `infer`: the statements that get them, their forms, and the account of what is left out.
-//! The slips that they catch are in `tests/fixtures/edits/protect`.
+//! The slips that they catch are in `tests/fixtures/infer/slips/plain_comments`.
 
 use crate::common::Folder;
 

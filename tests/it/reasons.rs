@@ -1,4 +1,4 @@
-//! Tests the reasons for missing specifications. In `tests/fixtures/reasons`, a mark `!~ array reason` below a
+//! Tests the reasons for missing specifications. In `tests/fixtures/infer/reasons`, a mark `!~ array reason` below a
 //! statement gives each expected reason.
 
 use std::collections::BTreeSet;
@@ -11,7 +11,7 @@ use camfort_stencil::{Infer, InferOptions, StencilOptions};
 
 /// Runs inference on a fixture and compares its reasons with the marks. Returns the marked reasons.
 fn check_marks(name: &str, paper: bool) -> BTreeSet<String> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/reasons").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/infer/reasons").join(name);
     let text = std::fs::read_to_string(&path).expect("part of the repository");
     let mut expected = BTreeSet::new();
     let mut statement = 0;

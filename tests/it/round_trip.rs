@@ -178,7 +178,12 @@ fn a_module_that_only_another_build_has_is_missing() {
 fn skipping_pointwise_statements_changes_no_comment() {
     let (condition, openmp) = ("if (a(i+1) > 0) x = a(i)", "k = 1\n!$ k = 0\nb(i) = a(i+k) * m(i)");
     let folder = Folder::with(&[("s.f90", &kernel("", condition)), ("t.f90", &kernel("", openmp))]);
-    let directories = ["tests/fixtures/infer", "tests/fixtures/slips", "tests/fixtures/reasons", "corpus/examples"];
+    let directories = [
+        "tests/fixtures/infer/specifications",
+        "tests/fixtures/infer/unparsed_statements",
+        "tests/fixtures/infer/reasons",
+        "corpus/examples",
+    ];
     for directory in directories {
         // Most of these files are annotated already, and would give an empty diff.
         folder.run(&[

@@ -246,7 +246,7 @@ mod long {
     #[test]
     fn no_verdict_and_no_comment_depends_on_the_names_of_variables() {
         let mut random = Random(setting("CAMFORT_SEED").unwrap_or(1));
-        let folders = ["tests/fixtures/schemes", "tests/fixtures/edits/weights", "corpus/schemes"];
+        let folders = ["tests/fixtures/check/schemes", "tests/fixtures/infer/slips/weights", "corpus/schemes"];
         for text in folders.into_iter().flat_map(texts_in).filter(|text| text.contains("implicit none")) {
             let names = random_names(&text, &mut random);
             let renamed = |text: &str| {

@@ -1,7 +1,7 @@
-//! Runs the sessions that the documents and `tests/sessions` show. A session starts from one source file,
-//! applies the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the text
-//! shown. A `fortran` block is a further file that its first line names, and an `sh` block is one Git command.
-//! A line `…` in the output stands for any lines.
+//! Runs the sessions that the documents and `tests/fixtures/guard/sessions.md` show. A session starts from one source
+//! file, applies the changes in its `diff` blocks, and runs the commands in its `console` blocks, which must print the
+//! text shown. A `fortran` block is a further file that its first line names, and an `sh` block is one Git command. A
+//! line `…` in the output stands for any lines.
 
 use regex::Regex;
 
@@ -133,7 +133,8 @@ fn the_guide_to_porting_shows_what_happens() {
 #[test]
 fn guard_follows_each_kind_of_layout_change() {
     let mut count = 0;
-    for section in read("tests/sessions/guard.md").split("\n## ").filter(|section| section.contains("```diff")) {
+    for section in read("tests/fixtures/guard/sessions.md").split("\n## ").filter(|section| section.contains("```diff"))
+    {
         let name = section.split("`corpus/examples/").nth(1).and_then(|rest| rest.split('`').next());
         count += run_session(section, "corpus/examples", name.expect("a program is named"));
     }

@@ -16,7 +16,7 @@ use camfort_survey::{
 use crate::common::{fortran_files, root};
 
 fn fixtures() -> Vec<PathBuf> {
-    fortran_files(&root().join("tests/fixtures/survey"))
+    fortran_files(&root().join("tests/fixtures/survey/classification"))
 }
 
 /// Every class has a file that states it.
@@ -58,10 +58,11 @@ fn every_class_has_a_fixture() {
 /// The classification agrees with inference: the same computations, the same specifications, the same reasons.
 #[test]
 fn the_survey_agrees_with_inference() {
-    let files: Vec<PathBuf> = ["corpus/examples", "tests/fixtures/infer", "tests/fixtures/reasons"]
-        .iter()
-        .flat_map(|folder| fortran_files(&root().join(folder)))
-        .collect();
+    let files: Vec<PathBuf> =
+        ["corpus/examples", "tests/fixtures/infer/specifications", "tests/fixtures/infer/reasons"]
+            .iter()
+            .flat_map(|folder| fortran_files(&root().join(folder)))
+            .collect();
     assert!(files.len() > 60, "{} files", files.len());
     for path in files {
         let bytes = std::fs::read(&path).unwrap();

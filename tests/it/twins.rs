@@ -1,4 +1,4 @@
-//! The twin rules through the commands. The cases in `tests/fixtures/marked/twins` cover what is and is not found.
+//! The twin rules through the commands. The cases in `tests/fixtures/lint/marked/twins` cover what is and is not found.
 
 use crate::common::Folder;
 

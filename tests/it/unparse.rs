@@ -109,7 +109,7 @@ fn all_round_trip(files: &[PathBuf]) -> usize {
 
 #[test]
 fn corpus_and_fixtures_round_trip() {
-    for folder in ["corpus/examples", "tests/fixtures/parse", "tests/fixtures/infer"] {
+    for folder in ["corpus/examples", "tests/fixtures/front_end/parse", "tests/fixtures/infer/specifications"] {
         let files = fortran_files(&root().join(folder));
         assert!(files.len() >= 20, "{folder} holds {} files", files.len());
         assert_eq!(all_round_trip(&files), files.len(), "{folder}");

@@ -1,5 +1,5 @@
-//! Tests the cooked text of the files in `tests/fixtures/parse`, which contain constructs that often break Fortran
-//! tools. `tests/dynamic/parse_cases.rs` tests their findings.
+//! Tests the cooked text of the files in `tests/fixtures/front_end/parse`, which contain constructs that often break
+//! Fortran tools. `tests/dynamic/front_end.rs` tests their findings.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::{FormChoice, PrescanOptions, Prescanned, SourceForm, prescan, statements};
 
 fn directory() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/parse")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/fixtures/front_end/parse")
 }
 
 fn fixture(name: &str) -> Prescanned {

@@ -61,8 +61,9 @@ fn guard_reports_every_edit_that_check_rejects() {
         stencils: StencilOptions { annotation: Annotation::Neighbours, ..StencilOptions::default() },
         ..InferOptions::default()
     });
-    for path in
-        ["edits", "guarded", "infer"].iter().flat_map(|name| fortran_files(&root().join("tests/fixtures").join(name)))
+    for path in ["infer/slips", "guard/slips", "infer/specifications"]
+        .iter()
+        .flat_map(|name| fortran_files(&root().join("tests/fixtures").join(name)))
     {
         let Some(text) =
             std::fs::read_to_string(&path).ok().filter(|_| path.extension().is_some_and(|end| end == "f90"))

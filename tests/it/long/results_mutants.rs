@@ -83,7 +83,15 @@ fn no_mutant_that_changes_the_output_is_the_same() {
 fn no_mutant_of_a_declaration_that_changes_the_output_passes() {
     let mut command = Command::new("python3");
     command.current_dir(root()).args(["corpus/scripts/mutate_declarations.py", env!("CARGO_BIN_EXE_camfort-rs")]);
-    command.args(["tests/fixtures/classes", "units.F90", "tanks.f90", "leaks.f90", "main.f90", "--count", "80"]);
+    command.args([
+        "tests/fixtures/guard/declaration_mutants",
+        "units.F90",
+        "tanks.f90",
+        "leaks.f90",
+        "main.f90",
+        "--count",
+        "80",
+    ]);
     let run = command.output().unwrap();
     assert!(run.status.success(), "{}", String::from_utf8_lossy(&[run.stdout, run.stderr].concat()));
 }

@@ -527,7 +527,7 @@ fn a_document_with_an_unpaired_surrogate_is_analysed() {
 
 #[test]
 fn axes_are_reported_and_shown_under_the_pointer() {
-    let text = include_str!("../../fixtures/marked/axes/warm_rain_order.f90");
+    let text = include_str!("../../fixtures/lint/marked/axes/warm_rain_order.f90");
     let folder = Folder::with(&[("a.f90", text)]);
     let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
     editor.open(&path, text);
@@ -540,7 +540,7 @@ fn axes_are_reported_and_shown_under_the_pointer() {
 
 #[test]
 fn rules_that_need_the_whole_program_have_quick_fixes() {
-    let text = include_str!("../../fixtures/marked/axes/warm_rain_order.f90");
+    let text = include_str!("../../fixtures/lint/marked/axes/warm_rain_order.f90");
     let folder = Folder::with(&[("a.f90", text)]);
     let (mut editor, path) = (Editor::start(&folder, json!({})), folder.path("a.f90"));
     editor.open(&path, text);

@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 use super::{Editor, edited, titled, uri};
 use crate::common::Folder;
 
-const SETTINGS: &str = include_str!("../../fixtures/editor/settings.f90");
-const MAIN: &str = include_str!("../../fixtures/editor/main.f90");
-const NAMELIST: &str = include_str!("../../fixtures/editor/namoptions.001");
+const SETTINGS: &str = include_str!("../../fixtures/server/namelists/settings.f90");
+const MAIN: &str = include_str!("../../fixtures/server/namelists/main.f90");
+const NAMELIST: &str = include_str!("../../fixtures/server/namelists/namoptions.001");
 
 impl Editor {
     /// Waits until a version of a document has diagnostics with exactly these codes, and returns them.

@@ -1,0 +1,125 @@
+//! The cases for `guard` in `tests/fixtures/guard/changes`. The README in that folder explains their format.
+
+use std::fs;
+use std::path::Path;
+
+use libtest_mimic::Trial;
+
+use crate::common::Folder;
+use crate::common::fixtures::{fixture, folders_in, read_files};
+use crate::common::guarded::{OPENING, compiled_output, guard, output_of_build, program_versions};
+use crate::{trial, trial_for_each};
+
+const COMMAND: [&str; 6] = ["guard", "--base", "old", "new", "--format", "concise"];
+
+pub fn trials() -> Vec<Trial> {
+    let tables = [
+        table("edits.txt", |case| assert_lines(case, &[], |line| line.contains(" G008 ") || line.contains(" G009 "))),
+        table("copies.txt", |case| assert_lines(case, &[], |line| line.contains(" G0"))),
+        table("layouts.txt", |case| assert_lines(case, &["--verbose"], is_layout_fault)),
+        table("dimensions.txt", |case| assert_lines(case, &[], is_layout_fault)),
+        table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
+        table("moves.txt", agrees_with_the_compiled_programs),
+        table("overruns.txt", has_the_expected_errors),
+        table("declarations.txt", passes_only_the_right_version),
+    ];
+    let mut trials = trial_for_each(folders_in("guard/changes"), has_the_expected_output);
+    trials.extend(tables.into_iter().flatten());
+    trials
+}
+
+fn is_layout_fault(line: &str) -> bool {
+    line.contains(" error: ") || line.contains(" warning: ") && line.contains(" G0")
+}
+
+fn is_repair_or_fault(line: &str) -> bool {
+    line.starts_with('+') && !line.starts_with("+++") || line.contains(" error: ") || line.contains(" warning: ")
+}
+
+fn has_the_expected_output(case: &Path) {
+    let files = read_files(case);
+    let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))));
+    assert_eq!(folder.run(&COMMAND).output, folder.text("expected.txt").split_once('\n').unwrap().1);
+}
+
+fn table(name: &str, test: fn(&str)) -> Vec<Trial> {
+    table_in("guard/changes", name, test)
+}
+
+/// Returns a test for each case of a table in a folder of fixtures, named after its title.
+pub fn table_in(folder: &str, name: &str, test: fn(&str)) -> Vec<Trial> {
+    let mut trials = Vec::new();
+    for case in fs::read_to_string(fixture(folder).join(name)).unwrap().split("\n# ") {
+        let (title, lines) = case.trim_start_matches("# ").split_once('\n').unwrap();
+        let lines = lines.to_owned();
+        trials.push(trial(format!("{folder}/{name}: {title}"), move || test(&lines)));
+    }
+    trials
+}
+
+/// Returns the lines of a case that start with one of some signs, without that sign.
+pub fn lines_with(case: &str, signs: &[char]) -> String {
+    case.lines().filter_map(|line| line.strip_prefix(signs)).flat_map(|line| [line, "\n"]).collect()
+}
+
+/// Compares the lines of output that `is_result` accepts with the expected ones.
+fn assert_lines(case: &str, options: &[&str], is_result: fn(&str) -> bool) {
+    let [old, new] = ['-', '+'].map(|sign| format!("{OPENING}{}end subroutine\n", lines_with(case, &[' ', sign])));
+    let outcome = Folder::with(&[("old/a.F90", &old), ("new/a.F90", &new)]).run(&[&COMMAND, options].concat());
+    let report = format!("{case}\n{}{}", outcome.output, outcome.notes);
+    assert!(outcome.notes.contains(" changed procedure") && !outcome.notes.contains("not be parsed"), "{report}");
+
+    let actual = Vec::from_iter(outcome.output.lines().filter(|line| is_result(line)));
+    let expected = lines_with(case, &['>']);
+    assert_eq!(actual.len(), expected.lines().count(), "{report}");
+    assert!(actual.iter().zip(expected.lines()).all(|(line, part)| line.contains(part.trim())), "{report}");
+}
+
+/// Compares the errors of plain `guard` on a whole program with the expected ones.
+fn has_the_expected_errors(case: &str) {
+    let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
+    let outcome = guard(&folder, &["--format", "concise"]);
+    let report = format!("{case}\n{}{}", outcome.output, outcome.notes);
+
+    let errors = Vec::from_iter(outcome.output.lines().filter(|line| line.contains(" error: ")));
+    let expected = lines_with(case, &['>']);
+    assert_eq!(errors.len(), expected.lines().count(), "{report}");
+    assert!(errors.iter().zip(expected.lines()).all(|(line, part)| line.contains(part.trim())), "{report}");
+    assert_eq!(outcome.status, i32::from(!errors.is_empty()), "{report}");
+}
+
+/// The gate must pass exactly if both versions print the same, and `--fix-code` must restore the old output if it
+/// leaves no error.
+fn agrees_with_the_compiled_programs(case: &str) {
+    let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
+    let expected = compiled_output(&folder, "old");
+    let is_same = compiled_output(&folder, "new") == expected;
+    let gate = guard(&folder, &["--same-results"]);
+    assert_eq!(gate.status, i32::from(!is_same), "{case}\n{}{}", gate.output, gate.notes);
+
+    let is_repaired = guard(&folder, &[]).status == 1 && guard(&folder, &["--fix", "--fix-code"]).status == 0;
+    assert_eq!(is_repaired, lines_with(case, &['>']).trim() == "repaired", "{case}");
+    if is_repaired {
+        assert_eq!(compiled_output(&folder, "new"), expected, "{case}");
+    }
+}
+
+fn passes_only_the_right_version(case: &str) {
+    let choices = regex::Regex::new(r"\{(?<old>[^|]*)\|(?<right>[^|]*)\|(?<wrong>[^}]*)\}").unwrap();
+    let mut files = Vec::new();
+    for version in ["old", "right", "wrong"] {
+        let program = choices.replace_all(case, format!("${version}"));
+        let texts = program.split("! file ").skip(1).map(|file| file.split_once('\n').unwrap());
+        let texts = texts.filter(|(_, text)| !text.trim().is_empty()).chain([("camfort.toml", "")]);
+        files.extend(texts.map(|(name, text)| (format!("{version}/{name}"), format!("{text}\n"))));
+    }
+    let folder = Folder::with(&Vec::from_iter(files.iter().map(|(name, text)| (name.as_str(), text.as_str()))));
+
+    let build = format!("{} [0-9]*90", lines_with(case, &['>']).trim());
+    let expected = output_of_build(&folder, "old", &build);
+    for (version, status) in [("right", 0), ("wrong", 1)] {
+        let gate = folder.run_in(version, &["guard", "--same-results", "--base", "../old"]);
+        assert_eq!(gate.status, status, "{version}\n{}{}", gate.output, gate.notes);
+        assert_eq!(output_of_build(&folder, version, &build) == expected, status == 0, "the output of {version}");
+    }
+}

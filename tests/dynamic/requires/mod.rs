@@ -1,0 +1,4 @@
+//! The fixtures of `requires`.
+
+pub mod conditions;
+pub mod valid_programs;
