@@ -3,7 +3,7 @@
 
 #![no_main]
 
-#[path = "../../tests/it/stalls/generator.rs"]
+#[path = "../../tests/it/check/step_limits/generator.rs"]
 mod generator;
 
 use libfuzzer_sys::fuzz_target;

@@ -25,9 +25,9 @@
 //!   depends. It then summarises each file once, after its dependencies (`workspace/order.rs`). Within a dependency
 //!   cycle, a call chain is analysed across only a few files.
 //! - *Calls are resolved once.* `shapes`, `requires` and `inputs` take every call from `FileCalls` (see
-//!   `docs/design/calls.md`); `tests/it/call_forms.rs` tests each form of call with each of these commands. The rules
-//!   about calls also use `FileCalls`. The stencil analyses and the file-local rules use the simpler lookup of
-//!   `FileProcedures`.
+//!   `docs/design/calls.md`); `tests/it/consistency/call_forms.rs` tests each form of call with each of these commands.
+//!   The rules about calls also use `FileCalls`. The stencil analyses and the file-local rules use the simpler lookup
+//!   of `FileProcedures`.
 //! - *Side effects are known at two levels.* `ProgramEffects` is solved on the call graph before any unit is analysed,
 //!   so it covers cycles and calls that are dispatched at run time. The second level is the procedure contracts that
 //!   the symbolic engines compute, file by file in the order of `workspace/order.rs`. Contracts also cover values,

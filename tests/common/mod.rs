@@ -168,6 +168,15 @@ pub fn compiled_with_checks(source: &str, directory: &Path) -> Result<PathBuf, S
     if output.status.success() { Ok(executable) } else { Err(String::from_utf8_lossy(&output.stderr).into_owned()) }
 }
 
+/// Compiles files of a folder into one program, and returns its output.
+pub fn compiled_output(folder: &Folder, files: &[&str]) -> String {
+    let mut compile = Command::new("gfortran");
+    compile.args(["-O0", "-w", "-ffp-contract=off", "-ffree-line-length-none", "-o", "program"]).args(files);
+    let result = compile.current_dir(folder.path(".")).output().unwrap();
+    assert!(result.status.success(), "{}", String::from_utf8_lossy(&result.stderr));
+    String::from_utf8(Command::new(folder.path("program")).output().unwrap().stdout).unwrap()
+}
+
 /// Reports that a test is skipped because the operating system lacks a feature. It writes to the stream directly, since
 /// the test runner hides what a passing test prints with `eprintln!`.
 pub fn report_skipped(reason: &str) {

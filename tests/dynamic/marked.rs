@@ -26,7 +26,7 @@ pub fn trials() -> Vec<Trial> {
         .collect()
 }
 
-/// Fails with the reasons that no case requires. `tests/it/syntax_faults.rs` requires those of the F rules.
+/// Fails with the reasons that no case requires. `tests/it/front_end/syntax_errors.rs` requires those of the F rules.
 fn unasserted_reasons() -> Result<(), Failed> {
     let families = [
         ("", Harmless::IDENTIFIERS),

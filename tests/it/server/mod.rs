@@ -231,7 +231,7 @@ fn shape_errors_are_reported_in_unsaved_text() {
 #[test]
 fn file_local_rules_run_at_each_edit_and_have_quick_fixes() {
     let folder = Folder::with(&[("a.f90", "end\n")]);
-    let (path, text) = (folder.path("a.f90"), crate::lint_command::TWIN_SLIP);
+    let (path, text) = (folder.path("a.f90"), crate::lint::command::TWIN_SLIP);
     let mut editor = Editor::start(&folder, Value::Null);
     editor.open(&path, text);
     let diagnostics = editor.diagnostics(&path, 1);
@@ -262,7 +262,7 @@ fn inactive_branches_have_diagnostics() {
     let folder = Folder::with(&[("a.F90", "end\n")]);
     let path = folder.path("a.F90");
     let mut editor = Editor::start(&folder, Value::Null);
-    editor.open(&path, &format!("#ifdef SLOPES\n{}#endif\n", crate::lint_command::TWIN_SLIP));
+    editor.open(&path, &format!("#ifdef SLOPES\n{}#endif\n", crate::lint::command::TWIN_SLIP));
     let diagnostics = editor.diagnostics(&path, 1);
     assert!(diagnostics.len() == 1 && diagnostics[0]["code"] == "T001", "{diagnostics:?}");
     assert!(diagnostics[0]["message"].as_str().unwrap().contains("when SLOPES is defined"), "{diagnostics:?}");

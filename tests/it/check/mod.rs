@@ -1,0 +1,12 @@
+//! The tests of `check`.
+
+mod command;
+mod example_programs;
+mod formulas;
+mod hints;
+#[cfg(feature = "long-tests")]
+mod long;
+mod operators;
+mod paper_experiment;
+mod schemes;
+mod step_limits;

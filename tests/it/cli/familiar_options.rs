@@ -1,0 +1,150 @@
+//! The options, keys and slips that users bring from ruff, fortitude and git.
+
+use crate::cli::since::{committed, edit};
+use crate::common::{Folder, git};
+
+/// A procedure with an A004 error and an L005 warning.
+const FAULTY: &str = "\
+subroutine mean(t, half)
+  real :: t(3), half(3)
+  half(1) = 0.5*(t(1) + t(1))
+  half(4) = 0
+end subroutine
+";
+
+/// Runs a command whose arguments are separated by blanks. Returns its exit status and all that it prints.
+fn run(folder: &Folder, arguments: &str) -> (i32, String) {
+    let result = folder.run(&Vec::from_iter(arguments.split(' ')));
+    (result.status, result.output + &result.notes)
+}
+
+/// Returns which of the two findings of [`FAULTY`] a command reports under a configuration.
+fn reported(configuration: &str, arguments: &str) -> Vec<&'static str> {
+    let (_, text) = run(&Folder::with(&[("a.f90", FAULTY), ("camfort.toml", configuration)]), arguments);
+    ["A004", "L005"].into_iter().filter(|code| text.contains(&format!("[{code}]"))).collect()
+}
+
+#[test]
+fn the_output_options_of_ruff_are_accepted() {
+    let folder = Folder::with(&[("a.f90", FAULTY)]);
+    let (_, expected) = run(&folder, "lint --quiet --format json");
+    assert_eq!(run(&folder, "lint --quiet --output-format json -o out.json"), (1, String::new()));
+    assert_eq!(folder.text("out.json"), expected);
+    assert_eq!(run(&folder, "survey --quiet --output-format csv --output-file out.csv"), (0, String::new()));
+}
+
+#[test]
+fn a_report_does_not_replace_a_source() {
+    let folder = Folder::with(&[("a.f90", FAULTY), ("b.f90", FAULTY)]);
+    for command in ["lint -o a.f90 b.f90", "survey -o a.f90", "survey --format rows -o a.f90"] {
+        let (status, text) = run(&folder, command);
+        assert!(status == 2 && text.contains("it is a Fortran source"), "{text}");
+        assert_eq!(folder.text("a.f90"), FAULTY);
+    }
+    assert_eq!(run(&folder, "lint -o -"), run(&folder, "lint"));
+}
+
+#[test]
+fn the_settings_show_the_rules_that_the_command_line_chooses() {
+    let folder = Folder::with(&[("camfort.toml", "select = ['L']\nignore = ['L005']")]);
+    let (_, text) = run(&folder, "lint --show-settings --select S --ignore U");
+    assert!(text.contains("select = [\"S\"]") && text.contains("ignore = [\"U\", \"L005\"]"), "{text}");
+}
+
+#[test]
+fn the_keys_select_and_ignore_choose_the_rules() {
+    assert_eq!(reported("", "lint"), ["A004", "L005"]);
+    assert_eq!(reported("select = ['L']", "lint"), ["L005"]);
+    assert_eq!(reported("ignore = ['duplicate-operand']", "lint"), ["A004"]);
+    assert_eq!(reported("select = ['A', 'L']\nignore = ['A004']", "lint"), ["L005"]);
+    assert_eq!(reported("ignore = ['A', 'L']\nrules.L005 = 'error'", "lint"), ["L005"]);
+    assert_eq!(reported("select = ['L']", "lint --select A"), ["A004"]);
+    assert_eq!(reported("ignore = ['A004']", "lint --select A004"), ["A004"]);
+    assert!(reported("ignore = ['A']", "shapes").is_empty());
+}
+
+#[test]
+fn the_key_select_gives_the_same_severities_as_the_option() {
+    let calls = "subroutine a(x)\nreal, allocatable :: w(:)\ncall b(x)\nw(1) = x\nprint *, w\nend\nsubroutine b(x, y)\nx = y\nend\n";
+    let folder = Folder::with(&[("a.f90", calls)]);
+    let (_, expected) = run(&folder, "lint --select C001,U004");
+    assert!(expected.contains("[C001]") && expected.contains("[U004]"), "{expected}");
+    assert_eq!(run(&folder, "lint --config select=['C001','U004']").1, expected);
+}
+
+#[test]
+fn an_unknown_rule_in_a_key_is_an_error_with_its_line() {
+    let (status, text) = run(&Folder::with(&[("camfort.toml", "\nselect = ['Q9']")]), "lint");
+    assert!(status == 2 && text.contains("camfort.toml:2:"), "{text}");
+}
+
+#[test]
+fn the_key_select_does_not_turn_off_the_gate() {
+    let folder = committed(&[("a.f90", &FAULTY.replace("half(4)", "half(3)")), ("camfort.toml", "select = ['L']")]);
+    edit(&folder, "a.f90", "= 0\n", "= 1\n");
+    let (status, text) = run(&folder, "guard --same-results");
+    assert!(status == 1 && text.contains("G012"), "{text}");
+}
+
+#[test]
+fn since_and_base_are_synonyms() {
+    let folder = committed(&[("a.f90", FAULTY)]);
+    edit(&folder, "a.f90", "t(3)", "t(0:2)");
+    assert_eq!(run(&folder, "guard --since HEAD"), run(&folder, "guard --base HEAD"));
+    assert_eq!(run(&folder, "lint --base HEAD"), run(&folder, "lint --since HEAD"));
+    assert_eq!(run(&folder, "lint --base HEAD").0, 0);
+}
+
+#[test]
+fn a_revision_in_place_of_a_path_gets_a_hint() {
+    let folder = committed(&[("a.f90", FAULTY), ("old/b.f90", "end\n")]);
+    for tag in ["before", "old"] {
+        git(&folder, ".", &["tag", tag], "");
+    }
+    for (arguments, name) in
+        [("guard before", "before"), ("guard before..HEAD", "before"), ("guard HEAD a.f90", "HEAD")]
+    {
+        let (status, text) = run(&folder, arguments);
+        assert!(status == 2 && text.contains(&format!("write `--base {name}`")), "{text}");
+    }
+    assert_eq!(run(&folder, "guard old").0, 0, "an existing path is a path");
+    assert!(run(&folder, "guard --same-results algebraic").1.contains("write `--same-results=algebraic`"));
+    let (status, text) = run(&folder, "guard nowhere");
+    assert!(status == 2 && text.lines().count() == 1 && !text.contains("revision"), "{text}");
+}
+
+#[test]
+fn guard_without_a_commit_asks_for_a_directory() {
+    let folder = Folder::with(&[("a.f90", FAULTY)]);
+    git(&folder, ".", &["init", "--quiet", "."], "");
+    for folder in [folder, Folder::with(&[("a.f90", FAULTY)])] {
+        let (status, text) = run(&folder, "guard");
+        assert!(status == 2 && text.contains("commit the old version, or pass its directory to --base"), "{text}");
+    }
+}
+
+#[test]
+fn a_run_that_passes_closes_with_at_most_three_lines() {
+    let kernel = "subroutine s(n, m, a, b)\n  real :: a(n), b(n)\n  do i = 2, 4\n    b(i) = a(i) - a(i-1)\n    \
+        a(i) = 2*b(i)\n    b(i) = a(i+m) + b(i-1)\n  end do\nend\n";
+    let gaps = "subroutine t\n  use ocean\n  include 'grid.inc'\nend\n".to_owned() + &"\n".repeat(1000);
+    let folder = committed(&[("a.f90", kernel), ("b.f90", &gaps), ("c.c", "int old;\n")]);
+    edit(&folder, "a.f90", "2*b(i)", "b(i)*2");
+    edit(&folder, "c.c", "old", "new");
+    let commands = [
+        "guard --fix",
+        "guard --fix --same-results",
+        "check --fix",
+        "lint --baseline known.txt --write-baseline",
+        "lint --fix",
+        "shapes",
+        "requires",
+        "infer",
+        "infer --update",
+    ];
+    for command in commands {
+        let ran = folder.run(&Vec::from_iter(command.split(' ')));
+        assert!(ran.status == 0 && ran.notes.lines().count() <= 3, "{command}: {}{}", ran.output, ran.notes);
+    }
+    assert!(folder.run(&["check", "b.f90"]).notes.starts_with("1 file, 1004 lines"));
+}

@@ -1,0 +1,3 @@
+//! The tests of `explain`.
+
+mod terms;

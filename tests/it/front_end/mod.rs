@@ -1,0 +1,14 @@
+//! The reading of sources: preprocessing, parsing, name resolution and the lookup of other files.
+
+mod array_or_call;
+mod build_descriptions;
+mod directives;
+mod grammar;
+#[cfg(feature = "long-tests")]
+mod long;
+mod module_lookup;
+mod positions;
+mod preprocess_commands;
+mod preprocessor_branches;
+mod syntax_errors;
+mod unparse;

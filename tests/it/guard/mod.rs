@@ -1,0 +1,12 @@
+//! The tests of `guard`.
+
+mod changed_lines;
+mod changes;
+mod command;
+mod cuda;
+mod fix;
+#[cfg(feature = "long-tests")]
+mod long;
+mod moves;
+mod same_results;
+mod spelling;

@@ -1,0 +1,11 @@
+//! The tests of `infer`.
+
+mod included_files;
+#[cfg(feature = "long-tests")]
+mod long;
+mod neutral_insertion;
+mod origins;
+mod plain_comments;
+mod reasons;
+mod round_trip;
+mod update_and_remove;

@@ -1,0 +1,3 @@
+//! The long tests of the generated documents.
+
+mod schemas;

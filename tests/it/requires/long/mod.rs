@@ -1,0 +1,3 @@
+//! The long tests of `requires`: random programs that gfortran judges.
+
+mod conditions_oracle;

@@ -1,0 +1,6 @@
+//! The tests of `requires`.
+
+mod command;
+#[cfg(feature = "long-tests")]
+mod long;
+mod simplification;

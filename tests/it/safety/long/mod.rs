@@ -1,0 +1,3 @@
+//! The long tests with damaged sources.
+
+mod mutated_fixtures;

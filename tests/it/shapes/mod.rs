@@ -1,0 +1,5 @@
+//! The tests of `shapes`.
+
+mod command;
+#[cfg(feature = "long-tests")]
+mod long;

@@ -1,0 +1,4 @@
+//! The tests of `survey`.
+
+mod classification;
+mod command;
