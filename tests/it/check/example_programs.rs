@@ -1,20 +1,16 @@
-//! Runs `check` and `shapes` on whole folders of examples, and runs the first command of the README.
+//! Runs `check` on whole folders of examples.
 
 use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::Levels;
 use camfort_project::analysis::{Analysis, analyse};
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_rs::RULES;
-use camfort_shapes::{ShapeOptions, Shapes};
-use camfort_solve::DecisionProcedure;
 use camfort_stencil::infer::Annotation;
 use camfort_stencil::{Check, CheckOptions, Verdict};
 
-use crate::common::{Folder, fortran_files, root};
+use crate::common::{fortran_files, root};
 
 /// Returns the Fortran files that are directly in a folder of the repository.
-fn files_in(folder: &str) -> Vec<PathBuf> {
+pub fn files_in(folder: &str) -> Vec<PathBuf> {
     let folder = root().join(folder);
     let mut files = fortran_files(&folder);
     files.retain(|path| path.parent() == Some(&folder));
@@ -22,7 +18,7 @@ fn files_in(folder: &str) -> Vec<PathBuf> {
     files
 }
 
-fn analyse_alone<A: Analysis>(path: &Path, options: A::Options) -> A::Outcome {
+pub fn analyse_alone<A: Analysis>(path: &Path, options: A::Options) -> A::Outcome {
     let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
     analyse::<A>(&project.read(path).unwrap(), options)
 }
@@ -50,32 +46,4 @@ fn check_counts_every_specification() {
         let checked_count = analyse_alone::<Check>(&path, CheckOptions::default()).verdicts.specification_count;
         assert!(checked_count >= written_count, "{}: {checked_count} of {written_count}", path.display());
     }
-}
-
-#[test]
-fn shapes_reports_nothing_in_the_corpus() {
-    for path in files_in("corpus/examples") {
-        for solver in [DecisionProcedure::Z3, DecisionProcedure::Native] {
-            let (facts, levels) = (Vec::new(), Levels::default());
-            let options =
-                ShapeOptions { solver, report_possible: false, facts, describe_reads: None, rules: RULES, levels };
-            let mut findings = analyse_alone::<Shapes>(&path, options).findings;
-            findings.retain(|finding| finding.rule.code.starts_with('A'));
-            assert!(findings.is_empty(), "{solver:?}: {findings:#?}");
-        }
-    }
-}
-
-#[test]
-fn the_first_command_of_the_readme_shows_comments_and_changes_no_file() {
-    let readme = std::fs::read_to_string(root().join("README.md")).unwrap();
-    let (_, command) = readme.lines().find_map(|line| line.split_once("cargo run -- ")).unwrap();
-    let sources = || fortran_files(&root().join("corpus")).into_iter().map(|path| std::fs::read(path).unwrap());
-    let before: Vec<_> = sources().collect();
-    let result = Folder::with(&[]).run_in(root().to_str().unwrap(), &command.split_whitespace().collect::<Vec<_>>());
-    assert_eq!(result.status, 0, "{}", result.notes);
-    assert!(result.output.lines().filter(|line| line.starts_with('+') && line.contains("= stencil ")).count() >= 4);
-    assert!(result.output.contains("*diff("), "an operator");
-    assert!(result.output.contains(" centered("), "a region");
-    assert!(sources().eq(before));
 }

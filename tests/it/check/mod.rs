@@ -1,7 +1,7 @@
 //! The tests of `check`.
 
 mod command;
-mod example_programs;
+pub mod example_programs;
 mod formulas;
 mod hints;
 #[cfg(feature = "long-tests")]

@@ -2,7 +2,7 @@
 
 mod cache;
 mod cache_after_edits;
-mod command_line;
+pub mod command_line;
 mod configuration;
 mod familiar_options;
 mod formats;

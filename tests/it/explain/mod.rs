@@ -1,3 +1,4 @@
 //! The tests of `explain`.
 
+mod rules;
 mod terms;

@@ -1,5 +1,6 @@
 //! The tests of `guard`.
 
+mod affected_files;
 mod changed_lines;
 mod changes;
 mod command;

@@ -1,5 +1,7 @@
 //! The tests of `infer`.
 
+mod command;
+mod functions;
 mod included_files;
 #[cfg(feature = "long-tests")]
 mod long;

@@ -3,6 +3,8 @@
 mod documented_sessions;
 mod documents;
 mod exhaustive_matches;
+mod fixture_folders;
 mod guard_steps;
 #[cfg(feature = "long-tests")]
 mod long;
+mod readme;

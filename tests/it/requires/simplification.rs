@@ -1,14 +1,12 @@
-//! The parts of the engines that need no program: the simplification of formulas, and footprints.
+//! The simplification of the formulas of `requires`.
 
 use std::sync::Arc;
 
-use camfort_math::symbolic::{Condition, SymbolicVariable, constant};
 use camfort_requires::backward::build::{arithmetic, call, compare, integer, value};
 use camfort_requires::backward::{
     Formula, FormulaOperator, FormulaVariable, Kind, RelationalOperator, Type, VariableRoot, all, any, implies, not,
     substitute,
 };
-use camfort_shapes::forward::{Footprint, LastAccess};
 
 fn variable() -> Formula {
     value(Arc::new(FormulaVariable {
@@ -88,19 +86,4 @@ fn integer_constants_are_folded_as_in_fortran() {
     assert_eq!(operation(FormulaOperator::Power, -1, -3), Some(-1));
     let function = |name| call(name, vec![integer(-7), integer(3)]).as_integer();
     assert_eq!([function("mod"), function("modulo")], [Some(-1), Some(2)]);
-}
-
-#[test]
-fn a_footprint_keeps_an_access_unless_another_goes_further_in_the_same_calls() {
-    let mode = Condition::Logical(SymbolicVariable(0), true);
-    let mut footprint = Footprint::default();
-    let mut add = |position, guard: &Condition| {
-        footprint.add(LastAccess { position: constant(position), guard: guard.clone() }, None);
-        footprint.last_accesses.iter().map(|access| access.position.as_constant().unwrap()).collect::<Vec<_>>()
-    };
-    assert_eq!(add(5, &Condition::True), [5]);
-    assert_eq!(add(4, &mode), [5]);
-    assert_eq!(add(8, &mode), [5, 8]);
-    assert_eq!(add(6, &Condition::True), [8, 6]);
-    assert_eq!(add(9, &Condition::True), [9]);
 }

@@ -1,5 +1,7 @@
 //! The tests of `shapes`.
 
 mod command;
+mod example_programs;
+mod footprints;
 #[cfg(feature = "long-tests")]
 mod long;
