@@ -1,7 +1,11 @@
 //! The verdicts of `guard --same-results` on the pairs in `tests/fixtures/guard/same_results`.
 //!
-//! The first line of `new.f90` gives the verdict, as in `!expect not compared`. A line that ends in `! guilty` must be
-//! blamed. A pair that ends in `! long runs` needs an optimised build, and so is a long test.
+//! The first line of `new.f90` gives the verdict, as in `!expect differs`. Unless that is the true answer, the line
+//! goes on with this answer and its evidence: `!expect not compared; truly differs: n = 0 leaves a(1) unset`. The true
+//! answer is a fact about the pair, so it stays when the verdict changes. It is `unknown` if it depends on missing code.
+//!
+//! A line that ends in `! guilty` must be blamed. A pair that ends in `! long runs` needs an optimised build, and so is
+//! a long test.
 
 use std::fs;
 use std::path::Path;
@@ -12,6 +16,16 @@ use serde_json::Value;
 use crate::common::fixtures::folders_in;
 use crate::common::guarded::{guard, verdict, versions};
 use crate::{fixture_name, trial};
+
+/// The pairs whose verdict contradicts the true answer. `docs/reference/same-results.md` lists each as a limit.
+const WRONG_VERDICTS: [&str; 6] = [
+    "bounds_from_a_helper",
+    "clamp_after_division",
+    "columns_to_planes",
+    "fuse",
+    "move_size_of_assumed_shape",
+    "read_before_call",
+];
 
 pub fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
@@ -28,14 +42,19 @@ pub fn trials() -> Vec<Trial> {
 
 fn has_its_verdict(case: &Path) {
     let [old, new] = ["old.f90", "new.f90"].map(|name| fs::read_to_string(case.join(name)).unwrap());
-    let expected = new.lines().next().unwrap().strip_prefix("!expect ").unwrap();
+    let (expected, truth) = answers(new.lines().next().unwrap());
+    let is_wrong = expected != truth && expected != "not compared";
+    let is_listed = WRONG_VERDICTS.iter().any(|name| case.ends_with(name));
+    assert_eq!(is_wrong, is_listed, "the expected verdict is '{expected}', and the true answer is '{truth}'");
+
     let result = guard(&versions(&old, &new), &["--same-results", "--format", "json"]);
     let document: Value = serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes));
     assert_eq!(verdict(&document).replace('-', " "), expected, "{document:#}");
     assert_eq!(result.status, i32::from(!matches!(expected, "same" | "unchanged")), "{document:#}");
 
     // These pairs test the runs, which a proof must not keep from being tested.
-    if expected == "same" && result.output.contains("normal form") {
+    let has_verdict_without_runs = document["results"].as_array().unwrap().iter().any(|result| result["runs"] == 0);
+    if expected == "same" && has_verdict_without_runs {
         let result = guard(&versions(&old, &new), &["--same-results", "--debug-without-proofs"]);
         assert_eq!(result.status, 0, "{}", result.output);
     }
@@ -45,4 +64,16 @@ fn has_its_verdict(case: &Path) {
         let mut differences = findings.filter(|finding| finding["difference"].is_object());
         assert!(differences.any(|finding| finding["span"]["start"]["line"] == index + 1), "{document:#}");
     }
+}
+
+/// Returns the expected verdict and the true answer in the first line of a pair.
+fn answers(line: &str) -> (&str, &str) {
+    let text = line.strip_prefix("!expect ").unwrap();
+    let Some((expected, rest)) = text.split_once("; truly ") else {
+        assert_ne!(text, "not compared", "add the true answer, as in `; truly differs: EVIDENCE`");
+        return (text, text);
+    };
+    let (truth, _) = rest.split_once(": ").expect("the true answer is followed by its evidence");
+    assert!(["same", "same up to rounding", "differs", "unknown"].contains(&truth), "'{truth}' is not an answer");
+    (expected, truth)
 }
