@@ -36,7 +36,7 @@ Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed."
 /// The maximum number of missing modules and include files that a closing line names.
 const MAX_MISSING_NAMES: usize = 3;
 const MISSING_MODULE_CONSEQUENCE: &str =
-    "bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
+    "bounds, shapes, formats and undefined values (A, C, U) that depend on imported names
   help: add the source of each missing module to the project or to the paths";
 const MISSING_INCLUDE_CONSEQUENCE: &str =
     "undefined values (U) in the including procedures, and uses of the included names

@@ -3,7 +3,7 @@
 use camfort_diagnostics::{Registry, rules};
 use camfort_guard::Guard;
 use camfort_inputs::Inputs;
-use camfort_lint_rules::{axes, calls, loops, mpi, parallel, twins, undefined};
+use camfort_lint_rules::{axes, formats, loops, mpi, parallel, twins, undefined};
 use camfort_project::analysis::Analysis;
 use camfort_requires::Requires;
 use camfort_shapes::Shapes;
@@ -28,7 +28,7 @@ pub const RULES: Registry = Registry::new(&[
     loops::RULES,
     undefined::RULES,
     parallel::RULES,
-    calls::RULES,
+    formats::RULES,
 ]);
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ pub fn rule_page(rule: &Rule) -> String {
         "## {} `{}` ({})\n\n{}\n**Example.**\n\n{}\n\n**Correction.**\n\n{}\n{}",
         rule.code,
         rule.name,
-        rule.default_level().name(),
+        rule.level.name(),
         wrapped_page(rule.explanation),
         code_block(rule.bad_example),
         correction(rule),

@@ -8,15 +8,6 @@ use globset::{GlobBuilder, GlobMatcher};
 
 use super::{Finding, Level, Rule, Severity, paths};
 
-crate::reasons! {
-    /// A reason that concerns a whole rule.
-    pub enum LevelReason {
-        /// See [`Rule::is_provisional`].
-        ProvisionalRule => Note: "This rule found too few bugs in unseen codes to warn by default; to get warnings, \
-            set its level in camfort.toml",
-    }
-}
-
 /// The configured levels that override the defaults of rules.
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Levels {
@@ -103,7 +94,7 @@ impl Levels {
         self.command_line.insert(rule, Level::Off);
     }
 
-    /// Turns on a rule that is off or provisional. It gets its own level, or becomes a warning if it is off by default.
+    /// Turns on a rule that is off. It gets its own level, or becomes a warning if it is off by default.
     pub fn turn_on(&mut self, rule: &'static Rule) {
         let enabled_level = self.turn_on_unless_set(rule);
         let file_levels = self.per_file.iter_mut().filter_map(|files| files.levels.get_mut(rule));
@@ -116,7 +107,7 @@ impl Levels {
     /// Like [`Levels::turn_on`], but keeps the configured levels. Returns the level that the rule has when it is on.
     pub fn turn_on_unless_set(&mut self, rule: &'static Rule) -> Level {
         let enabled_level = if rule.level == Level::Off { Level::Warning } else { rule.level };
-        if rule.level == Level::Off || rule.is_provisional {
+        if rule.level == Level::Off {
             self.set_if_unset(rule, enabled_level);
         }
         enabled_level
@@ -125,7 +116,7 @@ impl Levels {
     /// Returns the level of a rule in a file. A rule that a command-line option requests is never off.
     pub fn level(&self, rule: &'static Rule, path: &Path) -> Level {
         let is_requested = rule.level == Level::Off && !rule.options.is_empty();
-        let default_level = if is_requested { Level::Error } else { rule.default_level() };
+        let default_level = if is_requested { Level::Error } else { rule.level };
         self.configured_level(rule, path).unwrap_or(default_level)
     }
 
@@ -158,8 +149,6 @@ impl Levels {
             let is_weak = finding.severity == Severity::Note && finding.rule.level > Level::Note;
             if (is_configured || finding.rule.level == Level::Off) && !is_weak {
                 finding.severity = severity;
-            } else if finding.rule.is_provisional && !is_weak {
-                finding.lower_severity(LevelReason::ProvisionalRule);
             }
             true
         });

@@ -48,7 +48,7 @@ pub use entry::{Entry, FileSummary, NoEntry, Report};
 pub use finding::{DataRecord, Finding, Fix, Location, Mark, Note, Suggestion, sort_findings};
 pub use gaps::GapPolicy;
 pub use harm::{Harm, Harmless};
-pub use levels::{LevelReason, Levels};
+pub use levels::Levels;
 pub use reason::{Reason, reason_name};
 pub use registry::Registry;
 pub use render::output::{Causes, Document, EmittedFile, Format, Output, RenderedFile, ReportedFinding};

@@ -95,9 +95,6 @@ pub struct Rule {
     pub name: &'static str,
     /// The level of a finding that no reason has lowered.
     pub level: Level,
-    /// Whether the rule missed the required precision on unseen codes. Its findings are then notes, unless the user
-    /// selects it by name or sets its level.
-    pub is_provisional: bool,
     /// Whether the rule's true findings in established codes were hardly ever bugs. They are then notes in `lint`,
     /// except in new code, or if the user selects the rule or sets its level.
     pub is_rarely_harmful: bool,
@@ -132,7 +129,6 @@ impl Rule {
         code: "",
         name: "",
         level: Level::Error,
-        is_provisional: false,
         is_rarely_harmful: false,
         harm: Harm::Text,
         explanation: "",
@@ -145,11 +141,6 @@ impl Rule {
         is_silenceable: true,
         needs_all_configurations: false,
     };
-
-    /// Returns the level that the rule has without options or settings.
-    pub fn default_level(&self) -> Level {
-        if self.is_provisional { Level::Note } else { self.level }
-    }
 
     pub fn is_reported_by(&self, command: &str) -> bool {
         self.commands.contains(&command)

@@ -1,5 +1,5 @@
 //! The interface for rules, and the rule families of `lint` that need no symbolic execution: [`loops`] (L), [`twins`]
-//! (T), [`parallel`] (P), [`undefined`] (U), [`calls`] and [`formats`] (C), [`mpi`] (M) and [`axes`] (X).
+//! (T), [`parallel`] (P), [`undefined`] (U), [`formats`] (C), [`mpi`] (M) and [`axes`] (X).
 //! [`replacements`] checks the fixes that they suggest, and [`consequence`] lowers the findings of any family that
 //! cannot change a result.
 //!
@@ -7,7 +7,6 @@
 //! [`context`], and then read [`loops`], the simplest family.
 
 pub mod axes;
-pub mod calls;
 pub mod consequence;
 pub mod context;
 mod family;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Levels, Registry, Rule};
 use camfort_lint_rules::axes::{Axes, ProgramAxes, StatedAxes};
-use camfort_lint_rules::calls::Calls;
 use camfort_lint_rules::context::FileContext;
+use camfort_lint_rules::loops::SwappedArguments;
 use camfort_lint_rules::mpi::Mpi;
 use camfort_lint_rules::{FILE_FAMILIES, Family, ProgramFamily};
 use camfort_project::analysis::{Analysis, AnalysisState, Context, Session};
@@ -57,7 +57,7 @@ pub struct Lint {
     arrays: ArrayRules,
     failing_calls: FailingCalls,
     axes: Axes,
-    calls: Calls,
+    swapped_arguments: SwappedArguments,
     mpi: Mpi,
     program: Arc<ProgramModel>,
 }
@@ -83,7 +83,7 @@ impl Analysis for Lint {
             arrays: ArrayRules(AnalysisState::new(shapes)),
             failing_calls: FailingCalls(AnalysisState::new(requires)),
             axes: Axes::new(axes),
-            calls: Calls::default(),
+            swapped_arguments: SwappedArguments::default(),
             mpi: Mpi::default(),
             program: Arc::default(),
         }
@@ -94,22 +94,22 @@ impl Analysis for Lint {
         let paths = collector.project().paths();
         let is_on = |family: &dyn Family| paths.iter().any(|path| self.levels.is_any_on(family.rules(), path));
         let needs_axes = is_on(&self.axes);
-        let program = if needs_axes || is_on(&self.calls) || is_on(&self.mpi) {
+        let program = if needs_axes || is_on(&self.swapped_arguments) || is_on(&self.mpi) {
             let files = collector.collect(&|view| {
-                (FileModel::collect(view), Axes::collect(view), Mpi::collect(view), Calls::collect(view))
+                (FileModel::collect(view), Axes::collect(view), Mpi::collect(view), SwappedArguments::collect(view))
             });
             if needs_axes {
                 self.axes.solve(&files.parts(|(_, axes, ..)| axes));
             }
             self.mpi.solve(&files.parts(|(_, _, mpi, _)| mpi));
-            self.calls.solve(&files.parts(|(.., signatures)| signatures));
+            self.swapped_arguments.solve(&files.parts(|(.., signatures)| signatures));
             Arc::new(ProgramModel::solve(&files.parts(|(model, ..)| model), collector.project()))
         } else {
             Arc::new(ProgramModel::new(collector))
         };
         self.arrays.0.analysis_mut().set_program(Arc::clone(&program));
         self.failing_calls.0.analysis_mut().set_program(Arc::clone(&program));
-        self.calls.set_program(Arc::clone(&program));
+        self.swapped_arguments.set_program(Arc::clone(&program));
         self.program = program;
     }
 
@@ -188,7 +188,7 @@ impl Lint {
         if is_on(&self.arrays) && is_on(&self.failing_calls) && view.configuration().is_primary() {
             context.summaries.view_summary(view);
         }
-        [&self.arrays, &self.failing_calls, &self.axes, &self.calls, &self.mpi]
+        [&self.arrays, &self.failing_calls, &self.axes, &self.swapped_arguments, &self.mpi]
     }
 
     /// Runs the families that need facts from other files.

@@ -31,8 +31,6 @@ fn unasserted_reasons() -> Result<(), Failed> {
     let families = [
         ("", Harmless::IDENTIFIERS),
         ("A", camfort_shapes::REASONS),
-        ("C", camfort_lint_rules::calls::REASONS),
-        ("C", camfort_diagnostics::LevelReason::IDENTIFIERS),
         ("I", camfort_inputs::REASONS),
         ("L", camfort_lint_rules::loops::REASONS),
         ("M", camfort_lint_rules::mpi::REASONS),

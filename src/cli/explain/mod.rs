@@ -47,5 +47,5 @@ fn topic_page(topic: &str) -> anyhow::Result<String> {
 }
 
 fn rule_list() -> String {
-    RULES.rules().map(|rule| format!("{}  {:<7}  {}\n", rule.code, rule.default_level().name(), rule.name)).collect()
+    RULES.rules().map(|rule| format!("{}  {:<7}  {}\n", rule.code, rule.level.name(), rule.name)).collect()
 }

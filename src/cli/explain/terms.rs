@@ -122,8 +122,6 @@ const TERMS: &[(&[&str], &str)] = &[
     (&["twin"],
         "A statement or term with nearly the same structure as another, such as its copy for the y direction. The T \
         rules compare twins."),
-    (&["provisional"],
-        "A rule that gives only notes unless you select it, because it found too few bugs in unseen codes."),
     (&["harmless", "unreachable", "without effect"],
         "A fault that cannot change a result, for example because nothing calls its procedure or uses its value. It \
         is lowered to a note."),

@@ -169,7 +169,7 @@ fn descriptor(rule: &Rule) -> ReportingDescriptor {
         short_description: message(title),
         full_description: message(rule.explanation.to_owned()),
         help: Message { text: help.clone(), markdown: Some(help) },
-        default_configuration: ReportingConfiguration { level: level(rule.default_level()) },
+        default_configuration: ReportingConfiguration { level: level(rule.level) },
     }
 }
 

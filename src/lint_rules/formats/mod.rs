@@ -22,8 +22,8 @@ use rustc_hash::FxHashMap;
 
 use crate::{Family, context::FileContext};
 
-/// The rules for formats. They are registered as part of [`crate::calls::RULES`].
-const RULES: &[&Rule] = &[&FORMAT_MISMATCH];
+/// All C rules.
+pub const RULES: &[&Rule] = &[&FORMAT_MISMATCH];
 /// The identifiers of the reasons that can lower a finding of this family.
 pub const REASONS: &[&str] = FormatReason::IDENTIFIERS;
 
@@ -32,7 +32,7 @@ const MAX_DESCRIPTORS: usize = 256;
 /// The maximum number of comparisons of a value with a descriptor in one statement.
 const MAX_COMPARISONS: usize = 4096;
 
-pub(crate) static FORMAT_MISMATCH: Rule = Rule {
+static FORMAT_MISMATCH: Rule = Rule {
     code: "C003",
     name: "format-mismatch",
     level: Level::Warning,

@@ -18,11 +18,11 @@ mod range;
 mod reasons;
 mod rules;
 mod stale;
-pub(crate) mod swapped;
+mod swapped;
 mod unit;
 
 pub use rules::RULES;
-pub(crate) use rules::SWAPPED_ARGUMENTS;
+pub use swapped::SwappedArguments;
 
 use std::sync::LazyLock;
 
@@ -33,12 +33,13 @@ use crate::Family;
 use crate::context::FileContext;
 use file::LoopFile;
 use range::RangeCounts;
+use rules::SWAPPED_ARGUMENTS;
 use unit::LoopUnit;
 
 /// The identifiers of the reasons that can lower a finding of this family.
 pub const REASONS: &[&str] = reasons::LoopReason::IDENTIFIERS;
 
-/// The L rules, except L007. That rule needs other files, so [`Calls`](crate::calls::Calls) runs it.
+/// The L rules, except L007. That rule needs other files, so [`SwappedArguments`] runs it.
 #[derive(Debug)]
 pub struct Loops;
 

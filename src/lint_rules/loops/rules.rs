@@ -252,7 +252,7 @@ end subroutine
     ..LOOP_RULE
 };
 
-pub(crate) static SWAPPED_ARGUMENTS: Rule = Rule {
+pub(super) static SWAPPED_ARGUMENTS: Rule = Rule {
     code: "L007",
     name: "swapped-arguments",
     explanation: "\

@@ -113,11 +113,11 @@ fn project_of(files: &[(&str, &str)]) -> EditedProject {
 #[test]
 fn the_signature_and_the_body_of_a_callee_are_dependencies() {
     let project = project_of(&[
-        ("lib.f90", "subroutine shift(a, b)\nreal a(9), b(9)\ndo i = 2, 8\nb(i) = a(i+1)\nend do\nend\n"),
-        ("run.f90", "subroutine run(u)\nreal u(9)\ncall shift(u, u)\nend\n"),
+        ("lib.f90", "subroutine show(width, height)\nprint *, width*height\nend\n"),
+        ("run.f90", "subroutine run(width, height)\ncall show(height, width)\nend\n"),
     ]);
-    assert_noticed(&project, ("lib.f90", "i+1", "i-1"));
-    assert_noticed(&project, ("lib.f90", "(a, b)", "(a, b, i)"));
+    assert_noticed(&project, ("lib.f90", "width*height", "width/height"));
+    assert_noticed(&project, ("lib.f90", "(width, height)", "(height, width)"));
 }
 
 #[test]

@@ -65,11 +65,11 @@ fn the_keys_select_and_ignore_choose_the_rules() {
 
 #[test]
 fn the_key_select_gives_the_same_severities_as_the_option() {
-    let calls = "subroutine a(x)\nreal, allocatable :: w(:)\ncall b(x)\nw(1) = x\nprint *, w\nend\nsubroutine b(x, y)\nx = y\nend\n";
-    let folder = Folder::with(&[("a.f90", calls)]);
-    let (_, expected) = run(&folder, "lint --select C001,U004");
-    assert!(expected.contains("[C001]") && expected.contains("[U004]"), "{expected}");
-    assert_eq!(run(&folder, "lint --config select=['C001','U004']").1, expected);
+    let unallocated = "subroutine a(x)\nreal, allocatable :: w(:)\nw(1) = x\nprint *, w\nend\n";
+    let folder = Folder::with(&[("a.f90", unallocated)]);
+    let (_, expected) = run(&folder, "lint --select U004");
+    assert!(expected.contains("[U004]"), "{expected}");
+    assert_eq!(run(&folder, "lint --config select=['U004']").1, expected);
 }
 
 #[test]

@@ -128,7 +128,7 @@ fn gaps_are_summarised_in_the_closing_line() {
 0 errors, 0 warnings; some checks are skipped without 'grid.inc', 'ice', 'ocean'\n"
     );
     let consequences = "
-not checked without 'ice', 'ocean': bounds, shapes, calls and undefined values (A, C, U) that depend on imported names
+not checked without 'ice', 'ocean': bounds, shapes, formats and undefined values (A, C, U) that depend on imported names
   help: add the source of each missing module to the project or to the paths
 not checked without 'grid.inc': undefined values (U) in the including procedures, and uses of the included names
   help: name the directory of each include file with -I, and build generated files first\n";

@@ -1,22 +1,14 @@
-//! The C rules that compare a call with the procedure that it invokes. L007 needs the same facts, so it runs here too.
+//! L007: two actual arguments seem swapped, because each has the name of the other's dummy argument.
 //!
 //! *Collect* extracts the `signature` of each procedure. *Check* pairs each `call` with the signatures of all its
-//! possible callees in all their preprocessor configurations, and reports a fault only if it occurs with each of them.
-//! The body of a callee is read again only for the few calls that look aliased or swapped.
+//! possible callees in all their preprocessor configurations, and `exchange` compares the names. The body of a callee
+//! is read again only for the few calls that look swapped.
 //!
-//! Entry point: [`Calls`]. The rules are in `mismatch` (C001, C002), `aliased` (C004) and `optional` (C005).
+//! Entry point: [`SwappedArguments`].
 
-mod aliased;
 mod call;
-mod mismatch;
-mod optional;
-mod reasons;
-mod rules;
+mod exchange;
 mod signature;
-mod types;
-
-pub(crate) use call::ResolvedCall;
-pub use rules::RULES;
 
 use std::cell::OnceCell;
 use std::path::Path;
@@ -28,28 +20,26 @@ use camfort_project::program::calls::FileCalls;
 use camfort_project::workspace::{FileView, ResultCache};
 use serde::{Deserialize, Serialize};
 
+use super::rules::SWAPPED_ARGUMENTS;
 use crate::context::FileContext;
-use crate::loops::swapped;
 use crate::{Family, ProgramFamily};
 use call::CallingFile;
 use signature::{FileSignatures, ProgramSignatures};
-use types::FileTypes;
 
-/// The identifiers of the reasons that can lower a finding of this family.
-pub const REASONS: &[&str] = reasons::CallReason::IDENTIFIERS;
+const RULES: &[&Rule] = &[&SWAPPED_ARGUMENTS];
 
-/// The rules about calls. The default value knows no procedures of other files.
+/// The rule L007. The default value knows no procedures of other files.
 #[derive(Default)]
-pub struct Calls {
+pub struct SwappedArguments {
     program: Arc<ProgramModel>,
     signatures: ProgramSignatures,
     cache: Option<ResultCache>,
 }
 
 #[derive(Serialize, Deserialize)]
-struct CallFindings(Vec<Finding>);
+struct SwapFindings(Vec<Finding>);
 
-impl Calls {
+impl SwappedArguments {
     /// Sets the model by which calls are resolved. Call this after [`ProgramFamily::solve`].
     pub fn set_program(&mut self, program: Arc<ProgramModel>) {
         self.cache = program.cache.as_ref().map(|cache| self.signatures.extend_cache(cache));
@@ -62,26 +52,24 @@ impl Calls {
         }
         let sites = FileCalls::new(context.view, &self.program.calls);
         let local_signatures = context.tree().units.iter().map(|_| OnceCell::new()).collect();
-        let (types, externals, signatures) = (FileTypes::new(context), sites.externals(), &self.signatures);
-        let opened_files = Default::default();
-        let file = CallingFile { context, types, externals, signatures, local_signatures, opened_files };
-        let (mut findings, mut swaps) = (Vec::new(), Vec::new());
+        let file = CallingFile {
+            context,
+            externals: sites.externals(),
+            signatures: &self.signatures,
+            local_signatures,
+            opened_files: Default::default(),
+        };
+        let mut swaps = Vec::new();
         for procedure in context.procedures() {
             let call_sites = procedure.statements().iter().flat_map(|&id| sites.sites(id));
             let calls = Vec::from_iter(call_sites.filter_map(|site| file.resolve(procedure, site)));
-            swaps.extend(swapped::swapped_calls(&calls));
-            if !procedure.repeats_primary() {
-                findings.extend(optional::wrong_guards(procedure));
-                let rules = [mismatch::finding, aliased::finding, optional::finding];
-                findings.extend(calls.iter().filter_map(|call| call.most_severe_finding(&rules)));
-            }
+            swaps.extend(exchange::swapped_calls(&calls));
         }
-        findings.extend(swapped::findings(&swaps));
-        findings
+        exchange::findings(&swaps).collect()
     }
 }
 
-impl ProgramFamily for Calls {
+impl ProgramFamily for SwappedArguments {
     type Facts = FileSignatures;
 
     fn collect(view: &FileView<'_>) -> FileSignatures {
@@ -93,14 +81,14 @@ impl ProgramFamily for Calls {
     }
 }
 
-impl Family for Calls {
+impl Family for SwappedArguments {
     fn rules(&self) -> &'static [&'static Rule] {
-        rules::CHECKED_RULES
+        RULES
     }
 
     fn check(&self, file: &FileContext<'_>) -> Vec<Finding> {
         let Some(cache) = &self.cache else { return self.findings(file) };
-        let load = || cache.get_or_compute(file.view, &|| CallFindings(self.findings(file)));
-        const { Registry::new(&[rules::CHECKED_RULES]) }.deserialise_with(load).0
+        let load = || cache.get_or_compute(file.view, &|| SwapFindings(self.findings(file)));
+        const { Registry::new(&[RULES]) }.deserialise_with(load).0
     }
 }

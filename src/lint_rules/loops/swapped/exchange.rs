@@ -1,18 +1,18 @@
-//! L007: two actual arguments seem swapped, because each has the name of the other's dummy argument.
+//! Finds the calls whose actual arguments are named like the dummy arguments at other positions.
 
 use camfort_diagnostics::Finding;
 use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
+use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{walk_expressions, walk_references};
 use camfort_syntax::{Argument, BinaryOperator, Expression, ExpressionKind, Intent, StatementId, declarative};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::file::{LoopFile, SuspectToken};
-use super::forms::{as_name, as_reference};
-use super::reasons::LoopReason;
-use super::rules::SWAPPED_ARGUMENTS;
-use crate::calls::ResolvedCall;
+use super::call::ResolvedCall;
 use crate::context::ProcedureContext;
+use crate::loops::file::{LoopFile, SuspectToken};
+use crate::loops::reasons::LoopReason;
+use crate::loops::rules::SWAPPED_ARGUMENTS;
 
 /// Sets of words in argument names, such as words for axes, directions and buffers. A caller may deliberately swap
 /// arguments whose names differ in these words.
@@ -49,20 +49,20 @@ struct NamedCall<'f, 't> {
 }
 
 /// A finding on a call, with the names of the two dummy arguments that the call exchanges.
-pub(crate) struct SwappedCall {
+pub(super) struct SwappedCall {
     dummies: [String; 2],
     finding: Finding,
 }
 
 /// Returns the L007 findings on the calls of a whole file. An exchange that recurs exploits a symmetry.
-pub(crate) fn findings(calls: &[SwappedCall]) -> impl Iterator<Item = Finding> {
+pub(super) fn findings(calls: &[SwappedCall]) -> impl Iterator<Item = Finding> {
     let mut counts: FxHashMap<&[String; 2], usize> = FxHashMap::default();
     calls.iter().for_each(|call| *counts.entry(&call.dummies).or_default() += 1);
     calls.iter().filter(move |call| counts[&call.dummies] < MIN_CONVENTION).map(|call| call.finding.clone())
 }
 
 /// Returns the calls of a unit that seem to exchange two arguments.
-pub(crate) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<SwappedCall> {
+pub(super) fn swapped_calls<'f>(calls: &'f [ResolvedCall<'f, '_>]) -> Vec<SwappedCall> {
     let calls = Vec::from_iter(calls.iter().filter_map(named_call));
     // A unit that also passes an argument in its own position exchanges it on purpose, as with alternating buffers.
     let mut matching_arguments = FxHashSet::default();
