@@ -7,7 +7,7 @@ use camfort_syntax::{ArgumentValue, BinaryOperator, Expression, ExpressionKind, 
 
 /// Returns the number of elements of an expression, if it is constant.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the size of any other item is unknown")]
-pub(crate) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<i64> {
+pub(super) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<i64> {
     match &unparenthesised(item).kind {
         ExpressionKind::Literal(_) | ExpressionKind::Complex(_) => Some(1),
         ExpressionKind::Unary(UnaryOperator::Plus | UnaryOperator::Minus | UnaryOperator::Not, operand) => {

@@ -3,7 +3,7 @@
 //! An array of unknown size may end at any of several descriptors. So the rule tracks the set of descriptors that may
 //! come next, and reports an item only if none of them fits.
 
-pub(crate) mod items;
+mod items;
 
 use std::cell::{LazyCell, RefCell};
 use std::collections::BTreeSet;

@@ -1,25 +1,21 @@
-//! M001 and M002: compares the datatype and the count of a message with its buffer.
+//! Compares the datatype of a message with its buffer.
 
 use std::cell::LazyCell;
 
-use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_diagnostics::{Finding, Location};
 use camfort_project::workspace::FileView;
 use camfort_semantics::names::TypeCategory::{Character, Complex, Real};
 use camfort_semantics::names::{ExpressionContext, ExpressionType, Resolved, Symbol, SymbolKind};
 use camfort_syntax::forms::{as_name, as_reference, form};
 use camfort_syntax::print::{Style, expression_text};
-use camfort_syntax::{Expression, ExpressionKind, Reference, Statement, StatementId, StatementKind, Tree};
+use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, StatementKind, Tree};
 use rustc_hash::FxHashSet;
 
 use super::facts::{Keys, key};
-use super::rules::{MPI_COUNT, MPI_DATATYPE, MpiReason};
+use super::rules::{MPI_DATATYPE, MpiReason};
 use super::transfers::{Datatype, Operand, Transfer, Transfers};
-use crate::formats::items;
 
-/// The maximum number of statements before a message that are searched for a call that fills its buffer.
-const MAX_FILL_DISTANCE: usize = 8;
-
-/// Returns the M001 and M002 findings of a file, at most one for each statement.
+/// Returns the M001 findings of a file, at most one for each statement.
 pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Finding> {
     let (tree, keys, in_any_build) = (view.tree(), Keys::new(view), LazyCell::new(|| view.names_in_any_build()));
     let (mut findings, mut matching_choices) = (Vec::new(), FxHashSet::default());
@@ -38,7 +34,6 @@ pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Findin
                 Some(finding) => findings.push((choice, finding)),
                 None => matching_choices.extend(choice),
             }
-            findings.extend(site.short_count(&message, &keys, transfers).map(|finding| (None, finding)));
         }
     }
     findings.retain(|(choice, _)| !choice.is_some_and(|choice| matching_choices.contains(&choice)));
@@ -52,7 +47,6 @@ struct Message<'t> {
     reference: &'t Reference,
     symbol: &'t Symbol,
     type_: ExpressionType,
-    elements: Option<i64>,
     /// The ways in which the callee may transfer the buffer.
     transfers: Vec<(Transfer, Datatype)>,
 }
@@ -100,8 +94,8 @@ impl<'t> CallSite<'t> {
             variants.extend(program_transfers.datatypes(name)?.into_iter().map(|datatype| (transfer, datatype)));
         }
         let context = ExpressionContext { tree: self.tree, resolved: self.names, statement: self.id };
-        let (type_, element_count) = (context.type_of(buffer)?, items::size(context, buffer));
-        Some(Message { buffer, reference, symbol, type_, elements: element_count, transfers: variants })
+        let type_ = context.type_of(buffer)?;
+        Some(Message { buffer, reference, symbol, type_, transfers: variants })
     }
 
     fn wrong_datatype(self, message: &Message<'_>) -> Option<Finding> {
@@ -127,7 +121,7 @@ impl<'t> CallSite<'t> {
             return None;
         }
         let fault = format!("is {}, but is transferred as {}", message.type_, name.to_uppercase());
-        let mut finding = self.finding(&MPI_DATATYPE, message, &fault, transfer.datatype);
+        let mut finding = self.finding(message, &fault, transfer.datatype);
         let (datatype_size, bounds) =
             (size(mpi_type, bytes), symbol.shape.as_ref().and_then(|shape| shape.bounds.last()));
         let is_ratio =
@@ -154,41 +148,12 @@ impl<'t> CallSite<'t> {
         Some(finding)
     }
 
-    fn short_count(self, message: &Message<'_>, keys: &Keys<'_>, program_transfers: &Transfers) -> Option<Finding> {
-        let length = self.names.type_of(self.tree, self.id, message.reference)?.length?;
-        let is_array = self.names.part_shapes(self.tree, self.id, message.reference).last()?.is_some();
-        let is_substring = message.reference.parts.last()?.lists.len() > usize::from(is_array);
-        let mut variants =
-            message.transfers.iter().filter(|(_, (_, type_, _))| *type_ == Character).map(|&(transfer, _)| transfer);
-        let transfer = variants.clone().find(|transfer| transfer.is_sent_whole && !is_substring)?;
-        let count = self.count(transfer).filter(|_| variants.all(|variant| variant.count == transfer.count))?;
-        // The count for an array of strings may be only its size or only its length. A wrapper may loop over it.
-        let is_one_element = count == length && matches!(transfer.datatype, Operand::Argument(..));
-        let length = length
-            .checked_mul(message.elements.filter(|&elements| elements == count || is_one_element).unwrap_or(1))?;
-        let fault =
-            (1..length).contains(&count).then(|| format!("has {length} characters, but the count is {count}"))?;
-        let mut finding = self.finding(&MPI_COUNT, message, &fault, transfer.count);
-        finding.set_help("compute the count with LEN");
-        let operands = [message.buffer, self.argument(transfer.count)?].map(|argument| Some(form(argument)));
-        let fills_part = |statement: &Statement| {
-            let StatementKind::Call { procedure, .. } = &statement.kind else { return false };
-            let passes =
-                |expected_form| procedure.arguments().any(|argument| argument.expression().map(form) == expected_form);
-            operands.into_iter().all(passes)
-                && program_transfers.for_procedure(keys.callee_key(self.id, procedure)).is_empty()
-        };
-        if self.tree.statements[..self.id].iter().rev().take(MAX_FILL_DISTANCE).any(fills_part) {
-            finding.lower_severity(MpiReason::PartInUse);
-        }
-        Some(finding)
-    }
-
-    fn finding(self, rule: &'static Rule, message: &Message<'_>, fault: &str, faulty_operand: Operand) -> Finding {
+    fn finding(self, message: &Message<'_>, fault: &str, datatype: Operand) -> Finding {
         let location = |span| Location::from_span(&self.tree.source.texts, span);
         let text = expression_text(message.buffer, &self.tree.names, Style::Fortran);
-        let mut finding = Finding::new(rule, location(self.tree.statements[self.id].span), format!("'{text}' {fault}"));
-        let span = self.argument(faulty_operand).map_or(self.call.parts[0].name.span, |argument| argument.span);
+        let mut finding =
+            Finding::new(&MPI_DATATYPE, location(self.tree.statements[self.id].span), format!("'{text}' {fault}"));
+        let span = self.argument(datatype).map_or(self.call.parts[0].name.span, |argument| argument.span);
         finding.blame(location(span), "does not match the buffer");
         if let Some(declaration) = message.symbol.declaration_span {
             finding.cite(location(declaration), "declared here");

@@ -8,6 +8,7 @@ use camfort_syntax::BinaryOperator::{And, Equal, Greater, GreaterEqual, Less, Le
 use camfort_syntax::StatementKind::{Case, Cycle, ElseIf, Exit, GoTo, If, IfThen, Return, SelectCase, Stop};
 use camfort_syntax::forms::{ShiftedExpression, as_reference, unparenthesised};
 use camfort_syntax::{CaseRange, ConstructKind, Expression, ExpressionKind, StatementId, Tree, UnaryOperator};
+use oxc_index::{IndexVec, index_vec};
 
 /// Parts of the usual names for a rank, and for a flag that is true on one rank.
 const RANK_STEMS: [&str; 10] = ["rank", "root", "master", "main", "proc", "task", "node", "myid", "mype", "monitor"];
@@ -17,17 +18,28 @@ const RANK_NAMES: [&str; 10] = ["me", "iam", "nid", "id", "my_id", "pe", "my_pe"
 const NON_RANK_STEMS: [&str; 11] =
     ["domain", "remain", "preproc", "postproc", "nproc", "ntask", "nnode", "procs", "tasks", "nodes", "ranks"];
 
+/// Returns, for each statement, whether a test of a rank lets only one rank execute it.
+pub(super) fn root_only_statements(tree: &Tree) -> IndexVec<StatementId, bool> {
+    let mut root_only = index_vec![false; tree.statements.len()];
+    walk_guards(tree, &mut |operand, guarded_range| {
+        if is_named_like_rank(tree, operand) {
+            root_only[guarded_range].raw.fill(true);
+        }
+    });
+    root_only
+}
+
 /// Tests whether an operand has a usual name for a rank, or for a flag that is true on one rank.
-pub(super) fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
+fn is_named_like_rank(tree: &Tree, operand: &Expression) -> bool {
     let last = as_reference(operand).and_then(|reference| reference.parts.last());
     let name = last.map_or("", |part| tree.names.text(part.name.name));
     let has_any = |stems: &[&str]| stems.iter().any(|stem| name.contains(stem));
     RANK_NAMES.contains(&name) || has_any(&RANK_STEMS) && (!has_any(&NON_RANK_STEMS) || name.starts_with("main"))
 }
 
-/// Visits each condition's [`rank_selectors`], with its statement and the statements that only one rank executes if the
-/// selector is a rank. A one-line IF counts as its action, and a CASE with one value as a test for equality.
-pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, StatementId, Range<StatementId>)) {
+/// Visits each condition's [`rank_selectors`], with the statements that only one rank executes if the selector is a
+/// rank. A one-line IF counts as its action, and a CASE with one value as a test for equality.
+fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Range<StatementId>)) {
     let jumps =
         LazyCell::new(|| Vec::from_iter(own_statements(tree).iter().map(|statements| Jumps::new(tree, statements))));
     #[expect(clippy::wildcard_enum_match_arm, reason = "other statements may continue with the next statement")]
@@ -48,7 +60,7 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
             && let [CaseRange::Value(_)] = ranges[..]
             && let Some(SelectCase(selector)) = block.headers.first().map(|&header| &tree.statements[header].kind)
         {
-            visit(unparenthesised(selector), id, id..block.branch_end(id));
+            visit(unparenthesised(selector), id..block.branch_end(id));
         }
         let (condition, next, end) = if let If { condition, .. } = &statement.kind {
             (condition, id + 1, destination(id).unwrap_or(id))
@@ -64,13 +76,13 @@ pub(super) fn walk_guards(tree: &Tree, visit: &mut dyn FnMut(&Expression, Statem
         for (outcome, branch) in
             [(true, id..next), (false, next..end)].into_iter().filter(|(_, branch)| !branch.is_empty())
         {
-            rank_selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, id, branch.clone()));
+            rank_selectors(condition, outcome).into_iter().for_each(|operand| visit(operand, branch.clone()));
         }
     }
 }
 
 /// Returns the operands that, if one is a rank or a flag for a rank, give a condition this outcome on only one rank.
-pub(super) fn rank_selectors(condition: &Expression, outcome: bool) -> Vec<&Expression> {
+fn rank_selectors(condition: &Expression, outcome: bool) -> Vec<&Expression> {
     let condition = unparenthesised(condition);
     if let ExpressionKind::Unary(UnaryOperator::Not, operand) = &condition.kind {
         return rank_selectors(operand, !outcome);

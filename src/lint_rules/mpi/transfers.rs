@@ -1,7 +1,6 @@
 //! The buffers of MPI procedures and of their wrappers, and the values of datatypes.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use camfort_semantics::names::external::MPI_DATATYPES;
 use camfort_semantics::names::{SymbolType, TypeCategory};
@@ -73,15 +72,13 @@ pub(super) struct Transfer {
     pub buffer: Operand,
     pub count: Operand,
     pub datatype: Operand,
-    /// Whether the buffer is sent, and the count is for all of it and not for each rank.
-    pub is_sent_whole: bool,
     pub is_reduced: bool,
     /// Whether the compiler compares the buffer with the dummy argument of a wrapper.
     pub is_type_checked: bool,
 }
 
 /// Returns the buffers of the MPI procedures, each with the key of its procedure.
-pub(super) fn library_transfers() -> Vec<(Key, Transfer)> {
+fn library_transfers() -> Vec<(Key, Transfer)> {
     let mut transfers = Vec::new();
     for (name, dummies) in
         SIGNATURES.iter().flat_map(|(names, dummies)| names.split(' ').map(move |name| (name, dummies)))
@@ -96,7 +93,6 @@ pub(super) fn library_transfers() -> Vec<(Key, Transfer)> {
                 buffer: operand(&format!("{side}buf"), "buffer"),
                 count: operand(&format!("{side}count"), "count"),
                 datatype: operand(&format!("{side}type"), "datatype"),
-                is_sent_whole: side != "recv" && ["bcast", "send", "gather"].iter().any(|verb| name.contains(verb)),
                 is_reduced: dummies.ends_with(" op"),
                 is_type_checked: false,
             };
@@ -115,14 +111,14 @@ pub(super) struct Transfers {
 }
 
 impl Transfers {
-    pub(super) fn new(program: &[(&Path, &ProcedureFacts)]) -> Self {
+    pub(super) fn new(program: &[&ProcedureFacts]) -> Self {
         let (mut table, mut pending) = (Transfers::default(), library_transfers());
-        let generics = BTreeSet::from_iter(program.iter().flat_map(|(_, unit)| &unit.generics).map(|&(name, _)| name));
+        let generics = BTreeSet::from_iter(program.iter().flat_map(|unit| &unit.generics).map(|&(name, _)| name));
         for _ in 0..=MAX_WRAPPER_DEPTH {
             pending
                 .drain(..)
                 .for_each(|(name, transfer)| _ = table.by_procedure.entry(name).or_default().insert(transfer));
-            for (_, caller) in program {
+            for caller in program {
                 for &(generic, specific) in &caller.generics {
                     let as_checked = |transfer| (generic, Transfer { is_type_checked: true, ..transfer });
                     pending.extend(table.for_procedure(specific).into_iter().map(as_checked));
@@ -150,7 +146,7 @@ impl Transfers {
             }
         }
         // If the versions of a wrapper order their arguments differently, a call does not show which one is the buffer.
-        for (_, version) in program {
+        for version in program {
             let Some(transfers) = table.by_procedure.get_mut(&key(&version.name)) else { continue };
             for (position, &(keyword, _)) in version.dummies.iter().enumerate() {
                 let is_moved =
@@ -159,12 +155,12 @@ impl Transfers {
             }
         }
         let creators = ["mpi_type_commit", "mpi_type_match_size", "mpi_type_create_f90_real"].map(key);
-        for (_, procedure) in program {
+        for procedure in program {
             let mut add = |variable, value| _ = table.values.entry(variable).or_default().insert(value);
             let creations = procedure.calls.iter().filter(|call| creators.contains(&call.callee));
             let handles = creations.flat_map(|call| &call.arguments).filter_map(|&(_, variable)| variable);
             handles.chain(procedure.dummies.iter().map(|&(_, dummy)| dummy)).for_each(|variable| add(variable, None));
-            let copies = procedure.copies().filter(|&(_, value)| value != key("mpi_datatype_null"));
+            let copies = procedure.copies.iter().copied().filter(|&(_, value)| value != key("mpi_datatype_null"));
             copies.for_each(|(variable, value)| add(variable, Some(value)));
         }
         table

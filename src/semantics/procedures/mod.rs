@@ -32,7 +32,7 @@ pub use file::{FileProcedures, ProcedureLocation};
 pub use heading::{HeadingVariable, ProcedureHeading, dummy_symbols};
 pub use hidden::{HiddenText, may_lack_code, parse_fragment};
 pub use known::{ArgumentEffect, ArgumentEffects, KnownProcedures, NonlocalArrays};
-pub use namelist::{namelist_members, namelist_symbols, transferred_namelist};
+pub use namelist::{namelist_symbols, transferred_namelist};
 pub use sharing::{Sharing, common_members, listed_names};
 pub use stops::{StopReport, is_error_message, literal_text, opening_message};
 pub use summaries::{Dependencies, Summaries};

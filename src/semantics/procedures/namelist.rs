@@ -1,6 +1,5 @@
 //! Namelist groups, and the statements that read them.
 
-use camfort_source::Span;
 use camfort_syntax::forms::as_name;
 use camfort_syntax::{InputOutput, Name, StatementId, StatementKind, Tree};
 
@@ -15,11 +14,6 @@ pub fn transferred_namelist(tree: &Tree, resolved: &Resolved, id: StatementId, t
 
 /// Returns the variables of a namelist group of this file, in order.
 pub fn namelist_symbols(tree: &Tree, resolved: &Resolved, id: StatementId, group: Name) -> Vec<SymbolId> {
-    namelist_members(tree, resolved, id, group).into_iter().map(|(symbol, _)| symbol).collect()
-}
-
-/// Like [`namelist_symbols`], but also returns the position of each variable in its NAMELIST statement.
-pub fn namelist_members(tree: &Tree, resolved: &Resolved, id: StatementId, group: Name) -> Vec<(SymbolId, Span)> {
     let symbol = resolved.symbol_at(id, group);
     let mut variables = Vec::new();
     for (statement_id, statement) in tree.statements.iter_enumerated() {
@@ -27,9 +21,7 @@ pub fn namelist_members(tree: &Tree, resolved: &Resolved, id: StatementId, group
         for declaration in groups.iter().filter(|declaration| declaration.name.is_some_and(|name| name.name == group)) {
             if resolved.symbol_at(statement_id, group) == symbol {
                 let members = declaration.entities.iter().map(|entity| entity.name);
-                let occurrences =
-                    members.filter_map(|name| Some((resolved.symbol_at(statement_id, name.name)?, name.span)));
-                variables.extend(occurrences);
+                variables.extend(members.filter_map(|name| resolved.symbol_at(statement_id, name.name)));
             }
         }
     }
