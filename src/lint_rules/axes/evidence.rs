@@ -5,7 +5,6 @@ use camfort_syntax::{Tree, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::lengths::{self, pairs::LengthFact};
 use super::read::read_sites;
 use super::sites::{AxisVariable, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, PassedValue, TupleRole};
 
@@ -173,7 +172,6 @@ pub struct FileAxes {
     pub(super) square_uses: Vec<(usize, usize)>,
     /// See [`FileSites::resized_extents`].
     pub(super) resized_extents: Vec<(usize, Option<usize>)>,
-    pub(super) lengths: Vec<LengthFact>,
     /// See [`FileSites::parts`].
     pub(super) parts: Vec<(usize, usize)>,
 }
@@ -202,20 +200,8 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
     definitions.dedup();
     let calls = call_evidence(&sites);
     let square_uses = square_uses(&sites);
-    let lengths = lengths::length_facts(&sites);
     let FileSites { variables, resized_extents, parts, .. } = sites;
-    FileAxes {
-        variables,
-        units,
-        ties: ties.weights,
-        definitions,
-        arrays,
-        calls,
-        square_uses,
-        resized_extents,
-        lengths,
-        parts,
-    }
+    FileAxes { variables, units, ties: ties.weights, definitions, arrays, calls, square_uses, resized_extents, parts }
 }
 
 fn square_uses(sites: &FileSites) -> Vec<(usize, usize)> {

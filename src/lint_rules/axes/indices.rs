@@ -14,7 +14,6 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
 use super::identity::Identities;
-use super::lengths::pairs::LengthUse;
 use super::sites::{
     ArraySite, AxisVariable, BoundTerm, FileSites, IndexOrigin, IndexSite, NO_VARIABLES, RangeSite, TupleRole,
     TupleSite,
@@ -115,11 +114,11 @@ impl<'t> IndexReader<'t> {
         self.intern_variable(entity, format!("[{}]", dimension + 1))
     }
 
-    /// Returns the tables, after adding the sizes and the prefixes of the arrays that may be operands.
+    /// Returns the tables, after adding the sizes of the arrays that may be operands.
     pub(super) fn finish(mut self) -> FileSites {
         let entities: FxHashMap<usize, usize> = self.arrays.iter().map(|(&entity, &array)| (array, entity)).collect();
         let tuples = std::mem::take(&mut self.sites.tuples);
-        for tuple in &tuples {
+        for tuple in tuples.iter().filter(|tuple| tuple.role == TupleRole::Declaration) {
             let (entity, array) = (entities[&tuple.array], &self.sites.arrays[tuple.array]);
             if !self.operands.contains(&tuple.array) && (!array.is_shared || array.key.starts_with("::")) {
                 continue;
@@ -127,13 +126,8 @@ impl<'t> IndexReader<'t> {
             for (dimension, index) in tuple.indices.iter().enumerate() {
                 let length =
                     if let IndexOrigin::Range(range) = index.origin { self.sites.ranges[range].length } else { None };
-                if tuple.role == TupleRole::Declaration {
-                    let extent = self.extent_variable(entity, dimension);
-                    self.sites.resized_extents.push((extent, length));
-                } else if let Some(count) = length {
-                    let (unit, extent) = (tuple.unit.index(), self.extent_variable(entity, dimension));
-                    self.sites.prefixes.push((LengthUse::Prefix, unit, [count, extent]));
-                }
+                let extent = self.extent_variable(entity, dimension);
+                self.sites.resized_extents.push((extent, length));
             }
         }
         FileSites { tuples, ..self.sites }

@@ -7,7 +7,7 @@ use camfort_syntax::dummy_index;
 use rustc_hash::FxHashMap;
 
 use super::evidence::{DimensionEvidence, DimensionUse, DummyEvidence, FileAxes, Tie, TieKind, TieWeights};
-use super::lengths::pairs::{LengthFact, ProgramLengths};
+use super::lengths::sources::ProgramLengths;
 use super::sites::AxisVariable;
 
 /// The maximum length of a chain of definitions, such as `n2 = n1 + 1`, that is traced back to its first variable.
@@ -130,14 +130,11 @@ impl ProgramEvidence {
     }
 
     fn merge_lengths(&self, files: &[(&Path, &FileAxes)], numberings: &[FileNumbering]) -> ProgramLengths {
-        let (mut sources, mut facts) = (vec![Vec::new(); self.variables.len()], Vec::new());
-        for ((_, file), FileNumbering { variables, procedures }) in files.iter().zip(numberings) {
+        let mut sources = vec![Vec::new(); self.variables.len()];
+        for ((_, file), FileNumbering { variables, .. }) in files.iter().zip(numberings) {
             for &(variable, source) in file.definitions.iter().chain(&file.resized_extents) {
                 sources[variables[variable]].push(source.map(|source| variables[source]));
             }
-            let renumber =
-                |&(kind, unit, pair): &LengthFact| (kind, procedures[unit], pair.map(|variable| variables[variable]));
-            facts.extend(file.lengths.iter().map(renumber));
         }
         for (tie, _) in self.ties.iter().filter(|(tie, _)| tie.kind == TieKind::Passed) {
             sources[tie.left].push(Some(tie.right));
@@ -146,7 +143,7 @@ impl ProgramEvidence {
             variable_sources.sort_unstable();
             variable_sources.dedup();
         }
-        ProgramLengths::new(&self.variables, sources, &facts)
+        ProgramLengths::new(&self.variables, sources)
     }
 
     fn add_variable(&mut self, variable: &AxisVariable) -> usize {

@@ -8,7 +8,7 @@ use super::cluster::EvidenceBalance;
 use super::dimension::{DimensionAxis, common_axis, dimension_axes};
 use super::evidence::{DimensionEvidence, DummyEvidence, FileAxes, TieKind};
 use super::infer::{AxisPartition, StatedAxes, infer_axes};
-use super::lengths::pairs::ProgramLengths;
+use super::lengths::sources::ProgramLengths;
 use super::merge::ProgramEvidence;
 use super::sites::{AxisVariable, spelling};
 

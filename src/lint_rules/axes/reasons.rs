@@ -25,8 +25,5 @@ camfort_diagnostics::reasons! {
         FewAgree => Note: "Few other arguments of the call confirm the expected axis",
         WorkVector => Note: "The dummy argument is a vector, so it may be a work array that only needs enough room",
         SquareDummy => Note: "The dummy argument has these bounds in two dimensions, so it may be meant for any axis",
-
-        // X004
-        SizesMayBeEqual => Note: "The arrays get their size in another procedure, so it may always equal the count",
     }
 }

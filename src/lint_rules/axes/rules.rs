@@ -3,7 +3,7 @@
 use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All X rules, ordered by code.
-pub const RULES: &[&Rule] = &[&MIXED_AXIS_RANGE, &WRONG_AXIS_SUBSCRIPT, &WRONG_AXIS_ARGUMENT, &MIXED_LENGTHS];
+pub const RULES: &[&Rule] = &[&MIXED_AXIS_RANGE, &WRONG_AXIS_SUBSCRIPT, &WRONG_AXIS_ARGUMENT];
 
 const AXIS_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Statement, commands: &["lint"], ..Rule::DEFAULT };
 
@@ -119,49 +119,5 @@ axes, as long as the arguments within each call agree.
 argument. The procedure then finds each element at the wrong position, and the compiler does not object.",
     bad_example: smoothing!("ny, nx"),
     good_example: smoothing!("nx, ny"),
-    ..AXIS_RULE
-};
-
-/// Builds the examples of X004.
-macro_rules! columns {
-    ($operand:literal) => {
-        Example::File(concat!(
-            "\
-module columns
-  integer, parameter :: room = 16
-  integer :: used
-  real :: t(room), p(room), rho(room)
-contains
-  subroutine warm()
-    t(:used) = t(:used) + 1.0
-  end subroutine
-  subroutine compress()
-    p(:used) = 2.0*p(:used)
-  end subroutine
-  subroutine density()
-    rho(:used) = ",
-            $operand,
-            "/(287.0*t(:used))
-  end subroutine
-end module
-"
-        ))
-    };
-}
-
-pub(super) static MIXED_LENGTHS: Rule = Rule {
-    code: "X004",
-    name: "mixed-lengths",
-    explanation: "\
-**What it does.** Reports an array assignment, WHERE or expression that combines the used part of one array, such as
-`t(:ncol,k)`, with the whole capacity of another, such as `p(:,k)` for `p(pcols,pver)`. The pairs of a count and a
-capacity are learnt from the sections and loops in other procedures. The rule is silent if the count is always a copy of
-the capacity, or if the procedure tests whether they are equal.
-
-**Why it matters.** The operands conform only while the arrays are full. Otherwise the statement may compute with
-undefined elements or overrun an array, and a build with bounds checking stops.",
-    bad_example: columns!("p"),
-    good_example: columns!("p(:used)"),
-    fix: Some("Select the same number of elements in every operand"),
     ..AXIS_RULE
 };

@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 use smallvec::SmallVec;
 
 use super::lengths::operands::OperandLength;
-use super::lengths::pairs::LengthFact;
 
 /// An integer variable, named constant or component that can be a size, a bound or an index.
 ///
@@ -66,8 +65,6 @@ pub(super) struct FileSites {
     pub conforming_operands: Vec<(UnitId, Vec<OperandLength>)>,
     /// The extents that are declared, allocated or assigned, each with its new value if that is a variable.
     pub resized_extents: Vec<(usize, Option<usize>)>,
-    /// The sections that run from 1 to a variable.
-    pub prefixes: Vec<LengthFact>,
 }
 
 /// An array variable or an array component of a type.

@@ -1,14 +1,12 @@
-//! X004, and X001 for sections: the operands of an array operation have different lengths.
+//! X001 for sections: an operand of an array operation ends at the size of other arrays.
 //!
-//! Arrays often have room for a *capacity* of elements, of which only the first *count* hold data. Both numbers are on
-//! one axis, so the other X rules cannot tell them apart. `operands` reads the lengths that must agree, and `pairs`
-//! learns the counts and capacities. The size of each array dimension is a variable of its own, its *extent*.
+//! `operands` reads the lengths that must agree, and `sources` traces their values. The size of each array dimension is
+//! a variable of its own, its *extent*.
 
 pub(super) mod operands;
-pub(super) mod pairs;
+pub(super) mod sources;
 
 use camfort_diagnostics::Finding;
-use camfort_diagnostics::counts::counted;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, Tree, UnitId};
@@ -17,46 +15,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::dimension::AxisBasis;
 use super::file::AxisFile;
 use super::model::display_name;
-use super::reasons::AxisReason;
-use super::rules::{MIXED_AXIS_RANGE, MIXED_LENGTHS};
-use super::sites::{FileSites, IndexOrigin, TupleRole};
+use super::rules::MIXED_AXIS_RANGE;
 use operands::OperandLength;
-use pairs::{LengthFact, LengthUse};
-
-/// Returns the evidence of a file about counts and capacities.
-pub(super) fn length_facts(sites: &FileSites) -> Vec<LengthFact> {
-    let mut facts = sites.prefixes.clone();
-    let loops = sites.ranges.iter().filter(|range| range.counter.is_some());
-    facts.extend(loops.filter_map(|range| Some((LengthUse::Range, range.unit.index(), [range.length?; 2]))));
-    for (unit, operands) in &sites.conforming_operands {
-        let sections = operands.iter().filter(|operand| operand.variable != operand.extent);
-        facts.extend(sections.map(|operand| (LengthUse::Range, unit.index(), [operand.variable; 2])));
-        let variables = comparable_pairs(operands).map(|pair| pair.map(|operand| operand.variable));
-        let ordered_pairs = variables.filter(|[left, right]| left < right);
-        facts.extend(ordered_pairs.map(|pair| (LengthUse::Conforming, unit.index(), pair)));
-    }
-    facts.extend(loop_prefixes(sites));
-    facts.sort_unstable();
-    facts.dedup();
-    facts
-}
-
-/// Returns the facts from loops that run from 1 to a count over a dimension whose size is a named constant.
-fn loop_prefixes(sites: &FileSites) -> FxHashSet<LengthFact> {
-    let (mut capacities, mut facts) = (FxHashMap::default(), FxHashSet::default());
-    for tuple in &sites.tuples {
-        for (dimension, index) in tuple.indices.iter().enumerate() {
-            let (IndexOrigin::Range(range) | IndexOrigin::Counter(range, _)) = index.origin else { continue };
-            let Some(length) = sites.ranges[range].length else { continue };
-            if tuple.role == TupleRole::Declaration {
-                capacities.extend(sites.variables[length].constant.map(|_| ((tuple.array, dimension), length)));
-            } else if let Some(&capacity) = capacities.get(&(tuple.array, dimension)) {
-                facts.insert((LengthUse::Prefix, tuple.unit.index(), [length, capacity]));
-            }
-        }
-    }
-    facts
-}
 
 /// Returns the ordered pairs of operands that conform only if their two variables are equal.
 fn comparable_pairs(operands: &[OperandLength]) -> impl Iterator<Item = [&OperandLength; 2]> {
@@ -69,37 +29,31 @@ pub(super) fn findings(file: &AxisFile<'_>) -> Vec<Finding> {
     let (model, mut tests) = (file.model, FxHashMap::default());
     let size = |operand: &OperandLength| model.lengths.sizes[file.variables[operand.variable]?];
     let mut check = |unit: UnitId, [suspect, right]: [&OperandLength; 2]| {
-        let sizes @ [capacity, count] = [size(suspect)?, size(right)?];
+        let sizes @ [actual, expected] = [size(suspect)?, size(right)?];
         // The A rules compare constant lengths, and an array of one element is always full.
         let constant = |size: usize| model.variables[size].constant;
-        if capacity == count || constant(capacity) == Some(1) || constant(count).is_some() {
+        if actual == expected || constant(actual) == Some(1) || constant(expected).is_some() {
+            return None;
+        }
+        if !has_foreign_size(file, suspect, sizes) {
             return None;
         }
         let [actual, expected] = sizes.map(|size| display_name(&model.variables[size].key));
-        let (rule, remark, reason) = if let Some(usage) = model.lengths.usage(count, capacity) {
-            let other_procedures = counted(usage.consistent_procedures.len(), "other procedure");
-            let remark = format!("Arrays of this size are used only up to this count in {other_procedures}");
-            (&MIXED_LENGTHS, remark, (!usage.is_deliberate).then_some(AxisReason::SizesMayBeEqual))
-        } else if has_foreign_size(file, suspect, sizes) {
-            let remark =
-                format!("The bounds of this dimension use '{expected}'; '{actual}' is the size of other arrays");
-            (&MIXED_AXIS_RANGE, remark, None)
-        } else {
-            return None;
-        };
         let tests = tests.entry(unit).or_insert_with(|| fullness_tests(file.tree(), unit));
         if tests.iter().any(|&[count, capacity]| count == expected && (capacity == actual || capacity == "size")) {
             return None;
         }
         let [text, other_text] = [suspect, right].map(|operand| file.text(operand.statement, operand.span));
         let message = format!("'{text}' has the length of '{other_text}' only if '{actual}' equals '{expected}'");
-        let mut finding = file.finding(rule, suspect.statement, reason, message);
+        let mut finding = file.finding(&MIXED_AXIS_RANGE, suspect.statement, None, message);
         finding.add_subject(&actual);
         finding.add_subject(&expected);
         finding
             .blame(file.location(suspect.span), format!("sized by '{actual}' in dimension {}", suspect.dimension + 1));
         finding.cite(file.location(right.span), format!("sized by '{expected}'"));
-        finding.add_remark(remark);
+        finding.add_remark(format!(
+            "The bounds of this dimension use '{expected}'; '{actual}' is the size of other arrays"
+        ));
         Some(finding)
     };
     let groups = file.sites.conforming_operands.iter();
@@ -119,7 +73,7 @@ fn has_foreign_size(file: &AxisFile<'_>, section: &OperandLength, [actual, expec
     dimension.is_some_and(|axis| axis.basis == AxisBasis::Bounds && axis.witnesses == [expected])
         && owner(actual).is_some_and(|actual_owner| owner(expected) == Some(actual_owner))
         && model.links.get(&(actual.min(expected), actual.max(expected))) == Some(&1)
-        && model.lengths.source_pairs(actual, expected).is_some_and(|(_, is_related)| !is_related)
+        && model.lengths.are_unrelated(actual, expected)
 }
 
 /// Returns the names in the comparisons of a unit that tell a full array from a partly used one, the count first.
