@@ -13,9 +13,6 @@
 //! 5. `clues` measures the evidence for each suspicion, `score` adds up its `weights`, and `verdict` decides.
 //! 6. `report` words the findings, and `preconditions` decides which corrections may be applied to the code.
 //!
-//! T005 needs no score. `images` applies the renamings of step 2 to whole assignments, and compares each `formula` with
-//! its image algebraically.
-//!
 //! The entry point is [`Twins`]. It needs one file and the declarations that the file uses.
 
 mod align;
@@ -24,9 +21,7 @@ mod clues;
 mod context;
 mod correction;
 mod exchange;
-mod formula;
 mod fragment;
-mod images;
 mod indices;
 mod matching;
 mod pairs;
@@ -82,8 +77,7 @@ impl Family for Twins {
         }
         with_suspicions(file.view, &|_| true, &|context, suspicions| {
             let accusations = verdict::reported_suspicions(context, suspicions);
-            let findings = accusations.iter().map(|accusation| report::finding(context, suspicions, accusation));
-            findings.chain(images::findings(context)).collect()
+            accusations.iter().map(|accusation| report::finding(context, suspicions, accusation)).collect()
         })
     }
 }
@@ -103,7 +97,6 @@ fn has_suspect(view: &FileView<'_>, statements: &[StatementId]) -> bool {
         let mut candidates =
             suspicions.suspicions.iter().filter(|suspicion| is_selected(context.site(suspicion.suspect).statement));
         candidates.any(|suspicion| verdict::deserves_full_analysis(context, suspicions, suspicion))
-            || !images::findings(context).is_empty()
     })
 }
 

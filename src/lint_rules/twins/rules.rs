@@ -3,8 +3,7 @@
 use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All T rules, ordered by code.
-pub const RULES: &[&Rule] =
-    &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWIN_RANGE_DIFFERS, &ODD_ONE_OUT, &TWIN_FORMULA_DIFFERS];
+pub const RULES: &[&Rule] = &[&TWIN_OFFSET_DIFFERS, &TWIN_NAME_NOT_RENAMED, &TWIN_RANGE_DIFFERS, &ODD_ONE_OUT];
 
 const TWIN_RULE: Rule = Rule { level: Level::Warning, harm: Harm::Value, commands: &["lint"], ..Rule::DEFAULT };
 
@@ -157,51 +156,5 @@ end subroutine
 ",
     ),
     fix: Some("Follow the pattern of the similar statements or terms"),
-    ..TWIN_RULE
-};
-
-pub(super) static TWIN_FORMULA_DIFFERS: Rule = Rule {
-    code: "T005",
-    name: "twin-formula-differs",
-    level: Level::Note,
-    explanation: "\
-**What it does.** Reports two assignments of a procedure that read each other's mirror images when two axes are
-exchanged, but combine them differently. A statement with variables for both directions can be its own twin. The
-comparison is algebraic, and accepts a change of sign, as in a curl, and exchanged coefficients.
-
-**Why it matters.** Lost parentheses, a wrong operator or a wrong number make the scheme differ between directions,
-although every name and subscript is right.",
-    bad_example: Example::File(
-        "\
-subroutine slopes(n, h, wet_x, wet_y, mean_x, mean_y, slope_x, slope_y)
-  integer :: n, i, j
-  real, dimension(0:n, 0:n) :: h, wet_x, wet_y, mean_x, mean_y, slope_x, slope_y
-  do j = 1, n
-    do i = 1, n
-      mean_x(i,j) = 0.5*(h(i,j) + h(i-1,j))
-      mean_y(i,j) = 0.5*(h(i,j) + h(i,j-1))
-      slope_x(i,j) = (h(i,j) - h(i-1,j))*wet_x(i,j)
-      slope_y(i,j) = h(i,j) - h(i,j-1)*wet_y(i,j)
-    end do
-  end do
-end subroutine
-",
-    ),
-    good_example: Example::File(
-        "\
-subroutine slopes(n, h, wet_x, wet_y, mean_x, mean_y, slope_x, slope_y)
-  integer :: n, i, j
-  real, dimension(0:n, 0:n) :: h, wet_x, wet_y, mean_x, mean_y, slope_x, slope_y
-  do j = 1, n
-    do i = 1, n
-      mean_x(i,j) = 0.5*(h(i,j) + h(i-1,j))
-      mean_y(i,j) = 0.5*(h(i,j) + h(i,j-1))
-      slope_x(i,j) = (h(i,j) - h(i-1,j))*wet_x(i,j)
-      slope_y(i,j) = (h(i,j) - h(i,j-1))*wet_y(i,j)
-    end do
-  end do
-end subroutine
-",
-    ),
     ..TWIN_RULE
 };
