@@ -126,8 +126,7 @@ impl FindingCommand for CheckOptions {
     }
 
     fn ignores_branches(&self, view: &FileView<'_>) -> bool {
-        let needs_comments = self.require.is_none() && !self.finds_slips;
-        needs_comments && !view.tree().source.inactive_spans.is_empty() && !may_have_checked_comments(view)
+        self.require.is_none() && !view.tree().source.inactive_spans.is_empty() && !may_have_checked_comments(view)
     }
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {

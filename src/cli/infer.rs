@@ -18,7 +18,7 @@ use camfort_stencil::infer::{
     Annotation, IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
 };
 use camfort_stencil::upkeep::{ChangedClaim, CommentedText};
-use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts, slips};
+use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 use clap::Args;
 
 use super::Exit;
@@ -378,9 +378,7 @@ impl Task for InferTask {
         let mut result = session.analyse(view);
         let mut findings = std::mem::take(&mut result.findings);
         let shows_all_notes = self.output_settings.output.gaps.is_listed;
-        findings.retain(|finding| {
-            shows_all_notes || finding.severity > Severity::Note || slips::RULES.contains(&finding.rule)
-        });
+        findings.retain(|finding| shows_all_notes || finding.severity > Severity::Note);
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,

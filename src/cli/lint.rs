@@ -17,9 +17,7 @@ use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::summary::Summary;
 use super::terminal::Terminal;
-use camfort_diagnostics::Level;
 use camfort_linter::{Lint, LintOptions, LintOutcome, compare_twins, flood};
-use camfort_stencil::slips;
 
 pub(super) const LINT_EXAMPLES: &str = "\
 Examples:
@@ -68,12 +66,7 @@ impl Linter {
         let output = &arguments.check.output_options;
         let shows_notes = arguments.pedantic || output.verbose;
         let mut options = settings.lint_options();
-        // These rules need the weights of every stencil, which are not worth computing for notes that nobody sees.
-        for rule in slips::RULES.into_iter().filter(|_| !shows_notes) {
-            options.levels.set_if_unset(rule, Level::Off);
-        }
         options.check.stencils.levels.clone_from(&options.levels);
-        options.check.finds_slips = true;
         Linter {
             options,
             format: settings.format,

@@ -50,9 +50,9 @@ fn load_settings(arguments: &ServerArguments, roots: &[PathBuf]) -> anyhow::Resu
     let paths = discovery::find(roots, &exclusions).files;
     let assist_options = settings.check_options();
     let (lint_options, input_options) = (settings.lint_options(), settings.input_options());
-    let StencilOptions { paper, rules, levels, .. } = settings.stencils;
+    let StencilOptions { rules, levels, .. } = settings.stencils;
     let data_files = settings.data_files.clone();
-    let guard_settings = Some(GuardSettings { exclusions, paper_mode: paper, rules, levels });
+    let guard_settings = Some(GuardSettings { exclusions, rules, levels });
     Ok(ServerSettings {
         source: settings.source,
         paths,

@@ -248,7 +248,7 @@ impl Settings {
     }
 
     pub(super) fn check_options(&self) -> CheckOptions {
-        CheckOptions { stencils: self.stencils.clone(), require: self.require, finds_slips: false }
+        CheckOptions { stencils: self.stencils.clone(), require: self.require }
     }
 
     pub(super) fn shape_options(&self) -> ShapeOptions {

@@ -29,10 +29,10 @@ impl ProjectComparison<'_> {
     ///
     /// If the older version cannot be read.
     pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
-        let GuardSettings { exclusions, paper_mode: paper, rules, levels } = self.settings;
+        let GuardSettings { exclusions, rules, levels } = self.settings;
         let versions =
             open_base(self.base, self.roots, self.paths.to_vec(), None, (options, &|_| options.clone()), exclusions)?;
-        let guard_options = GuardOptions { paper: *paper, rules: *rules };
+        let guard_options = GuardOptions { rules: *rules };
         let mut recorder = ProgramRecorder {
             word_cache: &WordCache::default(),
             driver: self.driver,

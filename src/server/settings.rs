@@ -50,8 +50,6 @@ pub struct DataSettings {
 pub struct GuardSettings {
     /// The files to skip in directories.
     pub exclusions: Exclusions,
-    /// Whether to infer specifications as the original CamFort tool and its paper do.
-    pub paper_mode: bool,
     /// The rules that `allow` comments may name.
     pub rules: Registry,
     /// The severities of rules.

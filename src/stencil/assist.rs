@@ -15,7 +15,7 @@ use camfort_source::{LineColumn, SourceForm, SourceTexts};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
 use super::attach::{AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, whole_span};
-use super::check::{CheckInput, CheckOptions, SlipSearch, offsets_text, weight_grid};
+use super::check::{CheckInput, CheckOptions, offsets_text, weight_grid};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
 use super::infer::{Annotation, CommentStyle, CoveredArrays, InferredComputation};
 use super::spec::{Region, SpecificationText};
@@ -174,7 +174,7 @@ impl Analysis for Assist {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> AssistOutcome {
         let file = self.stencils.analyse_file(view, context, AnalysisDepth::Inference);
-        let checked_file = self.stencils.check(&file, context, self.require, SlipSearch::Nowhere, None);
+        let checked_file = self.stencils.check(&file, context, self.require, None);
         let scopes = file.scopes();
         let input = file.check_input(&scopes);
         let mut findings = checked_file.findings;

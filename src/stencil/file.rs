@@ -14,8 +14,8 @@ use camfort_source::SourceText;
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{
-    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, SlipSearch,
-    describe_as_specified, open_operator_claims,
+    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, describe_as_specified,
+    open_operator_claims,
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
 use super::infer::{self, Annotation, DraftCache, Inference};
@@ -269,12 +269,10 @@ impl Stencils {
         file: &StencilFile<'_>,
         context: &Context<'_, FileReadSummaries>,
         requirement: Option<Annotation>,
-        slips: SlipSearch,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckedFile {
         let request = CheckRequest {
             require: requirement,
-            slips,
             wants_hints: self.options.finds_hints && file.depth != AnalysisDepth::Lines,
             options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),

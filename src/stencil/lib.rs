@@ -42,7 +42,6 @@ pub mod indices;
 pub mod infer;
 mod library;
 pub mod rules;
-pub mod slips;
 pub mod spec;
 #[cfg(test)]
 #[path = "../../tests/common/timeout.rs"]

@@ -288,7 +288,7 @@ impl GuardRun<'_> {
         let versions = self.scope.compared();
         let visit_count = 3 * (versions.old.files.len() + versions.new.files.len());
         let mut progress = Progress::new(visit_count, !self.arguments.output_options.quiet);
-        let options = GuardOptions { paper: stencils.paper, rules: RULES };
+        let options = GuardOptions { rules: RULES };
         let mut recordings = ProgramRecorder {
             driver,
             options,

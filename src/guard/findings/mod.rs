@@ -6,11 +6,11 @@ pub(crate) mod by_array;
 pub(crate) mod causes;
 
 use camfort_diagnostics::fingerprint::without_layout;
-use camfort_diagnostics::{Finding, Location, Severity, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
 use camfort_project::workspace::program::Program;
-use rustc_hash::FxHashSet;
+use camfort_stencil::CheckOptions;
 
 use self::by_array::{ArrayFindings, changed_footprints, findings_by_array};
 use self::causes::Causes;
@@ -20,8 +20,6 @@ use crate::layout::repair;
 use crate::record::spelling::Speller;
 use crate::record::{Guard, RecordedVersions};
 use crate::rules;
-use camfort_stencil::CheckOptions;
-use camfort_stencil::slips::SlipKey;
 
 /// The result of `guard`, without the findings that comments suppress.
 pub struct GuardOutcome {
@@ -31,7 +29,7 @@ pub struct GuardOutcome {
     pub groups: Vec<ArrayFindings>,
     /// The causes by which these findings can be merged.
     pub causes: Causes,
-    /// The findings about changed reads, ranges and formulas, and about new stencils that are suspect.
+    /// The findings about changed reads, ranges and formulas.
     pub footprints: Vec<Finding>,
     /// The findings on specification comments that are out of date, with their fixes.
     pub comments: Vec<Finding>,
@@ -66,7 +64,6 @@ pub fn compare_versions(
     let causes = Causes::new(&comparison.arrays, speller);
     causes.remove_suppressed(&mut groups, suppressions);
     let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
-    footprint_findings.extend(new_slips(&recordings.old.slips, &recordings.new.slips, suppressions));
     sort_findings(&mut footprint_findings);
 
     // The rules that need an option cannot be judged yet.
@@ -88,26 +85,6 @@ pub fn compare_layouts(recordings: &mut RecordedVersions) -> Vec<ArrayFindings> 
     let comparison = compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot);
     let groups = findings_by_array(&comparison, recordings.speller());
     groups.into_iter().map(|group| group.without_suppressed(&mut recordings.new.suppressions)).collect()
-}
-
-/// Returns the suspect stencils in `new` that have no counterpart in `old` and are not suppressed, once per location.
-fn new_slips(old: &[(SlipKey, Finding)], new: &[(SlipKey, Finding)], suppressions: &mut Suppressions) -> Vec<Finding> {
-    let old_slips = FxHashSet::from_iter(old.iter().map(|(key, _)| key));
-
-    let mut locations = FxHashSet::default();
-    let mut findings = Vec::new();
-    for (key, finding) in new {
-        // This comes first, so that the `allow` comment of an old finding counts as used.
-        let is_suppressed = suppressions.suppress(finding, None);
-        if is_suppressed || old_slips.contains(key) {
-            continue;
-        }
-        let is_first = locations.insert(finding.suspect_location());
-        if is_first {
-            findings.push(finding.clone());
-        }
-    }
-    findings
 }
 
 /// Returns the findings in `new` that have no counterpart in `old`, as errors: the comparison is incomplete, and the

@@ -29,7 +29,6 @@ use camfort_project::workspace::words::WordCache;
 use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup, analyse_branches};
 use camfort_source::Configuration;
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
-use camfort_stencil::slips::{self, SlipKey};
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
@@ -49,8 +48,6 @@ use crate::snapshot::{Snapshot, UnitSnapshot};
 /// The options of `guard`.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct GuardOptions {
-    /// Whether only the language of the original CamFort tool is used, which has no operators.
-    pub paper: bool,
     /// The rules that `allow` comments can name.
     pub rules: Registry,
 }
@@ -119,8 +116,6 @@ pub struct RecordedProgram {
     pub(crate) spellings: ProgramSpellings,
     /// The `allow` comments in the program's files.
     pub(crate) suppressions: Suppressions,
-    /// The suspect stencils in the changed files.
-    pub(crate) slips: Vec<(SlipKey, Finding)>,
     /// The syntax errors in the changed files, each with the text of its line.
     pub(crate) syntax_errors: Vec<(String, Finding)>,
     /// An error message for each file that is missing from the snapshot.
@@ -138,27 +133,17 @@ struct FileContribution {
     recorded_file: RecordedFile,
     outlines: Vec<UnitOutline>,
     coverage: Coverage,
-    slips: Vec<(SlipKey, Finding)>,
     syntax_errors: Vec<(String, Finding)>,
     configurations: Vec<Configuration>,
 }
 
 impl FileContribution {
     /// Completes the recording of a file. `name` is the name by which the comparison knows the file.
-    fn new(
-        recorded_file: RecordedFile,
-        view: &FileView<'_>,
-        name: &str,
-        relevance: Relevance,
-        options: GuardOptions,
-    ) -> Self {
-        let seeks_slips = !options.paper && recorded_file.units.iter().any(|unit| unit.footprints.is_some());
-        let views = if seeks_slips { configuration_views(view) } else { Vec::new() };
+    fn new(recorded_file: RecordedFile, view: &FileView<'_>, name: &str, relevance: Relevance) -> Self {
         let is_changed = relevance == Relevance::Changed;
         FileContribution {
             recorded_file,
             configurations: view.configurations()[1..].iter().map(|other| other.configuration().clone()).collect(),
-            slips: views.iter().flat_map(slips::file_slips).collect(),
             syntax_errors: if is_changed { syntax_errors(view) } else { Vec::new() },
             outlines: outlines(view, name, is_changed),
             coverage: Coverage::new(view),
@@ -169,10 +154,9 @@ impl FileContribution {
 impl RecordedProgram {
     /// Adds the recording of a file, except for its spellings, which are sorted once for all files.
     fn add_file(&mut self, name: &str, relevance: Relevance, contribution: FileContribution) {
-        let FileContribution { recorded_file, outlines, coverage, slips, syntax_errors, configurations } = contribution;
+        let FileContribution { recorded_file, outlines, coverage, syntax_errors, configurations } = contribution;
         let RecordedFile { units, source, suppressions, spellings: _ } = recorded_file;
         self.configurations.insert(name.to_owned(), configurations);
-        self.slips.extend(slips);
         self.syntax_errors.extend(syntax_errors);
         self.coverage.add(&coverage);
         self.suppressions.merge(suppressions);
@@ -271,7 +255,7 @@ impl ProgramRecorder<'_> {
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
-            FileContribution::new(recorded_file, view, &file.name, relevance(file), self.options)
+            FileContribution::new(recorded_file, view, &file.name, relevance(file))
         };
         self.driver.for_each_file(
             &project,

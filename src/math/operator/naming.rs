@@ -78,7 +78,7 @@ impl Term {
     /// Returns the single operator that has the weights of points on one line, which runs along a dimension (from 0).
     /// The position must be a multiple of 1/2, or of 1/3 or 1/4 for an interpolation: any two weights are an
     /// interpolation to some position.
-    pub fn from_line(line: &Weights, dimension: usize) -> Option<Term> {
+    fn from_line(line: &Weights, dimension: usize) -> Option<Term> {
         let (derivative, factor, at) = line.leading_term(dimension)?;
         if *at.denom() > if derivative == 0 { 4 } else { 2 } {
             return None;

@@ -116,7 +116,7 @@ impl Weights {
 
     /// Returns the derivative that the weights approximate in a dimension (from 0), its factor, and the position at
     /// which the approximation has at least order 2.
-    pub fn leading_term(&self, dimension: usize) -> Option<(u32, Rational, Rational)> {
+    pub(super) fn leading_term(&self, dimension: usize) -> Option<(u32, Rational, Rational)> {
         let coefficient = |k| self.taylor_coefficient(dimension, Rational::ZERO, k);
         let derivative = (0..MAX_POINTS).find(|&k| coefficient(k) != Some(Rational::ZERO))?;
         let factor = coefficient(derivative)?;

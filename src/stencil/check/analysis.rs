@@ -9,13 +9,13 @@ use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with
 use camfort_solve::Solver;
 use camfort_syntax::nesting::Omission;
 
-use super::input::{CheckInput, CheckedFile, ClaimFilter, SlipSearch};
+use super::input::{CheckInput, CheckedFile, ClaimFilter};
 use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::Combinations;
 use crate::computations::FileReadSummaries;
 use crate::infer::{Annotation, without_covered};
-use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules, slips};
+use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules};
 
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]
@@ -23,8 +23,6 @@ pub struct CheckOptions {
     pub stencils: StencilOptions,
     /// Which computations must have a specification.
     pub require: Option<Annotation>,
-    /// Whether to report the slips that need no specification, as `lint` does, unless their rules are off.
-    pub finds_slips: bool,
 }
 
 /// The result of `check` for one file.
@@ -111,7 +109,6 @@ pub struct Check {
     require: Option<Annotation>,
     /// The options with which `infer` would write the required specifications.
     required_options: Arc<StencilOptions>,
-    finds_slips: bool,
 }
 
 impl Analysis for Check {
@@ -124,10 +121,10 @@ impl Analysis for Check {
     type Outcome = CheckOutcome;
 
     fn new(options: CheckOptions) -> Self {
-        let CheckOptions { stencils, require, finds_slips } = options;
+        let CheckOptions { stencils, require } = options;
         let annotation = require.unwrap_or(stencils.annotation);
         let required_options = Arc::new(StencilOptions { annotation, finds_hints: false, ..stencils.clone() });
-        Check { stencils: Stencils::new(stencils), require, required_options, finds_slips }
+        Check { stencils: Stencils::new(stencils), require, required_options }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -160,15 +157,12 @@ impl Check {
         context: &Context<'_, FileReadSummaries>,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
-        let finds_slips = self.finds_slips && self.stencils.options.levels.is_any_on(&slips::RULES, view.path());
-        let slips = if finds_slips { SlipSearch::Everywhere } else { SlipSearch::Nowhere };
         let depth = match self.require {
             Some(_) => AnalysisDepth::Inference,
-            None if finds_slips => AnalysisDepth::Computations,
             None => AnalysisDepth::Specified,
         };
         let check = |depth| {
-            self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, self.require, slips, filter)
+            self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, self.require, filter)
         };
         let all_hold =
             |file: &CheckedFile| file.verdicts.attached.iter().all(|(_, verdict)| *verdict == Verdict::Holds);

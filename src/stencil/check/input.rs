@@ -13,16 +13,6 @@ use crate::attach::{RegionScopes, Specifications};
 use crate::computations::Computation;
 use crate::infer::{Annotation, CoveredArrays, Inference};
 
-/// Which arrays are examined for slips that need no specification (S031 and S032).
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum SlipSearch {
-    #[default]
-    Nowhere,
-    /// The arrays without a specification.
-    Unspecified,
-    Everywhere,
-}
-
 /// Selects the claims to report, given the location of a computation and the lower-case name of an array. For a
 /// selected claim, it returns the specifications that a fix writes, or none if they are to be inferred.
 pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> Option<Vec<String>> + 'o;
@@ -32,7 +22,6 @@ pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> Option<Vec<String>> + 'o;
 pub struct CheckRequest<'d> {
     /// The level whose specifications must all be present, if any.
     pub require: Option<Annotation>,
-    pub slips: SlipSearch,
     /// Whether to search for changes of the code that would remove the findings.
     pub wants_hints: bool,
     /// The options of the run. A rule that is off is neither reported nor fixed.

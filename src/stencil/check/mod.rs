@@ -42,18 +42,17 @@ use super::attach::{AttachedSpecification, RegionScopes, stranded_message, whole
 use super::computations::ComputationId;
 use super::infer::{Annotation, CoveredArrays};
 use super::rules;
-use super::slips::slip_finding;
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
 pub(crate) use checked_claim::open_operator_claims;
 pub use checked_claim::{CheckedClaim, check_specification_claims};
 pub use finding::WitnessRecord;
-pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, DetailedClaims, SlipSearch};
+pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, DetailedClaims};
 pub(crate) use interpret::{Descriptions, describe_as_specified};
 pub use notation::offsets_text;
 pub(crate) use notation::union_phrase;
 pub use verdict::{SpecificationVerdicts, StaleClaim, Verdict};
-pub(crate) use weights::{weight_grid, weight_table};
+pub(crate) use weights::weight_grid;
 
 use attributed::AttributedFinding;
 use checker::Checker;
@@ -117,7 +116,6 @@ pub fn check(
     findings.extend(comments::comment_findings(input));
     let (inactive_findings, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
     findings.extend(inactive_findings);
-    findings.extend(slip_findings(input, &covered_arrays, request));
     findings.extend(comments::missing_specification_findings(input, &covered_arrays, request));
     let findings = apply_suppressions(input, findings, request);
 
@@ -191,26 +189,6 @@ fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
 
 fn is_enabled(entry: &AttributedFinding, request: CheckRequest<'_>) -> bool {
     request.options.levels.level(entry.finding.rule, &entry.finding.location.path) != Level::Off
-}
-
-/// Returns the findings for the stencils that were probably never right.
-fn slip_findings(
-    input: CheckInput<'_>,
-    covered_arrays: &CoveredArrays,
-    request: CheckRequest<'_>,
-) -> Vec<AttributedFinding> {
-    let mut findings = Vec::new();
-    for computation in
-        input.computations.iter().filter(|computation| request.slips != SlipSearch::Nowhere && computation.is_root)
-    {
-        let covered_names =
-            if request.slips == SlipSearch::Unspecified { covered_arrays.get(&computation.id()) } else { None };
-        let arrays = claim::arrays(computation)
-            .filter(|array| !covered_names.is_some_and(|names| names.contains(&array.name())));
-        let slips = arrays.filter_map(|array| slip_finding(input.scopes.tree, computation, array.index));
-        findings.extend(slips.map(|finding| AttributedFinding::for_statement(finding, computation.statement, &[])));
-    }
-    findings
 }
 
 /// Adds repair hints to the findings of each statement. A hint is a code change that would remove all findings of that

@@ -48,7 +48,6 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
     };
     let request = CheckRequest {
         require: None,
-        slips: SlipSearch::Nowhere,
         wants_hints: true,
         options: &crate::StencilOptions::default(),
         is_input_file: &|_| false,

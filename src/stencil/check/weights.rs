@@ -157,7 +157,7 @@ fn factor_fault(names: &[&str], Mismatch { terms, specified, groups, actual, .. 
 }
 
 /// Returns the rows of an aligned table: the offsets in the dimensions that have any, and then each set of weights.
-pub(crate) fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
+fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
     let mut points: BTreeSet<Point> =
         rows.iter().flat_map(|(_, weights)| weights.entries()).map(|(point, _)| point).collect();
     let dimensions: BTreeSet<usize> = rows.iter().flat_map(|(_, weights)| weights.shifted_dimensions()).collect();

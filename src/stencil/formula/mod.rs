@@ -41,7 +41,9 @@ pub use structure::Reading;
 pub use subscripts::{ElementSubscript, ShiftedIndex};
 pub use unknowns::UnknownValue;
 pub use verdict::{Comparison, Disagreement};
-pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Occurrence, Sample, WrittenGroup};
+pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Sample};
+
+use weights::FactoredGroup;
 
 use std::borrow::Cow;
 

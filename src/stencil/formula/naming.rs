@@ -12,8 +12,8 @@ use super::spacing::is_reciprocal_spacing;
 use super::structure::name_in;
 use super::weights::Groups;
 use super::{
-    ArrayWeights, ConstantKind, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Reading, Sample,
-    StatedNames, WrittenGroup,
+    ArrayWeights, ConstantKind, FactoredGroup, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Reading,
+    Sample, StatedNames,
 };
 use crate::spec::is_factor_name;
 
@@ -266,7 +266,7 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns whether the elements of a group are simply added or subtracted. The weight -1 of `x/a(i+1)` comes only
     /// from linearising, and the sign of `a(i+1)*(x - y)` depends on how the difference is written.
-    fn is_added(&self, group: &WrittenGroup, weights: &Groups<'f>) -> bool {
+    fn is_added(&self, group: &FactoredGroup, weights: &Groups<'f>) -> bool {
         let is_linear = !group.fields.iter().any(|&field| self.is_field_of_array(field));
         let mut multipliers = group.monomial.variables().filter(|&variable| group.monomial.exponent(variable) > 0);
         let multiplies_sum =
@@ -284,8 +284,8 @@ impl<'f> ArrayWeights<'f> {
         groups.iter().filter_map(|group| self.missing_number(group, factors)).collect()
     }
 
-    fn missing_number(&self, group: &WrittenGroup, factors: &[Factor<'f>]) -> Option<&'f str> {
-        let WrittenGroup { merged, monomial, fields, .. } = group;
+    fn missing_number(&self, group: &FactoredGroup, factors: &[Factor<'f>]) -> Option<&'f str> {
+        let FactoredGroup { merged, monomial, fields, .. } = group;
         // A power of the array brings its exponent into the weights.
         if fields.iter().any(|&field| self.is_field_of_array(field)) {
             return None;
@@ -359,7 +359,7 @@ impl<'f> ArrayWeights<'f> {
 }
 
 /// Returns whether an operator has the weights of some groups, but is not the scheme that their author meant.
-fn has_accidental_name(sum: &OperatorSum, groups: &[WrittenGroup]) -> bool {
+fn has_accidental_name(sum: &OperatorSum, groups: &[FactoredGroup]) -> bool {
     // `(a(i) + a(i+2))/2` happens to be `value + diff(at=1)`.
     let is_split_pair = matches!(groups, [group] if group.merged.weights.len() == 2)
         && sum.terms.len() > 1
@@ -374,7 +374,7 @@ fn has_accidental_name(sum: &OperatorSum, groups: &[WrittenGroup]) -> bool {
 
 /// Returns whether a group is a derivative only by the product rule, as that of `k` is in
 /// `k(i+1)*(t(i+1) - t(i)) - k(i)*(t(i) - t(i-1))`.
-fn is_differentiated_coefficient(group: &WrittenGroup) -> bool {
+fn is_differentiated_coefficient(group: &FactoredGroup) -> bool {
     let has_derivative = |sum: OperatorSum| sum.terms.iter().any(|term| term.derivative() > 0);
     group.has_gradient && OperatorSum::from_weights(&group.merged.weights).is_some_and(has_derivative)
 }

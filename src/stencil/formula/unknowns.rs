@@ -11,7 +11,7 @@ use super::derivatives::{Factor, opaque_text};
 use super::spacing::{is_reciprocal_spacing, is_spacing};
 use super::weights::Groups;
 use super::{
-    ArrayWeights, CHOICE, CONDITIONAL, CONSTRUCTOR, LOOP_VARIABLE, Operation, POWER, START, TRUNCATION, WrittenGroup,
+    ArrayWeights, CHOICE, CONDITIONAL, CONSTRUCTOR, FactoredGroup, LOOP_VARIABLE, Operation, POWER, START, TRUNCATION,
 };
 
 /// An unknown value on which the truth of an operator depends.
@@ -68,7 +68,7 @@ impl<'f> ArrayWeights<'f> {
         mismatch: &Mismatch,
     ) -> Option<BTreeSet<UnknownValue>> {
         // Terms and groups are in one class if they have the same powers of the stated names.
-        let group_class = |group: &WrittenGroup| group.merged.factor.restricted_to(&self.names.factors);
+        let group_class = |group: &FactoredGroup| group.merged.factor.restricted_to(&self.names.factors);
         let term_class = |term: &Term| term.names.restricted_to(&self.names.factors);
         let classes = BTreeSet::from_iter(mismatch.terms.iter().map(term_class));
         let unmatched = Vec::from_iter(weights.groups.iter().filter(|group| mismatch.groups.contains(&group.merged)));
@@ -102,7 +102,7 @@ impl<'f> ArrayWeights<'f> {
     }
 
     /// Returns the unknown values in some groups that may contain the stated factors which these groups lack.
-    fn holders_of_stated_factors(&self, groups: &[&WrittenGroup], weights: &Groups<'f>) -> Vec<Variable> {
+    fn holders_of_stated_factors(&self, groups: &[&FactoredGroup], weights: &Groups<'f>) -> Vec<Variable> {
         let divisors = || groups.iter().flat_map(|group| group.merged.factor.powers()).filter(|(_, power)| *power < 0);
         let has_no_divisor = divisors().next().is_none();
         let has_spacing = divisors().any(|(name, _)| is_spacing(name));
@@ -136,7 +136,7 @@ impl<'f> ArrayWeights<'f> {
     fn adjustable_variables(
         &self,
         specified: &Weights,
-        groups: &[&WrittenGroup],
+        groups: &[&FactoredGroup],
         weights: &Groups<'f>,
     ) -> Option<BTreeSet<Variable>> {
         let is_known = |variable: Variable| self.is_known(&weights.factors[variable as usize]);
@@ -174,7 +174,7 @@ impl<'f> ArrayWeights<'f> {
 /// `parts` has the unknown part of each group's symbolic factor.
 fn combining_variables(
     specified: &Weights,
-    groups: &[&WrittenGroup],
+    groups: &[&FactoredGroup],
     parts: &[Monomial],
     factors: &[Factor<'_>],
 ) -> Option<BTreeSet<Variable>> {

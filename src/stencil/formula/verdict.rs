@@ -188,7 +188,7 @@ impl ArrayWeights<'_> {
     /// usually agrees with a true operator.
     fn likeliest_first(&self, readings: &[Reading]) -> impl Iterator<Item = (usize, Reading)> {
         let fractions = self.structure.fractions();
-        let extremes = Vec::from_iter(self.extreme_readings().into_iter().map(|reading| reading | fractions));
+        let extremes = Vec::from_iter(self.structure.extreme_readings().into_iter().map(|reading| reading | fractions));
         let (likely, others): (Vec<_>, Vec<_>) =
             readings.iter().copied().enumerate().partition(|(_, reading)| extremes.contains(&(reading | fractions)));
         likely.into_iter().chain(others)

@@ -49,29 +49,21 @@ pub struct GridRead {
     pub fixed_indices: Point,
 }
 
-/// The weight that one reference contributes to a group.
+/// A group of weights, with the parts of its symbolic factor.
 #[derive(Clone, Debug)]
-pub struct Occurrence {
-    pub element: ElementId,
-    pub offsets: Point,
-    pub weight: Rational,
-}
-
-/// The terms of a group as they are written, before equal offsets are merged.
-#[derive(Clone, Debug)]
-pub struct WrittenGroup {
-    pub occurrences: Vec<Occurrence>,
+pub(super) struct FactoredGroup {
+    /// The weights, with the terms of equal offsets merged.
     pub merged: WeightGroup,
     /// The fields in the symbolic factor.
     pub fields: Vec<usize>,
     /// Whether the gradient of another array multiplies the weights.
-    pub(super) has_gradient: bool,
-    pub(super) monomial: Monomial,
+    pub has_gradient: bool,
+    pub monomial: Monomial,
 }
 
 /// The weights of an array in one reading.
 pub(super) struct Groups<'f> {
-    pub groups: Vec<WrittenGroup>,
+    pub groups: Vec<FactoredGroup>,
     /// The meaning of the variables in the symbolic factors.
     pub factors: Vec<Factor<'f>>,
     /// Whether every reference has a weight or is part of a coefficient.
@@ -133,13 +125,8 @@ impl<'f> ArrayWeights<'f> {
         self.structure.readings()
     }
 
-    /// Returns a few readings that differ most, for an analysis that has no operator to look for.
-    pub fn extreme_readings(&self) -> Vec<Reading> {
-        self.structure.extreme_readings()
-    }
-
     /// Returns the groups in a reading, unless the array has no weights or the budget is exhausted.
-    pub fn groups(&self, reading: Reading, budget: &mut Budget) -> Option<Vec<WrittenGroup>> {
+    pub(super) fn groups(&self, reading: Reading, budget: &mut Budget) -> Option<Vec<FactoredGroup>> {
         Some(self.groups_in(reading, &Setting::default(), budget).ok()?.groups)
     }
 
@@ -170,22 +157,22 @@ impl<'f> ArrayWeights<'f> {
         let Derivatives { by_element, factors, rounding } = Derivatives::new(self, reading, setting, budget)?;
 
         // The fixed indices are part of the key, so that the components in `q(i,1) - q(i,2)` do not cancel.
-        let mut by_factor: BTreeMap<(&Point, &Monomial), Vec<Occurrence>> = BTreeMap::new();
-        for GridRead { element, offsets, fixed_indices } in &self.reads {
-            for (monomial, weight) in by_element.get(element).into_iter().flatten() {
-                let occurrence = Occurrence { element: *element, offsets: offsets.clone(), weight: *weight };
-                by_factor.entry((fixed_indices, monomial)).or_default().push(occurrence);
+        let mut by_factor: BTreeMap<(&Point, &Monomial), Vec<(&GridRead, Rational)>> = BTreeMap::new();
+        for read in &self.reads {
+            for (monomial, weight) in by_element.get(&read.element).into_iter().flatten() {
+                by_factor.entry((&read.fixed_indices, monomial)).or_default().push((read, *weight));
             }
         }
         budget.spend(self.reads.len() + by_factor.len().pow(2)).map_err(|_| Obstacle::TooLarge)?;
 
-        let mut sums: BTreeMap<(&Point, &Monomial), (Vec<Occurrence>, Weights)> = BTreeMap::new();
-        for (factor, occurrences) in by_factor {
-            let weights =
-                Weights::sum(occurrences.iter().map(|occurrence| (occurrence.offsets.clone(), occurrence.weight)));
+        let mut sums: BTreeMap<(&Point, &Monomial), Weights> = BTreeMap::new();
+        let mut weighted_elements = BTreeSet::new();
+        for (factor, terms) in by_factor {
+            let weights = Weights::sum(terms.iter().map(|&(read, weight)| (read.offsets.clone(), weight)));
             let weights = weights.ok_or(Obstacle::TooLarge)?;
             if !weights.is_empty() {
-                sums.insert(factor, (occurrences, weights));
+                weighted_elements.extend(terms.iter().map(|(read, _)| read.element));
+                sums.insert(factor, weights);
             }
         }
 
@@ -198,20 +185,20 @@ impl<'f> ArrayWeights<'f> {
         };
         let leading: Vec<_> = sums.iter().filter(|(factor, _)| !is_correction(factor)).collect();
 
-        let mut groups: Vec<WrittenGroup> = Vec::with_capacity(leading.len());
-        for ((_, monomial), (occurrences, weights)) in &leading {
+        let mut groups: Vec<FactoredGroup> = Vec::with_capacity(leading.len());
+        for &((_, monomial), weights) in &leading {
             let merged = WeightGroup {
                 weights: weights.clone(),
                 factor: named_factors(monomial, &factors),
                 is_optional: false,
                 rounding,
             };
-            groups.push(self.written_group(monomial, &factors, occurrences.clone(), merged)?);
+            groups.push(self.factored_group(monomial, &factors, merged)?);
         }
 
         // An operator need not state a group that only extends the factor of another.
         for (index, ((indices, _), _)) in leading.iter().enumerate() {
-            let is_extended = |(other, base): (usize, &WrittenGroup)| {
+            let is_extended = |(other, base): (usize, &FactoredGroup)| {
                 // In `(y - x(i))/(x(i+1) - x(i))`, the grid's origin would decide which term is the base.
                 !base.monomial.variables().any(is_slope)
                     && other != index
@@ -221,18 +208,16 @@ impl<'f> ArrayWeights<'f> {
             groups[index].merged.is_optional = groups.iter().enumerate().any(is_extended);
         }
 
-        let weighted = sums.values().flat_map(|(occurrences, _)| occurrences).map(|occurrence| occurrence.element);
-        let uses_all_reads = BTreeSet::from_iter(weighted).len() == by_element.len();
+        let uses_all_reads = weighted_elements.len() == by_element.len();
         Ok(Groups { groups, factors, uses_all_reads })
     }
 
-    fn written_group(
+    fn factored_group(
         &self,
         monomial: &Monomial,
         factors: &[Factor<'_>],
-        occurrences: Vec<Occurrence>,
         merged: WeightGroup,
-    ) -> Result<WrittenGroup, Obstacle> {
+    ) -> Result<FactoredGroup, Obstacle> {
         let mut fields = Vec::new();
         let mut has_gradient = false;
         for variable in monomial.variables().chain(monomial.infinitesimal) {
@@ -252,11 +237,11 @@ impl<'f> ArrayWeights<'f> {
                 | Factor::Sum(_) => {}
             }
         }
-        Ok(WrittenGroup { occurrences, merged, fields, has_gradient, monomial: monomial.clone() })
+        Ok(FactoredGroup { merged, fields, has_gradient, monomial: monomial.clone() })
     }
 
     /// Returns whether a group only extends the symbolic factor of `base`, as `θ*L` extends `L` in `L - θ*L`.
-    fn extends(&self, group: &WrittenGroup, base: &WrittenGroup) -> bool {
+    fn extends(&self, group: &FactoredGroup, base: &FactoredGroup) -> bool {
         base.monomial.divides(&group.monomial)
             && self.names.factors.iter().all(|name| group.merged.factor.power(name) == base.merged.factor.power(name))
             && group.merged.weights.ratio_to(&base.merged.weights).is_some()

@@ -17,7 +17,7 @@ use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusi
 use super::outcome::InferOutcome;
 use super::{Annotation, CommentStyle, DraftCache, Inference, InferenceFilter, branches, infer};
 use crate::builds::Combinations;
-use crate::check::{CheckedFile, SlipSearch, Verdict};
+use crate::check::{CheckedFile, Verdict};
 use crate::computations::FileReadSummaries;
 use crate::{AnalysisDepth, StencilOptions, Stencils, rules};
 
@@ -139,7 +139,7 @@ impl Infer {
         let is_wanted = |unit: &str| wanted_units.as_ref().is_none_or(|units| units.contains(unit));
         let analyse = |depth| {
             let file = self.stencils.analyse_units(view, context, depth, &is_wanted);
-            (self.stencils.check(&file, context, None, SlipSearch::Unspecified, None), file)
+            (self.stencils.check(&file, context, None, None), file)
         };
 
         // The explanation of a failure draws on all computations.

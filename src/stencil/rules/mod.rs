@@ -39,8 +39,6 @@ pub const ALL: &[&Rule] = &[
     &FIXED_INDEX_DIFFERS,
     &BOUND_NOT_TIGHT,
     &WEIGHTS_DIFFER,
-    &NEAR_OPERATOR,
-    &BROKEN_SYMMETRY,
 ];
 
 /// A Fortran loop with a valid specification. Several rules use it as their example of correct code.

@@ -139,33 +139,6 @@ fn json_and_explain_know_the_operators() {
 }
 
 #[test]
-fn a_stencil_that_was_never_right_gets_a_note() {
-    let ring =
-        "e(i,j) = p(i-1,j) + p(i+1,j) + p(i,j-1) + p(i,j+1) + (p(i-1,j-1) + p(i+1,j+1) + p(i-1,j+1) + p(i+1,j-1))";
-    let clamped = format!("if (i == 3) then\n{}\nend if", FOURTH_ORDER.replace("q(i-2)", "q(i-1)"));
-    assert_eq!(run(&clamped, &["infer"]).output, "");
-    for (right, old, new, code) in [
-        (FOURTH_ORDER, "- q(i-2)", "+ q(i-2)", "S031"),
-        (FOURTH_ORDER, "q(i+2) - q(i-2)", "q(i+3) - q(i-3)", "S031"),
-        (ring, "p(i+1,j-1)", "p(i+1,j-2)", "S032"),
-    ] {
-        let wrong = right.replace(old, new);
-        for command in [&["infer", "--diff"][..], &["lint", "--pedantic"]] {
-            let printed = |body| run(body, command);
-            let (right, wrong) = (printed(right), printed(&wrong));
-            assert!(!(right.output + &right.notes).contains(code), "{command:?}");
-            assert!(
-                [&wrong.output, &wrong.notes].iter().any(|text| text.contains(code)),
-                "{command:?}: {}",
-                wrong.notes
-            );
-        }
-        let folder = Folder::with(&[("old/a.f90", &procedure("")), ("new/a.f90", &procedure(&wrong))]);
-        assert!(folder.run(&["guard", "--base", "old", "new"]).output.contains(code));
-    }
-}
-
-#[test]
 fn guard_names_the_smallest_difference_of_a_formula() {
     let limited = "e(i,j) = max(p(i+1,j) - p(i,j), 0.)/dx + q(j)*dy";
     let edits = [
