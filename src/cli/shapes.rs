@@ -30,8 +30,7 @@ pub(super) struct ShapesArguments {
     #[command(flatten)]
     pub paths: PathArguments,
 
-    /// Also report unchecked inputs that can make a statement fail: values that are read, and the arguments of
-    /// procedures without callers
+    /// Also report values that are read without a check and can make a statement fail
     #[arg(long)]
     pub possible: bool,
     /// List the conditions that each procedure's arguments and non-local variables must satisfy for its array

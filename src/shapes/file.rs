@@ -29,9 +29,9 @@ use super::schedule::{Schedule, ScheduledComponent};
 use super::storage::element_count;
 use super::{invocation, possible, provenance, rules, statement, text};
 use crate::forward::{
-    Callees, CheckedStatement, Footprint, InputSources, NotAnalysed, ObligationSource, Point, PointVisitor,
-    ProcedureSummary, ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts,
-    check_statement, record_provisos, regions,
+    Callees, CheckedStatement, Footprint, NotAnalysed, ObligationSource, Point, PointVisitor, ProcedureSummary,
+    ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
+    record_provisos, regions,
 };
 
 /// Generates the proof obligations about array shapes and bounds for each statement.
@@ -252,7 +252,6 @@ pub(super) struct UnitAnalysis<'v> {
     pub(super) declared_arrays: DeclaredArrays<'v>,
     initial_values: InitialValues<'v>,
     changed_by_internal: BTreeSet<SymbolId>,
-    program: &'v ProgramModel,
     pub(super) request: &'v FileRequest<'v>,
     pub(super) path: &'v Path,
     /// The summaries of the current component and its callees.
@@ -263,8 +262,7 @@ pub(super) struct UnitAnalysis<'v> {
 /// A visitor that checks the proof obligations of each statement, and collects the verdicts.
 #[derive(Default)]
 struct CheckingVisitor {
-    /// The inputs among which counterexamples are sought, if any.
-    inputs: Option<InputSources>,
+    seeks_counterexamples: bool,
     checked: Vec<CheckedStatement>,
     /// For each checked statement, the reason why its finding is only a note, if there is such a reason.
     mitigations: Vec<Option<Mitigation>>,
@@ -276,7 +274,7 @@ impl PointVisitor for CheckingVisitor {
         let source = point.unit.obligation_source;
         let mut obligations = source.obligations(point);
         let accesses = std::mem::take(&mut obligations.accesses);
-        if let Some(mut statement) = check_statement(point, obligations, self.inputs) {
+        if let Some(mut statement) = check_statement(point, obligations, self.seeks_counterexamples) {
             statement.proviso = if let Verdict::OnlyIf(equality) = &statement.verdict {
                 Some(equality.condition())
             } else {
@@ -298,7 +296,6 @@ impl PointVisitor for CheckingVisitor {
 impl<'v> UnitAnalysis<'v> {
     pub(super) fn new(
         view: &'v FileView<'_>,
-        program: &'v ProgramModel,
         calls: &'v FileCalls<'v>,
         summaries: &'v SummaryLookup<'v, FileShapeSummary>,
         request: &'v FileRequest<'v>,
@@ -309,7 +306,6 @@ impl<'v> UnitAnalysis<'v> {
             declared_arrays: DeclaredArrays::new(tree, resolved),
             initial_values: InitialValues::new(tree, resolved),
             changed_by_internal: procedures.changed_by_internal(&procedures.internal_effects()),
-            program,
             request,
             path: view.path(),
             summaries: RefCell::default(),
@@ -391,20 +387,9 @@ impl<'v> UnitAnalysis<'v> {
         Ok(action(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
     }
 
-    /// Returns the inputs of a unit among which counterexamples are sought, if they are requested.
-    fn input_sources(&self, unit: UnitId) -> Option<InputSources> {
-        if !self.request.report_possible {
-            return None;
-        }
-        let tree = self.context.tree;
-        let lacks_callers = tree.unit_name(unit).is_some_and(|name| self.program.lacks_callers(tree.names.text(name)));
-        // Code outside the project cannot call an internal procedure.
-        let is_internal = tree.units[unit].parent.is_some() && tree.owning_module(unit).is_none();
-        Some(if lacks_callers && !is_internal { InputSources::ReadsAndArguments } else { InputSources::Reads })
-    }
-
     fn outcome(&self, symbolic_unit: &mut SymbolicUnit<'_>, unit: UnitId) -> UnitShapes {
-        let mut visitor = CheckingVisitor { inputs: self.input_sources(unit), ..CheckingVisitor::default() };
+        let mut visitor =
+            CheckingVisitor { seeks_counterexamples: self.request.report_possible, ..CheckingVisitor::default() };
         symbolic_unit.walk(&mut visitor);
         let CheckingVisitor { checked: statements, mitigations, footprints, .. } = visitor;
         let mut outcome = UnitShapes::default();

@@ -45,11 +45,8 @@ fn finding(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, example: &
     record_failed_obligation(unit, obligation, &mut finding);
 
     for &input in &example.inputs {
-        let origin = match unit.store.read_values.get(&input) {
-            Some(&read) => format!("is read in line {}", line_of(unit, tree.statements[read].span)),
-            None => format!("is passed to '{}', which has no caller", tree.unit_path(unit.code.flow.unit)),
-        };
-        finding.add_remark(format!("'{}' {origin}", name(input)));
+        let line = line_of(unit, tree.statements[unit.store.read_values[&input]].span);
+        finding.add_remark(format!("'{}' is read in line {line}", name(input)));
         finding.add_subject(name(input));
     }
     finding.set_help(match missing_check(unit, statement, example) {

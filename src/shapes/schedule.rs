@@ -132,7 +132,7 @@ impl<'v> Schedule<'v> {
         let Schedule { view, program, other_summaries: summaries, ref components, .. } = *self;
         let next = AtomicUsize::new(0);
         let work = |calls: &FileCalls<'_>| {
-            let analysis = LazyCell::new(|| UnitAnalysis::new(view, program, calls, summaries, request));
+            let analysis = LazyCell::new(|| UnitAnalysis::new(view, calls, summaries, request));
             while let Some(&index) = pending.get(next.fetch_add(1, Ordering::Relaxed)) {
                 component_result(index, &analysis, components, results);
             }

@@ -12,7 +12,7 @@ use super::collector::Collector;
 use super::data::{self, DataFacts, FileData};
 use super::effects::{FileEffects, ProgramEffects};
 use super::graph::{CallGraph, FileGraph};
-use super::reachability::{FileEntries, Reachability, lacks_callers};
+use super::reachability::{FileEntries, Reachability};
 use super::scan::{FileScan, ScannedText};
 use crate::workspace::{FileView, Project, ResultCache};
 
@@ -90,11 +90,6 @@ impl ProgramModel {
     /// Returns the reason why a procedure or main program of a file can never run, if there is one.
     pub fn unreachable_reason(&self, view: &FileView<'_>, unit: UnitId) -> Option<Harmless> {
         self.reachability.unreachable_reason(&self.effects.graph, view, unit)
-    }
-
-    /// Returns whether no statement of the project calls or passes a procedure, given its lower-case name.
-    pub fn lacks_callers(&self, procedure: &str) -> bool {
-        lacks_callers(&self.effects.graph, procedure)
     }
 
     /// Returns the files that define the callees whose summaries a file needs.

@@ -167,12 +167,9 @@ impl Reachability {
         Reachability { files, callers, reached: reachable_nodes, layout, unanalysed_words: TracedCell::default() }
     }
 
-    /// Adds a hash of each uncalled or unreached procedure, and one of the calls between unreached procedures.
+    /// Adds a hash of each unreached procedure, and one of the calls between unreached procedures.
     pub(super) fn add_digests(&self, graph: &CallGraph, digests: &mut FactDigests) {
         digests.add(reachability_key(""), &self.layout);
-        for node in (0..graph.procedure_count()).filter(|&node| is_uncalled(graph, node)) {
-            digests.add(callers_key(graph.name(node)), &graph.procedures_named(graph.name(node)).len());
-        }
         for (path, (nodes, reason)) in &self.files {
             for node in nodes.clone().filter(|&node| !self.reached.contains(node)) {
                 let (name, callers) =
@@ -201,17 +198,6 @@ impl Reachability {
         });
         (!ancestors.ones().any(is_named_elsewhere)).then_some(*reason)
     }
-}
-
-/// Returns whether the project has procedures of this name, but neither calls nor passes any of them.
-pub(super) fn lacks_callers(graph: &CallGraph, name: &str) -> bool {
-    callers_key(name).record();
-    let nodes = graph.procedures_named(name);
-    !nodes.is_empty() && nodes.iter().all(|&node| is_uncalled(graph, node))
-}
-
-fn is_uncalled(graph: &CallGraph, node: usize) -> bool {
-    graph.callers(node).next().is_none()
 }
 
 /// The words of sources that are not analysed, in lower case and without the underscores that compilers append.
@@ -274,8 +260,4 @@ fn library_files<'f>(
 
 fn reachability_key(procedure: &str) -> FactKey {
     FactKey::new(FactKind::Reachability, procedure)
-}
-
-fn callers_key(procedure: &str) -> FactKey {
-    reachability_key(&format!("callers of {procedure}"))
 }

@@ -64,8 +64,7 @@ pub use call::{
     result_shape,
 };
 pub use check::{
-    CheckedStatement, Counterexample, Equality, Gap, InputSources, ObligationChecker, Verdict, VerdictCounts,
-    check_statement, dump,
+    CheckedStatement, Counterexample, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, check_statement, dump,
 };
 pub use code::{ProcedureCall, UnitCode, UnitParts};
 pub use entry::{FactContradiction, ProgramFacts};

@@ -76,7 +76,7 @@ struct VerdictNames(Vec<&'static str>);
 impl PointVisitor for VerdictNames {
     fn statement(&mut self, point: &mut Point<'_, '_>) {
         let obligations = PrintedConditions.obligations(point);
-        self.0.extend(check_statement(point, obligations, None).map(|statement| match statement.verdict {
+        self.0.extend(check_statement(point, obligations, false).map(|statement| match statement.verdict {
             Verdict::Holds => "holds",
             Verdict::Fails(..) => "fails",
             Verdict::Contradicts(_) => "contradicts",

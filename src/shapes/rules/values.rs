@@ -94,9 +94,8 @@ pub(crate) static MAY_FAIL: Rule = Rule {
     level: Level::Warning,
     options: &["--possible"],
     explanation: "\
-**What it does.** Reports a statement that fails for some input: a value that its procedure reads, or an argument of a
-procedure that has no caller in the project. Each input is reported once, with a failing value, the line of its READ and
-the check that is missing.
+**What it does.** Reports a statement that fails for some input, which is a value that its procedure reads. Each input
+is reported once, with a failing value, the line of its READ and the check that is missing.
 
 **Why it matters.** Nothing protects the statement from those values. Test the values before the statement, or size
 the array from them.

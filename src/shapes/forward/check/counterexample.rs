@@ -12,19 +12,10 @@ use camfort_solve::conditions::{Model, Satisfiable};
 
 use super::checker::ObligationChecker;
 use super::verdict::{CheckedStatement, Gap};
-use crate::forward::store::{EntryVariable, VariableOrigin, boolean_variables, condition_variables};
+use crate::forward::store::{VariableOrigin, boolean_variables, condition_variables};
 
 /// The ranges in which inputs are sought first. A user is more likely to write `n = 51` than `n = -1`.
 const PREFERRED_RANGES: [(i64, i64); 3] = [(1, 8), (1, i32::MAX as i64), (-1, 8)];
-
-/// The values of a unit that come from outside the program.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum InputSources {
-    /// The values that the unit reads.
-    Reads,
-    /// Also the arguments, because the procedure has no caller in the project.
-    ReadsAndArguments,
-}
 
 /// Values for which an obligation fails.
 #[derive(Clone, Debug)]
@@ -45,10 +36,10 @@ impl Counterexample {
 
 impl ObligationChecker<'_> {
     /// Records in a statement the inputs for which it fails, or else the reason why that could not be decided.
-    pub(super) fn find_counterexample(&mut self, statement: &mut CheckedStatement, sources: InputSources) {
+    pub(super) fn find_counterexample(&mut self, statement: &mut CheckedStatement) {
         let mut first_gap = None;
         for &number in statement.unproved.iter().filter(|&&number| statement.obligations[number].tolerance.is_none()) {
-            match self.counterexample(statement, number, sources) {
+            match self.counterexample(statement, number) {
                 Ok(None) => {}
                 Ok(Some(counterexample)) => {
                     statement.counterexample = Some(counterexample);
@@ -60,16 +51,11 @@ impl ObligationChecker<'_> {
         statement.search_gap = first_gap;
     }
 
-    fn counterexample(
-        &mut self,
-        statement: &CheckedStatement,
-        number: usize,
-        sources: InputSources,
-    ) -> Result<Option<Counterexample>, Gap> {
+    fn counterexample(&mut self, statement: &CheckedStatement, number: usize) -> Result<Option<Counterexample>, Gap> {
         let obligation = &statement.obligations[number];
         let reached = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
-        let deciding = self.deciding_variables(&obligation.condition, &reached, sources)?;
-        let inputs = Vec::from_iter(deciding.iter().copied().filter(|&variable| self.is_input(variable, sources)));
+        let deciding = self.deciding_variables(&obligation.condition, &reached)?;
+        let inputs = Vec::from_iter(deciding.iter().copied().filter(|&variable| self.is_input(variable)));
         if let Some(variable) = self.unknown_test(&reached, &deciding) {
             return Err(Gap::Opaque(variable));
         }
@@ -83,7 +69,7 @@ impl ObligationChecker<'_> {
             return Err(Gap::Unreached);
         }
         // `read *, n; call validate(n); a(n) = 0`
-        let first_read = inputs.iter().map(|input| self.store.read_values.get(input).copied()).min().flatten();
+        let first_read = inputs.iter().map(|input| self.store.read_values[input]).min();
         if self.exits.may_end_between(first_read, statement.statement) {
             return Err(Gap::EarlierStop);
         }
@@ -103,9 +89,8 @@ impl ObligationChecker<'_> {
         &mut self,
         condition: &Condition,
         reached: &Condition,
-        sources: InputSources,
     ) -> Result<BTreeSet<SymbolicVariable>, Gap> {
-        let mut deciding = self.known_closure(condition_variables(condition), sources)?;
+        let mut deciding = self.known_closure(condition_variables(condition))?;
         let context = self.store.with_definitions(reached.clone());
         let mut tests = comparisons(&context);
         loop {
@@ -114,23 +99,19 @@ impl ObligationChecker<'_> {
             if related.is_empty() {
                 return Ok(deciding);
             }
-            deciding.extend(self.known_closure(related, sources)?);
+            deciding.extend(self.known_closure(related)?);
         }
     }
 
     /// Returns variables with those in their definitions. Fails if one of them is neither an input nor modelled.
-    fn known_closure(
-        &mut self,
-        variables: Vec<SymbolicVariable>,
-        sources: InputSources,
-    ) -> Result<BTreeSet<SymbolicVariable>, Gap> {
+    fn known_closure(&mut self, variables: Vec<SymbolicVariable>) -> Result<BTreeSet<SymbolicVariable>, Gap> {
         let closure = self.store.definition_closure(variables);
         for &variable in &closure {
             let is_known = match self.store.variables.info(variable).origin {
                 VariableOrigin::Counter => true,
                 VariableOrigin::Joined => self.store.definition(variable).is_some(),
-                VariableOrigin::Entry(_) | VariableOrigin::Opaque(_) => self.is_input(variable, sources),
-                VariableOrigin::Element | VariableOrigin::Data(_) => false,
+                VariableOrigin::Opaque(_) => self.is_input(variable),
+                VariableOrigin::Entry(_) | VariableOrigin::Element | VariableOrigin::Data(_) => false,
             };
             if !is_known {
                 return Err(Gap::Opaque(variable));
@@ -139,14 +120,9 @@ impl ObligationChecker<'_> {
         Ok(closure)
     }
 
-    fn is_input(&self, variable: SymbolicVariable, sources: InputSources) -> bool {
-        let VariableOrigin::Entry(entry) = &self.store.variables.info(variable).origin else {
-            return self.store.read_values.contains_key(&variable);
-        };
-        // A caller does not choose components freely: a constructor keeps `grid%nx` equal to `size(grid%x)`.
-        sources == InputSources::ReadsAndArguments
-            && matches!(entry.root, EntryVariable::Dummy(_))
-            && entry.components.is_empty()
+    /// Returns whether a variable holds a value that the unit reads.
+    fn is_input(&self, variable: SymbolicVariable) -> bool {
+        self.store.read_values.contains_key(&variable)
     }
 
     /// Returns an unmodelled value on the path that is computed from a deciding variable, as in `if (is_valid(n))`.

@@ -5,7 +5,6 @@ use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::checker::ObligationChecker;
-use super::counterexample::InputSources;
 use super::equality::CandidateArrays;
 use super::verdict::{CheckedStatement, Equality, Gap, Verdict};
 use crate::forward::obligation::{Anomaly, Obligation, StatementObligations, Subject};
@@ -63,12 +62,12 @@ fn desired_premises(operands: &[Term], guards: &[Condition]) -> Vec<Condition> {
 /// The maximum number of comparisons in the combined obligations of one statement. Instances beyond it are omitted.
 const MAX_COMPARISONS: usize = 200;
 
-/// Checks the obligations of the statement at a point. Returns `None` if it has none. If `inputs` is set, also searches
-/// for a counterexample among those inputs.
+/// Checks the obligations of the statement at a point. Returns `None` if it has none. If `seeks_counterexample` is
+/// set, also searches for inputs that make the statement fail.
 pub fn check_statement(
     point: &mut Point<'_, '_>,
     statement_obligations: StatementObligations,
-    inputs: Option<InputSources>,
+    seeks_counterexample: bool,
 ) -> Option<CheckedStatement> {
     let StatementObligations { obligations, operand_extents: operands, arrays: mut named_arrays, anomalies, .. } =
         statement_obligations;
@@ -102,7 +101,7 @@ pub fn check_statement(
         // An equality is reported for the array with the most open obligations.
         named_arrays.sort_by_key(|array| std::cmp::Reverse(statement.unproved_subscript_count(&array.name)));
         let arrays = CandidateArrays { named: named_arrays, dummies: point.unit.shaped_dummies() };
-        point.unit.checker().conclude(&mut statement, &operands, arrays, inputs);
+        point.unit.checker().conclude(&mut statement, &operands, arrays, seeks_counterexample);
     }
     Some(statement)
 }
@@ -114,7 +113,7 @@ impl ObligationChecker<'_> {
         statement: &mut CheckedStatement,
         operands: &[Term],
         arrays: CandidateArrays,
-        inputs: Option<InputSources>,
+        seeks_counterexample: bool,
     ) {
         let facts = self.decide(statement, operands, &arrays);
         if is_reported(&statement.verdict) && self.rests_on_empty_loop(statement) {
@@ -139,10 +138,8 @@ impl ObligationChecker<'_> {
                 None => statement.verdict = Verdict::Undecided(Gap::Unreached),
             }
         }
-        if let Some(inputs) = inputs
-            && matches!(statement.verdict, Verdict::Assumed)
-        {
-            self.find_counterexample(statement, inputs);
+        if seeks_counterexample && matches!(statement.verdict, Verdict::Assumed) {
+            self.find_counterexample(statement);
         }
         facts.into_iter().for_each(|(index, (premise, conclusion))| {
             self.facts.add(premise, conclusion, (statement.statement, index))

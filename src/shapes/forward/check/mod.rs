@@ -12,7 +12,7 @@ mod harmless;
 mod verdict;
 
 pub use checker::ObligationChecker;
-pub use counterexample::{Counterexample, InputSources};
+pub use counterexample::Counterexample;
 pub use counts::VerdictCounts;
 pub use decide::check_statement;
 pub use dump::dump;

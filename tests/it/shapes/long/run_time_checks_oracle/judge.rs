@@ -26,8 +26,6 @@ pub struct Figures {
     pub aborted_runs: usize,
     /// Statements by verdict.
     pub of: BTreeMap<Word, Count>,
-    /// The number of `--possible` examples that were run, and how many of them failed at the reported line.
-    pub examples: (usize, usize),
     /// The disagreements between the analysis and the runs.
     pub disagreements: Vec<String>,
 }

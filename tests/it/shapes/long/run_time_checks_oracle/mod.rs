@@ -80,13 +80,6 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
         let runs: Vec<([i64; 4], Run)> =
             SIZES.into_iter().filter_map(|sizes| Some((sizes, compiled.run(number, sizes)?))).collect();
         let disagreements = judge(verdicts, &program.joined(), &runs, figures);
-        for (line, sizes) in &verdicts.examples {
-            let Some(run) = compiled.run(number, *sizes) else { continue };
-            if run.seen.contains(line) {
-                figures.examples.0 += 1;
-                figures.examples.1 += usize::from(run.aborted.is_some_and(|(abort_line, _)| abort_line == *line));
-            }
-        }
         if !disagreements.is_empty() {
             let mut text = format!("{name}:\n{}\n{}", disagreements.join("\n"), verdicts.told.join("\n"));
             if std::env::var_os("CAMFORT_SHOW").is_some() {
@@ -100,11 +93,10 @@ fn together(seeds: std::ops::Range<u64>, figures: &mut Figures) {
 }
 
 fn print(figures: &Figures) {
-    let Figures { programs, refused, runs, aborted_runs, of: counts_by_verdict, examples, .. } = figures;
+    let Figures { programs, refused, runs, aborted_runs, of: counts_by_verdict, .. } = figures;
     println!("{programs} programs, {refused} refused; {runs} runs, {aborted_runs} of them aborted");
     println!("| verdict | statements | reached | aborted there |\n|---|---|---|---|");
     for (word, count) in counts_by_verdict {
         println!("| {word:?} | {} | {} | {} |", count.statements, count.reached, count.aborted);
     }
-    println!("{} examples of what may fail lead there, {} fail", examples.0, examples.1);
 }

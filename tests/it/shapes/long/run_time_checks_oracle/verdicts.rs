@@ -71,8 +71,6 @@ pub struct Verdicts {
     /// The conditions under which each failing line counts as reached: the reported equality is false, and the failing
     /// statement in a callee is reached.
     pub counting: BTreeMap<usize, Counting>,
-    /// The `--possible` examples by line, as values of `n`, `m`, `k` and `t`.
-    pub examples: BTreeMap<usize, [i64; 4]>,
     /// The text of all findings.
     pub told: Vec<String>,
 }
@@ -85,7 +83,7 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
     assert!(view.unparsed_statements().is_empty(), "{:?}\n{text}", view.unparsed_statements());
     let options = ShapeOptions {
         solver: DecisionProcedure::Z3,
-        report_possible: true,
+        report_possible: false,
         facts: Vec::new(),
         describe_reads: None,
         rules: RULES,
@@ -104,7 +102,6 @@ pub fn verdicts(text: &str, name: &str) -> Verdicts {
         if let Some(condition) = unequal(&finding.message).or_else(|| finding.remarks().find_map(unequal)) {
             results.counting.entry(line).or_default().condition = Some(condition);
         }
-        results.examples.extend(example(&finding.message).map(|sizes| (line, sizes)));
     }
     results
 }
@@ -158,16 +155,4 @@ fn unequal(message: &str) -> Option<String> {
         [dimension, _] => Some(format!("size({array}, {dimension}) /= 1")),
         _ => None,
     }
-}
-
-/// Returns the values of an example, if it mentions only arguments.
-fn example(message: &str) -> Option<[i64; 4]> {
-    let values = message.strip_prefix("The statement may fail for ")?.split(": ").next()?;
-    let mut sizes = [3, 3, 3, 1];
-    for value in values.split(", ") {
-        let (name, number) = value.split_once(" = ")?;
-        let position = ["n", "m", "k", "t"].into_iter().position(|argument| argument == name)?;
-        sizes[position] = number.parse().ok()?;
-    }
-    Some(sizes)
 }
