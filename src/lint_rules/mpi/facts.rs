@@ -14,8 +14,6 @@ use oxc_index::IndexVec;
 use rustc_hash::{FxBuildHasher, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::ranks::root_only_statements;
-
 /// A hash that identifies a variable, a procedure or a keyword in the whole program.
 pub(super) type Key = u64;
 
@@ -96,11 +94,9 @@ fn is_procedure(kind: &SymbolKind) -> bool {
 pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
     let (tree, names) = (view.tree(), view.names());
     let text = |name| tree.names.text(name);
-    let mut symbols = names.symbols();
-    let is_detailed =
-        symbols.any(|symbol| matches!(symbol.kind, SymbolKind::Namelist) || text(symbol.name).starts_with("mpi_"));
+    let is_detailed = names.symbols().any(|symbol| text(symbol.name).starts_with("mpi_"));
     let mut units = vec![ProcedureFacts::default(); tree.units.len()];
-    let reader = FactReader { view, keys: Keys::new(view), root_only: root_only_statements(tree), is_detailed };
+    let reader = FactReader { view, keys: Keys::new(view), is_detailed };
     let keys = &reader.keys;
     for (id, statement) in tree.statements.iter_enumerated() {
         let Some(unit) = tree.unit_of[id] else { continue };
@@ -129,9 +125,7 @@ pub(super) fn collect(view: &FileView<'_>) -> Vec<ProcedureFacts> {
 struct FactReader<'t> {
     view: &'t FileView<'t>,
     keys: Keys<'t>,
-    /// Whether only one rank executes a statement. Its assignment is then not recorded.
-    root_only: IndexVec<StatementId, bool>,
-    /// Whether local variables and initial values are followed, as they are in a file with MPI names or namelists.
+    /// Whether local variables and initial values are followed, as they are in a file with MPI names.
     is_detailed: bool,
 }
 
@@ -167,7 +161,6 @@ impl FactReader<'_> {
             let is_followed = self.is_detailed || symbol.use_associated || symbol.in_common || symbol.is_dummy;
             if access == Access::Assigned
                 && is_followed
-                && !self.root_only[id]
                 && let StatementKind::Assignment { value, .. } = kind.executed_statement()
                 && let Some(source) = self.keys.variable_key(id, unparenthesised(value))
             {

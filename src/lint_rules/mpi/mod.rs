@@ -1,14 +1,13 @@
 //! M001: the datatype of an MPI message does not match its buffer.
 //!
-//! `facts` summarises each procedure, and `ranks` finds the statements that only one rank executes. `transfers` extends
-//! the signatures of MPI to the program's wrappers, and `messages` checks the calls.
+//! `facts` summarises each procedure. `transfers` extends the signatures of MPI to the program's wrappers, and
+//! `messages` checks the calls.
 //!
 //! MPI's own names are recognised by their spelling, so its module or header need not be found. Procedures of one
 //! name are merged, because a program often has a serial and a parallel version of each wrapper.
 
 mod facts;
 mod messages;
-mod ranks;
 mod rules;
 mod transfers;
 
