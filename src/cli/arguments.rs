@@ -191,30 +191,6 @@ pub(super) enum Stops {
     Conditional,
 }
 
-/// Values of `--marker`.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum MarkerArgument {
-    #[value(name = "=")]
-    Equals,
-    #[value(name = "!")]
-    Exclamation,
-    #[value(name = ">")]
-    Greater,
-    #[value(name = "<")]
-    Less,
-}
-
-impl MarkerArgument {
-    pub(super) fn character(self) -> char {
-        match self {
-            MarkerArgument::Equals => '=',
-            MarkerArgument::Exclamation => '!',
-            MarkerArgument::Greater => '>',
-            MarkerArgument::Less => '<',
-        }
-    }
-}
-
 /// Values of `--color`.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Color {

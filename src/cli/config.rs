@@ -20,7 +20,7 @@ use camfort_stencil::infer::Annotation;
 use serde::Deserialize;
 use toml::de::DeTable;
 
-use super::arguments::{AnalysedBranches, FormArgument, MarkerArgument, Stops};
+use super::arguments::{AnalysedBranches, FormArgument, Stops};
 use super::choices::Requirement;
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
@@ -85,8 +85,6 @@ pub(super) struct Config {
     pub fixed: Option<Located<bool>>,
     /// Whether `infer` writes only regions, and no operators.
     pub regions: Option<Located<bool>>,
-    /// The character after the comment sign in inserted specifications.
-    pub marker: Option<Located<EnumValue<MarkerArgument>>>,
     /// The maximum length of a comment line that `infer` inserts. By default, lines are not wrapped.
     pub line_length: Option<Located<NonZeroUsize>>,
     /// The URL of a rule's documentation, with `{code}` as a placeholder. Terminals show rule codes as links to it.
@@ -291,7 +289,6 @@ impl Config {
             annotate: self.annotate.or(other.annotate),
             fixed: self.fixed.or(other.fixed),
             regions: self.regions.or(other.regions),
-            marker: self.marker.or(other.marker),
             line_length: self.line_length.or(other.line_length),
             rule_url: self.rule_url.or(other.rule_url),
             format: self.format.or(other.format),

@@ -8,7 +8,7 @@ use camfort_project::workspace::FixedLineLength;
 use camfort_solve::DecisionProcedure;
 use camfort_stencil::infer::Annotation;
 
-use super::arguments::{FormArgument, MarkerArgument, SourceArguments};
+use super::arguments::{FormArgument, SourceArguments};
 use super::choices::Requirement;
 
 /// The command-line options that determine settings. A command omits the options that it does not have.
@@ -31,7 +31,6 @@ pub(super) struct Flags {
     pub paper: bool,
     pub fixed: bool,
     pub regions: bool,
-    pub marker: Option<MarkerArgument>,
     pub line_length: Option<NonZeroUsize>,
     pub format: Option<Format>,
     pub error_on_warning: bool,

@@ -22,7 +22,7 @@ use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 use clap::Args;
 
 use super::Exit;
-use super::arguments::{MarkerArgument, OutputArguments, PathArguments, SourceArguments};
+use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::choices::Choice;
 use super::flags::Flags;
 use super::narrowing::FindingFilter;
@@ -97,10 +97,6 @@ pub(super) struct InferArguments {
     /// Insert more than 1000 lines without asking (the question appears only on a terminal)
     #[arg(long, conflicts_with_all = ["diff", "report"], hide_short_help = true)]
     pub yes: bool,
-    /// Set the character that marks a comment as a specification, like the `=` in `!= stencil`; one of `=`, `!`, `>`
-    /// or `<` [default: =]
-    #[arg(long, value_enum, value_name = "CHAR", hide_possible_values = true, hide_short_help = true)]
-    pub marker: Option<MarkerArgument>,
     /// Keep the comments within N columns [default: the smallest of 80, 100, 120 and 132 that the file keeps]
     #[arg(long, value_name = "N", hide_short_help = true)]
     pub line_length: Option<NonZeroUsize>,
@@ -490,7 +486,6 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
         annotate: arguments.annotate.or(arguments.all.then_some(Annotation::All)),
         fixed: arguments.fixed,
         regions: arguments.regions,
-        marker: arguments.marker,
         line_length: arguments.line_length,
         ..run::common_flags(paths, source, output_options)
     };

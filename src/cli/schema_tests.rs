@@ -93,7 +93,6 @@ paper = true
 annotate = "neighbours"
 fixed = true
 regions = true
-marker = "!"
 line-length = 100
 rule-url = "https://example.org/rules/{code}.html"
 format = "concise"
@@ -134,7 +133,7 @@ assume = ["halo >= 1"]
 "#;
 
     /// Configuration lines that each contain one mistake.
-    const INVALID_LINES: [&str; 22] = [
+    const INVALID_LINES: [&str; 21] = [
         "frm = \"fixed\"",
         "form = \"fix\"",
         "form = 1",
@@ -143,7 +142,6 @@ assume = ["halo >= 1"]
         "include-paths = \"include\"",
         "defines = [1]",
         "paper = \"yes\"",
-        "marker = \"?\"",
         "rules.S999 = \"off\"",
         "rules.S010 = \"fatal\"",
         "files = [{ form = \"free\" }]",

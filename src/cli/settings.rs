@@ -24,7 +24,7 @@ use camfort_stencil::infer::Annotation;
 use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
-use super::arguments::{FormArgument, MarkerArgument};
+use super::arguments::FormArgument;
 use super::config::{self, Config, NO_FILE};
 use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, setting_lines_text, toml_string};
@@ -155,7 +155,6 @@ impl Settings {
         let require = merge.choice("require", required_level, &config.require, None).map(effective);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
         let regions = merge.switch("regions", flags.regions, &config.regions);
-        let marker = merge.choice("marker", flags.marker, &config.marker, MarkerArgument::Equals);
         let line_length = merge.line_length(flags.line_length, &config.line_length);
         let rule_url = merge.rule_url(&config.rule_url);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
@@ -197,7 +196,6 @@ impl Settings {
                 annotation: effective(annotation),
                 fixed,
                 regions,
-                marker: marker.character(),
                 line_length,
                 lists_reads,
                 finds_hints: true,

@@ -35,8 +35,6 @@ pub struct StencilOptions {
     pub fixed: bool,
     /// Whether to infer only regions, and no operators.
     pub regions: bool,
-    /// The marker of inserted comments: `=`, `!`, `>` or `<`.
-    pub marker: char,
     /// The maximum length of an inserted line. By default, it follows the other lines of each file.
     pub line_length: Option<usize>,
     /// Whether the reads of every computation are listed.
@@ -60,7 +58,6 @@ impl Default for StencilOptions {
             annotation: Annotation::All,
             fixed: false,
             regions: false,
-            marker: '=',
             line_length: None,
             lists_reads: false,
             finds_hints: true,

@@ -38,7 +38,6 @@ pub(super) fn laid_out(comments: &NewComments, layout: CommentLayout) -> Vec<Lin
 /// The form of the comments that are inserted into one input file.
 #[derive(Clone, Copy, Debug)]
 pub struct CommentStyle {
-    marker: char,
     /// Whether the comment sign is `!` in column 1, because a build may compile a fixed-form file in free form.
     suits_both_forms: bool,
     pub layout: CommentLayout,
@@ -48,7 +47,6 @@ impl CommentStyle {
     pub fn new(tree: &Tree, options: &StencilOptions) -> Self {
         let may_be_free = || !options.paper && tree.source.form == SourceForm::Fixed && !needs_fixed_form(tree);
         CommentStyle {
-            marker: options.marker,
             suits_both_forms: may_be_compiled_in_both_forms(tree) || may_be_free(),
             layout: options.layout(tree.source.texts.root()),
         }
@@ -93,20 +91,19 @@ impl CommentStyle {
 
     /// Returns the number of the line on which a statement starts, and the prefix of a comment above it.
     pub(crate) fn insertion_point(self, tree: &Tree, statement: StatementId) -> (u32, Vec<u8>) {
-        let marker = self.marker;
         let texts = &tree.source.texts;
         let span = tree.statements[statement].span;
         let text = texts.text_at(span.start);
         let number = text.line_at(span.start - text.base);
         let prefix = match tree.source.form {
-            _ if self.suits_both_forms => format!("!{marker} ").into_bytes(),
+            _ if self.suits_both_forms => b"!= ".to_vec(),
             // An included file may be in the other form, and an exclamation mark in column 1 is valid in both.
-            SourceForm::Fixed if !texts.is_in_root(span) => format!("!{marker} ").into_bytes(),
-            SourceForm::Fixed => format!("c{marker} ").into_bytes(),
+            SourceForm::Fixed if !texts.is_in_root(span) => b"!= ".to_vec(),
+            SourceForm::Fixed => b"c= ".to_vec(),
             SourceForm::Free => {
                 let line = text.line(number);
                 let indentation = line.iter().take_while(|&&byte| byte == b' ' || byte == b'\t').count();
-                [&line[..indentation], format!("!{marker} ").as_bytes()].concat()
+                [&line[..indentation], b"!= "].concat()
             }
         };
         (number, prefix)

@@ -74,7 +74,6 @@ fn wrong_usage_is_status_2() {
         &["check", "--format", "sarif", "--exclude", "[", "a.f90"],
         &["infer", "--format", "gitlab", "--output", ".", "a.f90"],
         &["infer", "--report", "--format", "xml", "a.f90"],
-        &["infer", "--marker", "x", "a.f90"],
         &["infer", "--fixed-line-length", "3", "a.f90"],
         &["infer", "--jobs", "0", "a.f90"],
         &["infer", "--exclude", "[", "a.f90"],

@@ -63,25 +63,26 @@ fn without_a_file_everything_is_as_usual() {
 #[test]
 fn the_nearest_file_above_a_path_holds() {
     let folder = Folder::with(&[
-        ("camfort.toml", "marker = \"!\"\n"),
-        ("sub/camfort.toml", "marker = \">\"\n"),
+        ("camfort.toml", "regions = true\n"),
+        ("sub/camfort.toml", "regions = false\n"),
         ("sub/deep/er/a.f90", KERNEL),
         ("other/a.f90", KERNEL),
     ]);
-    let marker = |path: &str| line(&settings(&folder, &[path]), "marker").split_whitespace().last().unwrap().to_owned();
-    assert_eq!(marker("sub/deep"), "sub/camfort.toml:1");
-    assert_eq!(marker("sub/deep/er/a.f90"), "sub/camfort.toml:1");
-    assert_eq!(marker("./sub/../other"), "camfort.toml:1");
-    assert_eq!(marker("-"), "camfort.toml:1");
+    let origin =
+        |path: &str| line(&settings(&folder, &[path]), "regions").split_whitespace().last().unwrap().to_owned();
+    assert_eq!(origin("sub/deep"), "sub/camfort.toml:1");
+    assert_eq!(origin("sub/deep/er/a.f90"), "sub/camfort.toml:1");
+    assert_eq!(origin("./sub/../other"), "camfort.toml:1");
+    assert_eq!(origin("-"), "camfort.toml:1");
     // Run from inside the directory, and from elsewhere.
     let nested_run = folder.run_in("sub/deep", &["infer", "--show-settings", "er/a.f90", "../deep"]);
-    assert!(line(&nested_run.output, "marker").ends_with(folder_path(&folder, "sub/camfort.toml:1").as_str()));
+    assert!(line(&nested_run.output, "regions").ends_with(folder_path(&folder, "sub/camfort.toml:1").as_str()));
     let complaint = complaint_in(&folder, &["sub", "other"]);
     assert!(complaint.contains("'sub' by 'sub/camfort.toml'"), "{complaint}");
     assert!(complaint.contains("--config"), "{complaint}");
     let explicit_settings = settings(&folder, &["sub", "other", "--config", "camfort.toml"]);
-    assert!(line(&explicit_settings, "marker").ends_with(" camfort.toml:1"), "{explicit_settings}");
-    assert!(line(&settings(&folder, &["sub", "--config", "/dev/null"]), "marker").ends_with("default"));
+    assert!(line(&explicit_settings, "regions").ends_with(" camfort.toml:1"), "{explicit_settings}");
+    assert!(line(&settings(&folder, &["sub", "--config", "/dev/null"]), "regions").ends_with("default"));
 }
 
 fn folder_path(folder: &Folder, name: &str) -> String {
@@ -90,19 +91,22 @@ fn folder_path(folder: &Folder, name: &str) -> String {
 
 #[test]
 fn the_manifest_of_a_package_may_hold_the_configuration() {
-    let manifest = "name = \"heat\"\n[extra.camfort]\nmarker = \"!\"\n[dependencies]\n";
+    let manifest = "name = \"heat\"\n[extra.camfort]\nregions = true\n[dependencies]\n";
     let folder = Folder::with(&[("fpm.toml", manifest), ("src/a.f90", KERNEL), ("x/fpm.toml", "name = [")]);
-    assert!(line(&settings(&folder, &["src"]), "marker").ends_with("fpm.toml:3"));
+    assert!(line(&settings(&folder, &["src"]), "regions").ends_with("fpm.toml:3"));
     // A file without camfort settings is ignored even if it is invalid, so the configuration above it applies.
-    assert!(line(&settings(&folder, &["x"]), "marker").ends_with("fpm.toml:3"));
+    assert!(line(&settings(&folder, &["x"]), "regions").ends_with("fpm.toml:3"));
     let complaint = complaint_in(&folder, &["src", "--config", "x/fpm.toml"]);
     assert_eq!(complaint, "error: 'x/fpm.toml' has no table [extra.camfort]\n");
     fs::write(folder.path("camfort.toml"), "").unwrap();
     let complaint = complaint_in(&folder, &["src"]);
     assert!(complaint.contains("remove one of them"), "{complaint}");
     fs::remove_file(folder.path("camfort.toml")).unwrap();
-    fs::write(folder.path("fpm.toml"), manifest.replace("marker", "markre")).unwrap();
-    assert_eq!(complaint_in(&folder, &["src"]), "error: fpm.toml:3:1: unknown key 'markre'; did you mean 'marker'?\n");
+    fs::write(folder.path("fpm.toml"), manifest.replace("regions", "regoins")).unwrap();
+    assert_eq!(
+        complaint_in(&folder, &["src"]),
+        "error: fpm.toml:3:1: unknown key 'regoins'; did you mean 'regions'?\n"
+    );
 }
 
 #[test]
@@ -229,13 +233,11 @@ fn severities_change_the_output_and_the_exit_status() {
 
 #[test]
 fn the_command_line_wins() {
-    let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml", "marker = \"!\"\nformat = \"json\"\n")]);
+    let folder = Folder::with(&[("a.f90", KERNEL), ("camfort.toml", "format = \"json\"\n")]);
     assert!(folder.run(&["infer", "--report", "a.f90"]).output.starts_with("{\"version\":1"));
     assert!(
         folder.run(&["infer", "--report", "--format", "concise", "a.f90"]).output.starts_with("a.f90:5:5: stencil")
     );
-    assert_eq!(folder.run(&["infer", "--marker", ">", "a.f90"]).status, 0);
-    assert!(fs::read_to_string(folder.path("a.f90")).unwrap().contains("!> stencil"));
 }
 
 /// An unreadable configuration file is an error, and is not skipped.
