@@ -85,8 +85,6 @@ pub(super) struct Config {
     pub fixed: Option<Located<bool>>,
     /// Whether `infer` writes only regions, and no operators.
     pub regions: Option<Located<bool>>,
-    /// The maximum length of a comment line that `infer` inserts. By default, lines are not wrapped.
-    pub line_length: Option<Located<NonZeroUsize>>,
     /// The URL of a rule's documentation, with `{code}` as a placeholder. Terminals show rule codes as links to it.
     #[cfg_attr(
         all(test, feature = "schema"),
@@ -289,7 +287,6 @@ impl Config {
             annotate: self.annotate.or(other.annotate),
             fixed: self.fixed.or(other.fixed),
             regions: self.regions.or(other.regions),
-            line_length: self.line_length.or(other.line_length),
             rule_url: self.rule_url.or(other.rule_url),
             format: self.format.or(other.format),
             error_on_warning: self.error_on_warning.or(other.error_on_warning),

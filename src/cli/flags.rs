@@ -1,6 +1,5 @@
 //! The command-line options that affect settings, before they are combined with the configuration.
 
-use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use camfort_diagnostics::Format;
@@ -31,7 +30,6 @@ pub(super) struct Flags {
     pub paper: bool,
     pub fixed: bool,
     pub regions: bool,
-    pub line_length: Option<NonZeroUsize>,
     pub format: Option<Format>,
     pub error_on_warning: bool,
     pub exit_zero: bool,

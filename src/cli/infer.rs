@@ -2,7 +2,6 @@
 
 use std::collections::HashMap;
 use std::fs;
-use std::num::NonZeroUsize;
 use std::ops::{ControlFlow, RangeInclusive};
 use std::path::{Component, Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -97,9 +96,6 @@ pub(super) struct InferArguments {
     /// Insert more than 1000 lines without asking (the question appears only on a terminal)
     #[arg(long, conflicts_with_all = ["diff", "report"], hide_short_help = true)]
     pub yes: bool,
-    /// Keep the comments within N columns [default: the smallest of 80, 100, 120 and 132 that the file keeps]
-    #[arg(long, value_name = "N", hide_short_help = true)]
-    pub line_length: Option<NonZeroUsize>,
 
     #[command(flatten)]
     pub source: SourceArguments,
@@ -486,7 +482,6 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
         annotate: arguments.annotate.or(arguments.all.then_some(Annotation::All)),
         fixed: arguments.fixed,
         regions: arguments.regions,
-        line_length: arguments.line_length,
         ..run::common_flags(paths, source, output_options)
     };
     let settings = run::load_settings(flags, paths, source)?;

@@ -1,7 +1,6 @@
 //! Merges the command line, the configuration file and the defaults key by key, and records where each value came from.
 
 use std::collections::BTreeMap;
-use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 
 use anyhow::ensure;
@@ -189,17 +188,6 @@ impl SettingsMerge<'_> {
             stated_axes.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
         }
         Ok(stated_axes)
-    }
-
-    /// Merges the maximum length of inserted comment lines. `--show-settings` lists it only if it is set, because the
-    /// default depends on the file.
-    pub(super) fn line_length(
-        &mut self,
-        flag: Option<NonZeroUsize>,
-        file: &Option<Located<NonZeroUsize>>,
-    ) -> Option<usize> {
-        let length = flag.or(file.as_ref().map(|setting| setting.value))?;
-        Some(self.single_value("line-length", flag, file.clone(), length, NonZeroUsize::to_string).get())
     }
 
     /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.

@@ -93,7 +93,6 @@ paper = true
 annotate = "neighbours"
 fixed = true
 regions = true
-line-length = 100
 rule-url = "https://example.org/rules/{code}.html"
 format = "concise"
 error-on-warning = true
@@ -133,7 +132,7 @@ assume = ["halo >= 1"]
 "#;
 
     /// Configuration lines that each contain one mistake.
-    const INVALID_LINES: [&str; 21] = [
+    const INVALID_LINES: [&str; 20] = [
         "frm = \"fixed\"",
         "form = \"fix\"",
         "form = 1",
@@ -147,7 +146,6 @@ assume = ["halo >= 1"]
         "files = [{ form = \"free\" }]",
         "files = [{ glob = \"a\", frm = \"free\" }]",
         "files = [{ glob = \"a\", rules = { S010 = \"fatal\" } }]",
-        "line-length = 0",
         "rule-url = \"https://example.org/rules\"",
         "rule-url = \"javascript:{code}\"",
         "require = \"everything\"",

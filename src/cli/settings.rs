@@ -155,7 +155,6 @@ impl Settings {
         let require = merge.choice("require", required_level, &config.require, None).map(effective);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
         let regions = merge.switch("regions", flags.regions, &config.regions);
-        let line_length = merge.line_length(flags.line_length, &config.line_length);
         let rule_url = merge.rule_url(&config.rule_url);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
@@ -196,7 +195,6 @@ impl Settings {
                 annotation: effective(annotation),
                 fixed,
                 regions,
-                line_length,
                 lists_reads,
                 finds_hints: true,
                 solver,

@@ -35,8 +35,6 @@ pub struct StencilOptions {
     pub fixed: bool,
     /// Whether to infer only regions, and no operators.
     pub regions: bool,
-    /// The maximum length of an inserted line. By default, it follows the other lines of each file.
-    pub line_length: Option<usize>,
     /// Whether the reads of every computation are listed.
     pub lists_reads: bool,
     /// Whether to search for the changes of the code that would remove a finding. This can take longer than the check.
@@ -58,7 +56,6 @@ impl Default for StencilOptions {
             annotation: Annotation::All,
             fixed: false,
             regions: false,
-            line_length: None,
             lists_reads: false,
             finds_hints: true,
             solver,
@@ -71,7 +68,7 @@ impl Default for StencilOptions {
 impl StencilOptions {
     /// Returns the way in which specifications are arranged in the comment lines of a file.
     pub fn layout(&self, text: &SourceText) -> CommentLayout {
-        CommentLayout::new(text, self.line_length, self.paper)
+        CommentLayout::new(text, self.paper)
     }
 }
 

@@ -23,11 +23,11 @@ impl CommentLayout {
     /// The layout that never breaks a line.
     pub const ONE_LINE: Self = CommentLayout { width: usize::MAX, joins: true };
 
-    /// Returns the layout for a file. Without a `line_length`, the width is the smallest usual one that the file's
-    /// other lines keep. In paper mode, each specification has its own line, and there is no default width.
-    pub fn new(text: &SourceText, line_length: Option<usize>, paper_mode: bool) -> Self {
-        let default_width = || if paper_mode { usize::MAX } else { usual_width(text) };
-        CommentLayout { width: line_length.unwrap_or_else(default_width), joins: !paper_mode }
+    /// Returns the layout for a file. The width is the smallest usual one that the file's other lines keep. In paper
+    /// mode, each specification has its own line, of any length.
+    pub fn new(text: &SourceText, paper_mode: bool) -> Self {
+        let width = if paper_mode { usize::MAX } else { usual_width(text) };
+        CommentLayout { width, joins: !paper_mode }
     }
 
     /// Returns the comment lines for some specifications, each of which starts with its keyword. Each line starts with

@@ -213,7 +213,7 @@ fn infer_states_the_spacing_or_nothing() {
     ] {
         let text = procedure("real :: e(n,n)", "", body).replace("!= stencil \n", "");
         let folder = Folder::with(&[("a.f90", &text)]);
-        folder.run(&["infer", "--annotate", "schemes", "--line-length", "120"]);
+        folder.run(&["infer", "--annotate", "schemes"]);
         let text = folder.text("a.f90");
         assert_eq!(
             String::from_iter(text.lines().filter_map(|line| line.strip_prefix("!= stencil "))),

@@ -184,7 +184,7 @@ fn the_level_schemes_selects_two_elements_with_an_operator_or_three() {
     ] {
         let folder = Folder::with(&[("a.f90", &procedure("", body))]);
         assert_eq!(folder.run(&["check", "--require", "schemes"]).status, i32::from(!expected.is_empty()), "{body}");
-        folder.run(&["infer", "--annotate", "schemes", "--line-length", "120"]);
+        folder.run(&["infer", "--annotate", "schemes"]);
         let text = folder.text("a.f90");
         assert_eq!(String::from_iter(text.lines().filter_map(|line| line.strip_prefix("!= stencil "))), expected);
         assert_eq!(folder.run(&["check", "--require", "schemes"]).status, 0, "{text}");

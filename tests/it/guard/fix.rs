@@ -13,9 +13,8 @@ impl Refactoring {
             [(format!("before/{name}"), (*before).to_owned()), (format!("now/{name}"), (*after).to_owned())]
         });
         let owned_files: Vec<(String, String)> = versions.collect();
-        let mut borrowed_files: Vec<(&str, &str)> =
+        let borrowed_files: Vec<(&str, &str)> =
             owned_files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
-        borrowed_files.push(("camfort.toml", "line-length = 200\n"));
         Refactoring(Folder::with(&borrowed_files))
     }
 
@@ -115,7 +114,9 @@ fn the_comment_of_a_statement_that_follows_gets_the_inferred_specification() {
     };
     assert_eq!(
         to("t(ny,nx)", "b(i,j) = t(j,i) - t(j,i-1)"),
-        format!("{old}+!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n")
+        format!(
+            "{old}+!= stencil readOnce, pointed(along=2, dim=1)* &\n+!= & backward(along=1, depth=1, dim=2) :: t\n"
+        )
     );
     assert_eq!(
         to("t(nz,nx,ny)", "b(i,j) = t(1,i,j) - t(1,i-1,j)"),
@@ -151,9 +152,9 @@ fn reads_that_flow_to_a_statement_must_be_updated_too() {
     assert_eq!(partial_refactoring.guard(&["--diff"]).output, "");
     let complete_refactoring = Refactoring::of(&[("a.f90", &before, &text("t(ny,nx), west", "t(j,i-1)", "t(j,i)"))]);
     assert!(
-        complete_refactoring
-            .fixed(&["a.f90"])
-            .ends_with("+!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n")
+        complete_refactoring.fixed(&["a.f90"]).ends_with(
+            "+!= stencil readOnce, pointed(along=2, dim=1)* &\n+!= & backward(along=1, depth=1, dim=2) :: t\n"
+        )
     );
 }
 
@@ -165,8 +166,9 @@ fn only_the_arrays_that_changed_are_rewritten() {
     assert_eq!(
         Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t; \
-         readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
+         +!= stencil readOnce, pointed(along=2, dim=1)* &\n\
+         +!= & backward(along=1, depth=1, dim=2) :: t\n\
+         +!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
     );
 }
 
@@ -179,8 +181,9 @@ fn faults_of_an_unchanged_array_are_left_to_check() {
     assert_eq!(
         lines_changed(&refactoring.guard(&["--diff"]).output),
         "-!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: t, u\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t; \
-         readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
+         +!= stencil readOnce, pointed(along=2, dim=1)* &\n\
+         +!= & backward(along=1, depth=1, dim=2) :: t\n\
+         +!= stencil readOnce, backward(depth=1, dim=1)*pointed(dim=2) :: u\n"
     );
 }
 
@@ -194,8 +197,9 @@ fn two_bounds_are_rewritten_together() {
         Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, atLeast, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t\n\
          -!= stencil readOnce, atMost, backward(depth=3, dim=1, nonpointed)*pointed(dim=2) :: t\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2, nonpointed) + \
-         pointed(along=2, dim=1)*shifted(along=1, by=-3, dim=2) :: t\n"
+         +!= stencil readOnce, pointed(along=2, dim=1)* &\n\
+         +!= & backward(along=1, depth=1, dim=2, nonpointed) + &\n\
+         +!= & pointed(along=2, dim=1)*shifted(along=1, by=-3, dim=2) :: t\n"
     );
 }
 
@@ -211,7 +215,7 @@ fn fixed_form_and_comments_over_several_lines_keep_their_signs() {
     refactoring.fixed(&["a.f"]);
     let expected = text("t(ny,nx)", "t(j,i) - t(j,i-1)").replace(
         "C= stencil readOnce, &\r\nC= &  backward(depth=1, dim=1)*pointed(dim=2) :: t\r\n",
-        "C= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\r\n",
+        "C= stencil readOnce, pointed(along=2, dim=1)* &\r\nC= & backward(along=1, depth=1, dim=2) :: t\r\n",
     );
     assert_eq!(refactoring.0.text("now/a.f"), expected);
 }
@@ -289,8 +293,8 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
     assert_eq!(
         Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]),
         "-!= stencil readOnce, r :: t, u\n\
-         +!= stencil readOnce, r :: u; \
-         readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n"
+         +!= stencil readOnce, r :: u\n\
+         +!= stencil readOnce, pointed(along=2, dim=1)* &\n+!= & backward(along=1, depth=1, dim=2) :: t\n"
     );
     // Both arrays changed, in different ways.
     let after =
@@ -299,8 +303,9 @@ fn a_region_variable_stays_if_something_that_names_it_did_not_change() {
     assert_eq!(
         lines_changed(&refactoring.guard(&["--fix"]).output),
         "-!= stencil readOnce, r :: t, u\n\
-         +!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t; \
-         readOnce, backward(depth=1, dim=2)*pointed :: u\n"
+         +!= stencil readOnce, pointed(along=2, dim=1)* &\n\
+         +!= & backward(along=1, depth=1, dim=2) :: t\n\
+         +!= stencil readOnce, backward(depth=1, dim=2)*pointed :: u\n"
     );
 }
 
@@ -374,7 +379,7 @@ fn a_region_variable_of_a_module_is_renumbered_for_all_files() {
     // A third file is unchanged, and shares only the module's name with the change.
     let unchanged = "subroutine third(p, q, k)\n  use shapes\n  integer :: k, l, m\n  real :: p(k,k), q(k,k)\n  do l = 1, k\n    do m = 2, k\n      != stencil readOnce, r :: p\n      q(m,l) = p(m,l) - p(m-1,l)\n    end do\n  end do\nend subroutine\n";
     let files = [files.as_slice(), &[("c.f90", unchanged, unchanged)]].concat();
-    let expanded = "-!= stencil readOnce, r :: t\n+!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t\n";
+    let expanded = "-!= stencil readOnce, r :: t\n+!= stencil readOnce, pointed(along=2, dim=1)* &\n+!= & backward(along=1, depth=1, dim=2) :: t\n";
     assert_eq!(Refactoring::of(&files).fixed(&["a.f90", "b.f90", "c.f90", "m.f90"]), expanded.repeat(2));
 }
 
@@ -471,7 +476,7 @@ fn a_file_that_cannot_be_written_holds_up_no_other() {
     assert_eq!(outcome.status, 2);
     assert!(outcome.notes.contains("a.f90' is read-only"), "{}", outcome.notes);
     assert_eq!(refactoring.0.text("now/a.f90"), after);
-    assert!(refactoring.0.text("now/b.f90").contains("pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t"));
+    assert!(refactoring.0.text("now/b.f90").contains("!= & backward(along=1, depth=1, dim=2) :: t"));
 }
 
 #[test]
@@ -480,8 +485,8 @@ fn two_arrays_of_one_statement_are_rewritten_at_once() {
     let before = program("t(nx,ny), u(nx,ny)", "", &comments, "b(i,j) = t(i,j) - t(i-1,j) + u(i,j) - u(i-1,j)");
     let after = program("t(ny,nx), u(ny,nx)", "", &comments, "b(i,j) = t(j,i) - t(j,i-1) + u(j,i) - u(j,i-1)");
     let fixed = Refactoring::of(&[("a.f90", &before, &after)]).fixed(&["a.f90"]);
-    assert!(
-        fixed.ends_with("+!= stencil readOnce, pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t, u\n")
-    );
+    assert!(fixed.ends_with(
+        "+!= stencil readOnce, pointed(along=2, dim=1)* &\n+!= & backward(along=1, depth=1, dim=2) :: t, u\n"
+    ));
     assert_eq!(fixed.matches("+!=").count(), 1, "{fixed}");
 }

@@ -15,7 +15,7 @@ fn procedure(body: &str) -> String {
 fn assert_inferred(options: &[&str], body: &str) {
     let code = Vec::from_iter(body.lines().filter(|line| !line.starts_with("!="))).join("\n");
     let folder = Folder::with(&[("a.F90", &procedure(&code))]);
-    let arguments = [&["infer", "--line-length", "200"], options].concat();
+    let arguments = [&["infer"], options].concat();
     folder.run(&arguments);
     assert_eq!(folder.text("a.F90"), procedure(body));
     assert_eq!(folder.run(&["check", "--require"]).output, "");

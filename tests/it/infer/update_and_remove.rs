@@ -186,16 +186,15 @@ fn removal_restores_every_byte() {
 }
 
 #[test]
-fn comments_keep_the_width_of_the_file_or_the_option() {
-    let longest_comment = |padding: usize, options: &[&str]| {
+fn comments_keep_the_width_of_the_file() {
+    let longest_comment = |padding: usize| {
         let body = format!("!{}\nb(i) = max(a(i-1), a(i+2), a(i-3), a(1))*c(i+2)*b(i)", "-".repeat(padding));
         let folder = Folder::with(&[("a.f90", &procedure(&body))]);
-        assert_eq!((folder.run(&[&["infer"], options].concat()).status, folder.run(&["check"]).status), (0, 0));
+        assert_eq!((folder.run(&["infer"]).status, folder.run(&["check"]).status), (0, 0));
         folder.text("a.f90").lines().filter(|line| line.starts_with("!= ")).map(str::len).max().unwrap()
     };
-    assert!((61..=80).contains(&longest_comment(0, &[])));
-    assert!((101..=120).contains(&longest_comment(110, &[])));
-    assert!(longest_comment(110, &["--line-length", "60"]) <= 60);
+    assert!((61..=80).contains(&longest_comment(0)));
+    assert!((101..=120).contains(&longest_comment(110)));
 }
 
 #[test]
