@@ -23,7 +23,7 @@ use toml::de::DeTable;
 use super::arguments::{AnalysedBranches, FormArgument, Stops};
 use super::choices::Requirement;
 use super::config_keys::{UnknownKey, unknown_keys};
-use super::config_values::{EnumValue, LineLength, Located, RuleUrl, list};
+use super::config_values::{EnumValue, LineLength, Located, list};
 use crate::RULES;
 
 /// The name of a configuration file.
@@ -85,12 +85,6 @@ pub(super) struct Config {
     pub fixed: Option<Located<bool>>,
     /// Whether `infer` writes only regions, and no operators.
     pub regions: Option<Located<bool>>,
-    /// The URL of a rule's documentation, with `{code}` as a placeholder. Terminals show rule codes as links to it.
-    #[cfg_attr(
-        all(test, feature = "schema"),
-        schemars(with = "Option<String>", regex(pattern = r"^(https?|file)://[!-~]*\{code\}[!-~]*$"))
-    )]
-    pub rule_url: Option<Located<RuleUrl>>,
     /// The output format.
     pub format: Option<Located<EnumValue<Format>>>,
     /// Whether warnings count as errors in the exit status.
@@ -287,7 +281,6 @@ impl Config {
             annotate: self.annotate.or(other.annotate),
             fixed: self.fixed.or(other.fixed),
             regions: self.regions.or(other.regions),
-            rule_url: self.rule_url.or(other.rule_url),
             format: self.format.or(other.format),
             error_on_warning: self.error_on_warning.or(other.error_on_warning),
             report_harmless: self.report_harmless.or(other.report_harmless),

@@ -169,24 +169,6 @@ impl<'de> Deserialize<'de> for LineLength {
     }
 }
 
-/// The URL of a rule's page, with `{code}` as a placeholder. The URL is sent to terminals, so only URL characters are
-/// allowed.
-#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
-#[serde(try_from = "String")]
-pub(super) struct RuleUrl(pub String);
-
-impl TryFrom<String> for RuleUrl {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Self, String> {
-        let has_scheme = ["https://", "http://", "file://"].iter().any(|scheme| text.starts_with(scheme));
-        match has_scheme && text.contains("{code}") && text.chars().all(|character| character.is_ascii_graphic()) {
-            true => Ok(RuleUrl(text)),
-            false => Err(format!("'{}' is not a URL that contains {{code}}", text.escape_debug())),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::spelling_hint;

@@ -20,7 +20,7 @@ use super::arguments::{AnalysedBranches, Stops};
 use super::build;
 use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
-use super::config_values::{EnumValue, Located, RuleUrl, value_name};
+use super::config_values::{EnumValue, Located, value_name};
 use super::flags::Flags;
 use super::rule_selection::{RuleList, matching_rules, unknown_rule_message};
 use super::settings::StatedAssumption;
@@ -188,13 +188,6 @@ impl SettingsMerge<'_> {
             stated_axes.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
         }
         Ok(stated_axes)
-    }
-
-    /// Merges the URL of the rule pages. `--show-settings` lists it only if the configuration file sets it.
-    pub(super) fn rule_url(&mut self, file: &Option<Located<RuleUrl>>) -> Option<String> {
-        let setting = file.as_ref()?;
-        self.record("rule-url", toml_string(&setting.value.0), self.location_text(setting));
-        Some(setting.value.0.clone())
     }
 
     /// Merges a list. Command-line items come first, because the first match wins.

@@ -6,7 +6,7 @@
 
 use std::cell::LazyCell;
 use std::collections::HashSet;
-use std::io::{self, IsTerminal, Read};
+use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -151,7 +151,6 @@ impl OutputSettings {
             (false, Some(_)) => options.color == Color::Always,
             (false, None) => is_stdout_coloured(options.color),
         };
-        let is_terminal = !prints_diff_or_text && options.output_file.is_none() && io::stdout().is_terminal();
         let root = std::env::current_dir().unwrap_or_default();
         let is_listed = options.verbose || settings.format.includes_all_findings();
         let summarised_rules = unselected_rules(&[&rules::INCLUDE_NOT_FOUND, &rules::MODULE_NOT_FOUND], options);
@@ -162,7 +161,6 @@ impl OutputSettings {
             levels: settings.stencils.levels.clone(),
             lowest_severity,
             palette: Palette::new(in_colour),
-            rule_url: settings.rule_url.clone().filter(|_| in_colour && is_terminal),
             root,
             causes: Causes::default(),
         };
@@ -269,8 +267,7 @@ pub(super) fn run<T: Task>(
     let is_repeatable = task.is_replayable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
     if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
         let rest = (!paths.isolated).then(|| &*rest);
-        let streams =
-            (is_stdout_coloured(options.color), is_stderr_coloured(options.color), io::stdout().is_terminal());
+        let streams = (is_stdout_coloured(options.color), is_stderr_coloured(options.color));
         let generated_files = settings.source.headers.generated_files();
         let circumstances = (&discovery.files, rest, generated_files, streams, known_findings.digest());
         if let Some(exit) = cache.replay_or_record(&circumstances, terminal)? {

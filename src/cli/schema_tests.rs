@@ -93,7 +93,6 @@ paper = true
 annotate = "neighbours"
 fixed = true
 regions = true
-rule-url = "https://example.org/rules/{code}.html"
 format = "concise"
 error-on-warning = true
 report-harmless = true
@@ -132,7 +131,7 @@ assume = ["halo >= 1"]
 "#;
 
     /// Configuration lines that each contain one mistake.
-    const INVALID_LINES: [&str; 20] = [
+    const INVALID_LINES: [&str; 18] = [
         "frm = \"fixed\"",
         "form = \"fix\"",
         "form = 1",
@@ -146,8 +145,6 @@ assume = ["halo >= 1"]
         "files = [{ form = \"free\" }]",
         "files = [{ glob = \"a\", frm = \"free\" }]",
         "files = [{ glob = \"a\", rules = { S010 = \"fatal\" } }]",
-        "rule-url = \"https://example.org/rules\"",
-        "rule-url = \"javascript:{code}\"",
         "require = \"everything\"",
         "requires = { fatl = [] }",
         "requires = { fatal = \"endrun\" }",

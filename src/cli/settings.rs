@@ -40,8 +40,6 @@ pub(super) struct Settings {
     /// How files are read.
     pub source: SourceOptions,
     pub stencils: StencilOptions,
-    /// The URL of a rule's page, with `{code}` as a placeholder.
-    pub rule_url: Option<String>,
     /// The exclusion globs from the command line.
     pub exclude: Vec<String>,
     /// The directory of the configuration file, and its exclusion globs, which are relative to it.
@@ -155,7 +153,6 @@ impl Settings {
         let require = merge.choice("require", required_level, &config.require, None).map(effective);
         let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
         let regions = merge.switch("regions", flags.regions, &config.regions);
-        let rule_url = merge.rule_url(&config.rule_url);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
         let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
@@ -201,7 +198,6 @@ impl Settings {
                 rules: RULES,
                 levels,
             },
-            rule_url,
             exclude: flags.exclude,
             configured_exclusions,
             baseline: baseline.filter(|path| path.as_os_str() != NO_FILE),

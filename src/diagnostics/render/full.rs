@@ -20,16 +20,10 @@ const CONTEXT_LINES: u32 = 3;
 /// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
 const MAX_LINE_LENGTH: usize = 400;
 
-/// Renders the selected findings of one file, followed by its entries. If there is a rule URL, each code links to it,
-/// with the code substituted for `{code}`.
-pub fn render<E: Entry>(
-    report: &Report<'_, E>,
-    selection: &[usize],
-    palette: &Palette,
-    rule_url: Option<&str>,
-) -> Vec<Piece> {
+/// Renders the selected findings of one file, followed by its entries.
+pub fn render<E: Entry>(report: &Report<'_, E>, selection: &[usize], palette: &Palette) -> Vec<Piece> {
     let to_piece = |&number: &usize| {
-        let text = render_finding(&report.findings[number], report.texts, palette, rule_url);
+        let text = render_finding(&report.findings[number], report.texts, palette);
         Piece::for_finding(number, text + "\n")
     };
     let mut pieces: Vec<Piece> = selection.iter().map(to_piece).collect();
@@ -40,16 +34,13 @@ pub fn render<E: Entry>(
 }
 
 /// Renders one finding. Without `texts`, it has a location but no source lines.
-fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Palette, rule_url: Option<&str>) -> String {
+fn render_finding(finding: &Finding, texts: Option<&SourceTexts>, palette: &Palette) -> String {
     let level = match finding.severity {
         Severity::Error => Level::ERROR,
         Severity::Warning => Level::WARNING,
         Severity::Note => Level::NOTE,
     };
-    let mut title = level.primary_title(printable(&finding.message)).id(finding.rule.code);
-    if let Some(url) = rule_url {
-        title = title.id_url(url.replace("{code}", finding.rule.code));
-    }
+    let title = level.primary_title(printable(&finding.message)).id(finding.rule.code);
     let mut group = Group::with_title(title);
     let excerpts = texts.map(|texts| excerpts(texts, finding)).unwrap_or_default();
     // An unreadable file has no line to point at, and the message names it.

@@ -77,9 +77,6 @@ pub struct Output {
     pub lowest_severity: Severity,
     /// The colours of the `full` format.
     pub palette: Palette,
-    /// The URL of a rule's page, with `{code}` as a placeholder. If it is set, the `full` format shows codes as
-    /// terminal links.
-    pub rule_url: Option<String>,
     /// The working directory. CI services expect paths to be relative to this directory.
     pub root: PathBuf,
     /// The external causes of findings, such as missing modules, that were reported so far.
@@ -217,9 +214,7 @@ impl Output {
         };
         let mut fingerprints = Fingerprints::new(&self.root, report.texts);
         let content = match self.format {
-            Format::Full => {
-                DocumentContent::Pieces(full::render(&report, &selection, &self.palette, self.rule_url.as_deref()))
-            }
+            Format::Full => DocumentContent::Pieces(full::render(&report, &selection, &self.palette)),
             Format::Concise => DocumentContent::Pieces(concise::render(&report, &selection)),
             Format::Json => DocumentContent::Records(Records::new(&report, Tags::None)),
             Format::Jsonl => DocumentContent::Pieces(jsonl::render(&report)),

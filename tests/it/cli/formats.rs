@@ -114,7 +114,6 @@ fn document(format: Format, lowest_severity: Severity, cases: &[Case]) -> String
         gaps: GapPolicy::default(),
         lowest_severity,
         palette: Palette::new(false),
-        rule_url: None,
         root: PathBuf::from("/home/me"),
         causes: Causes::default(),
     };

@@ -2,8 +2,6 @@
 
 use std::fs;
 
-#[cfg(target_os = "linux")]
-use crate::common::on_terminal;
 use crate::common::{Folder, KERNEL, git};
 
 const WRONG: &str = "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)";
@@ -38,26 +36,6 @@ fn a_report_on_many_files_prints_counts() {
     folder.run(&["infer", "src"]);
     assert_eq!(folder.run(&["infer", "--report", "src"]).output, "src/star.f90: 1 array without one\n");
     assert_eq!(folder.run(&["infer", "--list", "src"]).status, 2);
-}
-
-/// On a terminal, a rule's code links to its page. Elsewhere it is plain text.
-#[cfg(target_os = "linux")]
-#[test]
-fn codes_are_links_on_a_terminal() {
-    let faulty_source = KERNEL.replace("    b(i)", "    != stencil readOnce, forward(depth=1, dim=1) :: a\n    b(i)");
-    let folder = Folder::with(&[
-        ("a.f90", &faulty_source),
-        ("camfort.toml", "rule-url = \"https://example.org/{code}.html\"\n"),
-    ]);
-    let link = "\u{1b}]8;;https://example.org/S010.html\u{1b}\\";
-    let (status, screen) = on_terminal(&folder, "check a.f90", "");
-    assert!(status == 1 && screen.contains(link), "{screen:?}");
-    for arguments in ["check --color never a.f90", "check --format concise a.f90", "check a.f90 | cat"] {
-        let (_, screen) = on_terminal(&folder, arguments, "");
-        assert!(screen.contains("S010") && !screen.contains("\u{1b}]8"), "{arguments}: {screen:?}");
-    }
-    let outcome = folder.run(&["check", "--color", "always", "a.f90"]);
-    assert!(outcome.output.contains("S010") && !outcome.output.contains("\u{1b}]8"), "{}", outcome.output);
 }
 
 #[test]
@@ -332,6 +310,8 @@ fn long_lines_are_broken_and_mean_the_same() {
 #[cfg(feature = "long-tests")]
 mod long {
     use super::*;
+    #[cfg(target_os = "linux")]
+    use crate::common::on_terminal;
 
     /// `infer` asks before it inserts many lines, but only on a terminal.
     #[cfg(target_os = "linux")]
