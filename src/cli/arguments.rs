@@ -126,9 +126,6 @@ pub(super) struct OutputArguments {
     /// for missing specifications, and `shapes` adds the number of array checks, grouped by their result
     #[arg(long)]
     pub statistics: bool,
-    /// Choose when to use colours
-    #[arg(long, value_enum, value_name = "WHEN", default_value = "auto")]
-    pub color: Color,
     /// Print only errors, with no summary or progress
     #[arg(short, long, conflicts_with = "verbose")]
     pub quiet: bool,
@@ -189,14 +186,6 @@ pub(super) enum AnalysedBranches {
 pub(super) enum Stops {
     Text,
     Conditional,
-}
-
-/// Values of `--color`.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Color {
-    Auto,
-    Always,
-    Never,
 }
 
 /// Parses the value of `--fixed-line-length`. The error describes the valid values.

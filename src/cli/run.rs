@@ -25,7 +25,7 @@ use camfort_project::workspace::{Driver, FileFailure, FileView, Files, OtherFile
 use camfort_source::{LineColumn, Span};
 
 use super::Exit;
-use super::arguments::{Color, OutputArguments, PathArguments, SourceArguments};
+use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::caching::RunCache;
 use super::flags::Flags;
 use super::log_commands::StreamSyntax;
@@ -147,9 +147,9 @@ impl OutputSettings {
             _ => Severity::Warning,
         };
         let in_colour = match (prints_diff_or_text, &options.output_file) {
-            (true, _) => is_stderr_coloured(options.color),
-            (false, Some(_)) => options.color == Color::Always,
-            (false, None) => is_stdout_coloured(options.color),
+            (true, _) => is_stderr_coloured(),
+            (false, Some(_)) => false,
+            (false, None) => is_stdout_coloured(),
         };
         let root = std::env::current_dir().unwrap_or_default();
         let is_listed = options.verbose || settings.format.includes_all_findings();
@@ -267,7 +267,7 @@ pub(super) fn run<T: Task>(
     let is_repeatable = task.is_replayable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
     if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
         let rest = (!paths.isolated).then(|| &*rest);
-        let streams = (is_stdout_coloured(options.color), is_stderr_coloured(options.color));
+        let streams = (is_stdout_coloured(), is_stderr_coloured());
         let generated_files = settings.source.headers.generated_files();
         let circumstances = (&discovery.files, rest, generated_files, streams, known_findings.digest());
         if let Some(exit) = cache.replay_or_record(&circumstances, terminal)? {

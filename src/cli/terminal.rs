@@ -12,7 +12,6 @@ use camfort_project::workspace::discovery;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::{Deserialize, Serialize};
 
-use super::arguments::Color;
 use super::log_commands::{EscapingWriter, StreamSyntax};
 
 /// The delay before a progress bar appears.
@@ -187,21 +186,15 @@ pub(super) fn confirm(question: &str) -> io::Result<bool> {
     Ok(matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes"))
 }
 
-/// Returns whether human-readable standard output is coloured. It is if `--color` forces colours, or if it goes to a
-/// terminal that allows them.
-pub(super) fn is_stdout_coloured(choice: Color) -> bool {
-    match choice {
-        Color::Auto => anstream::AutoStream::choice(&io::stdout()) != anstream::ColorChoice::Never,
-        choice => choice == Color::Always,
-    }
+/// Returns whether human-readable standard output is coloured. It is if it goes to a terminal that allows colours, or
+/// if `CLICOLOR_FORCE` is set.
+pub(super) fn is_stdout_coloured() -> bool {
+    anstream::AutoStream::choice(&io::stdout()) != anstream::ColorChoice::Never
 }
 
 /// Returns whether standard error is coloured.
-pub(super) fn is_stderr_coloured(choice: Color) -> bool {
-    match choice {
-        Color::Auto => anstream::AutoStream::choice(&io::stderr()) != anstream::ColorChoice::Never,
-        choice => choice == Color::Always,
-    }
+pub(super) fn is_stderr_coloured() -> bool {
+    anstream::AutoStream::choice(&io::stderr()) != anstream::ColorChoice::Never
 }
 
 /// A progress bar that appears after one second, if standard error is a terminal.

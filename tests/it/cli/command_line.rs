@@ -207,7 +207,9 @@ fn a_closed_pipe_is_not_an_error() {
 fn colours_come_when_asked_for_and_never_into_a_pipe() {
     let folder = Folder::with(&[("a.f90", &contradicted_kernel())]);
     assert!(!folder.run(&["infer", "--report", "a.f90"]).output.contains('\x1b'));
-    assert!(folder.run(&["infer", "--report", "--color", "always", "a.f90"]).output.contains("\x1b[1m"));
+    let mut command = folder.command(&["infer", "--report", "a.f90"]);
+    let coloured_run = command.env_remove("NO_COLOR").env("CLICOLOR_FORCE", "1").output().unwrap();
+    assert!(String::from_utf8_lossy(&coloured_run.stdout).contains("\x1b[1m"));
 }
 
 #[test]
