@@ -33,7 +33,9 @@ impl RunCache {
         let source = &settings.source;
         let fact_locations: Vec<&str> = settings.facts.iter().map(|fact| fact.location.as_str()).collect();
         let read_options = (&source.undefines, &*source.build, source.roots.projects(), source.omission);
-        let scope = (settings.to_toml(), fact_locations, read_options);
+        let stencils = &settings.stencils;
+        let options_without_keys = (stencils.solver, stencils.fixed, &stencils.levels);
+        let scope = (settings.to_toml(), fact_locations, read_options, options_without_keys);
         let cache = Arc::new(Cache::open(Cache::directory()?, &scope).ok()?);
         Some(RunCache { cache, log: InputLog::start(&mut settings.source), output_key: None })
     }

@@ -14,7 +14,6 @@ use anyhow::{anyhow, bail};
 use camfort_diagnostics::{Format, Level, paths};
 use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{discovery, files};
-use camfort_solve::DecisionProcedure;
 use camfort_source::SourceTexts;
 use camfort_stencil::infer::Annotation;
 use serde::Deserialize;
@@ -64,31 +63,19 @@ pub(super) struct Config {
     pub exclude: Option<Located<Vec<Located<String>>>>,
     /// The file of known findings, which are not reported, or `none`. `--write-baseline` writes it.
     pub baseline: Option<Located<PathBuf>>,
-    /// The only rules that `lint` runs, by code, name or code prefix. `--select` replaces this list.
-    #[serde(deserialize_with = "list")]
-    pub select: Option<Located<Vec<Located<String>>>>,
-    /// Rules that are off in all commands, by code, name or code prefix, unless `rules` gives them a severity.
-    #[serde(deserialize_with = "list")]
-    pub ignore: Option<Located<Vec<Located<String>>>>,
     /// The severity of rules, by code or name.
     #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]
     pub rules: RuleTable,
     /// The arrays for which `check` requires a specification, as a level of `annotate`.
     pub require: Option<Located<EnumValue<Requirement>>>,
-    /// The solver that compares code with specifications.
-    pub solver: Option<Located<EnumValue<DecisionProcedure>>>,
     /// Whether to infer as the paper and CamFort do.
     pub paper: Option<Located<bool>>,
     /// The arrays that `infer` annotates.
     pub annotate: Option<Located<EnumValue<Annotation>>>,
-    /// Whether `infer` also specifies fixed indices in a dimension where every read has a fixed index.
-    pub fixed: Option<Located<bool>>,
     /// Whether `infer` writes only regions, and no operators.
     pub regions: Option<Located<bool>>,
     /// The output format.
     pub format: Option<Located<EnumValue<Format>>>,
-    /// Whether warnings count as errors in the exit status.
-    pub error_on_warning: Option<Located<bool>>,
     /// Whether `lint` reports faults that cannot change a result at full severity, and not as notes.
     pub report_harmless: Option<Located<bool>>,
     /// The statements that `requires` and `inputs` treat as failures.
@@ -272,17 +259,12 @@ impl Config {
             max_configurations: self.max_configurations.or(other.max_configurations),
             exclude: self.exclude.or(other.exclude),
             baseline: self.baseline.or(other.baseline),
-            select: self.select.or(other.select),
-            ignore: self.ignore.or(other.ignore),
             rules,
             require: self.require.or(other.require),
-            solver: self.solver.or(other.solver),
             paper: self.paper.or(other.paper),
             annotate: self.annotate.or(other.annotate),
-            fixed: self.fixed.or(other.fixed),
             regions: self.regions.or(other.regions),
             format: self.format.or(other.format),
-            error_on_warning: self.error_on_warning.or(other.error_on_warning),
             report_harmless: self.report_harmless.or(other.report_harmless),
             requires: self.requires.or(other.requires),
             axes,

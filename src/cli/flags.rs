@@ -39,7 +39,7 @@ pub(super) struct Flags {
 }
 
 impl SourceArguments {
-    /// Returns the options that a configuration file can also set.
+    /// Returns the options that determine settings.
     pub(super) fn flags(&self) -> Flags {
         Flags {
             form: self.form,

@@ -22,7 +22,7 @@ use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
 use super::config_values::{EnumValue, Located, value_name};
 use super::flags::Flags;
-use super::rule_selection::{RuleList, matching_rules, unknown_rule_message};
+use super::rule_selection::unknown_rule_message;
 use super::settings::StatedAssumption;
 use crate::RULES;
 use camfort_server::DataSettings;
@@ -343,28 +343,6 @@ impl SettingsMerge<'_> {
             self.record(&toml_string(&rule_name.value), value, self.location_text(rule_name));
         }
         Ok(levels)
-    }
-
-    /// Resolves the list `select` or `ignore` of the configuration. `flags` are the values of the option of that name,
-    /// which replace the first list and add to the second.
-    pub(super) fn rule_list(
-        &mut self,
-        list: RuleList,
-        flags: &[String],
-        setting: &Option<Located<Vec<Located<String>>>>,
-    ) -> anyhow::Result<Vec<&'static Rule>> {
-        let setting = if list == RuleList::Select && !flags.is_empty() { None } else { setting.as_ref() };
-        if setting.is_some() || !flags.is_empty() {
-            let texts = setting.map(|optional_list| {
-                optional_list.as_ref().map(|list| list.iter().map(|item| item.value.clone()).collect())
-            });
-            self.list(list.key(), flags.to_vec(), texts, |text| toml_string(text));
-        }
-        let Some(setting) = setting else { return Ok(Vec::new()) };
-        let resolve = |selector: &Located<String>| {
-            matching_rules(&selector.value).ok_or_else(|| self.error(selector, &unknown_rule_message(&selector.value)))
-        };
-        Ok(setting.value.iter().map(resolve).collect::<anyhow::Result<Vec<_>>>()?.concat())
     }
 
     /// Resolves a table of rules and levels.

@@ -88,16 +88,11 @@ branches = "primary"
 max-configurations = 4
 exclude = ["vendor", "src/gen/**"]
 require = "schemes"
-solver = "native"
 paper = true
 annotate = "neighbours"
-fixed = true
 regions = true
 format = "concise"
-error-on-warning = true
 report-harmless = true
-select = ["A", "L005"]
-ignore = ["A013"]
 
 [rules]
 S011 = "warning"

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use camfort_diagnostics::edit::refuse_escaping_links;
-use camfort_diagnostics::{Format, Level, Rule};
+use camfort_diagnostics::{Format, Level};
 use camfort_inputs::InputOptions;
 use camfort_interpreter::inputs::Assumption;
 use camfort_lint_rules::axes::StatedAxes;
@@ -19,7 +19,6 @@ use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{HeaderSearch, SourceOptions};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
-use camfort_solve::DecisionProcedure;
 use camfort_stencil::infer::Annotation;
 use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
@@ -29,7 +28,7 @@ use super::config::{self, Config, NO_FILE};
 use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, setting_lines_text, toml_string};
 use super::narrowing::KnownFindings;
-use super::rule_selection::{RuleList, apply_rule_selection, keep_only};
+use super::rule_selection::apply_rule_selection;
 use super::terminal::Terminal;
 use crate::RULES;
 use camfort_linter::LintOptions;
@@ -65,10 +64,6 @@ pub(super) struct Settings {
     pub exit: ExitSettings,
     /// Whether `--select` names the rules to run.
     has_selection: bool,
-    /// The only rules that `lint` runs without `--select`, or nothing if the configuration does not restrict them.
-    lint_selection: Vec<&'static Rule>,
-    /// The rules of that selection that are given by their full code or name.
-    named_rules: Vec<&'static Rule>,
     /// Warnings about the configuration file's commands that are not run, and about skipped parts of the build
     /// description.
     warnings: Vec<String>,
@@ -144,30 +139,22 @@ impl Settings {
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
         let headers = HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions);
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
-        let solver = merge.choice("solver", flags.solver, &config.solver, DecisionProcedure::default());
         let paper = merge.switch("paper", flags.paper, &config.paper);
         let annotation = merge.choice("annotate", flags.annotate, &config.annotate, Annotation::Neighbours);
         // The paper knows only one level.
         let effective = |level| if paper { Annotation::All } else { level };
         let required_level = flags.require.map(|level| level.unwrap_or(Some(annotation)));
         let require = merge.choice("require", required_level, &config.require, None).map(effective);
-        let fixed = merge.switch("fixed", flags.fixed, &config.fixed);
         let regions = merge.switch("regions", flags.regions, &config.regions);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
-        let error_on_warning = merge.switch("error-on-warning", flags.error_on_warning, &config.error_on_warning);
         let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
-        let lint_selection = merge.rule_list(RuleList::Select, &flags.select, &config.select)?;
-        let selectors = config.select.iter().flat_map(|setting| &setting.value);
-        let named_rules = selectors.filter_map(|selector| RULES.find(&selector.value)).collect();
-        let ignored_rules = merge.rule_list(RuleList::Ignore, &flags.ignore, &config.ignore)?;
         let failure_options = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
         let assumptions = merge.assumptions(config);
         let data_files = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
-        ignored_rules.into_iter().for_each(|rule| levels.set_if_unset(rule, Level::Off));
         levels.set_reports_harmless(reports_harmless);
         apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
         let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.allow_commands)?;
@@ -190,11 +177,11 @@ impl Settings {
             stencils: StencilOptions {
                 paper,
                 annotation: effective(annotation),
-                fixed,
+                fixed: flags.fixed,
                 regions,
                 lists_reads,
                 finds_hints: true,
-                solver,
+                solver: flags.solver.unwrap_or_default(),
                 rules: RULES,
                 levels,
             },
@@ -209,10 +196,8 @@ impl Settings {
             assumptions,
             data_files,
             format,
-            exit: ExitSettings { error_on_warning, exit_zero: flags.exit_zero },
+            exit: ExitSettings { error_on_warning: flags.error_on_warning, exit_zero: flags.exit_zero },
             has_selection: !flags.select.is_empty(),
-            lint_selection,
-            named_rules,
             warnings: merge.warnings,
             lines: merge.lines,
         })
@@ -264,10 +249,7 @@ impl Settings {
     /// whole analysis of its own and rarely finds anything.
     pub(super) fn lint_options(&self) -> LintOptions {
         let mut levels = self.stencils.levels.clone();
-        if !self.lint_selection.is_empty() {
-            self.named_rules.iter().for_each(|rule| _ = levels.turn_on_unless_set(rule));
-            keep_only(&mut levels, &self.lint_selection);
-        } else if !self.has_selection {
+        if !self.has_selection {
             levels.set_if_unset(&CALL_ALWAYS_FAILS, Level::Off);
         }
         LintOptions {

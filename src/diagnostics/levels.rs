@@ -105,7 +105,7 @@ impl Levels {
     }
 
     /// Like [`Levels::turn_on`], but keeps the configured levels. Returns the level that the rule has when it is on.
-    pub fn turn_on_unless_set(&mut self, rule: &'static Rule) -> Level {
+    fn turn_on_unless_set(&mut self, rule: &'static Rule) -> Level {
         let enabled_level = if rule.level == Level::Off { Level::Warning } else { rule.level };
         if rule.level == Level::Off {
             self.set_if_unset(rule, enabled_level);

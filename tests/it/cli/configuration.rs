@@ -218,10 +218,6 @@ fn severities_change_the_output_and_the_exit_status() {
     };
     assert_eq!(run_with(""), ("S010 error, S022 warning".into(), 1));
     assert_eq!(run_with("[rules]\ns010 = \"warning\"\n"), ("S010 warning, S022 warning".into(), 0));
-    assert_eq!(
-        run_with("error-on-warning = true\n[rules]\nS010 = \"warning\"\n"),
-        ("S010 warning, S022 warning".into(), 1)
-    );
     assert_eq!(run_with("[rules]\nregion-differs = \"off\"\nS022 = \"error\"\n"), ("S022 error".into(), 1));
     // A file with a wrong specification is never edited, whatever the rule's severity.
     assert_eq!(fs::read_to_string(folder.path("a.f90")).unwrap(), contradicted);
@@ -319,7 +315,7 @@ fn a_setting_can_be_typed() {
         "error: --config names more than one file\n"
     );
     let unconfigured_folder = Folder::with(&[("a.f90", KERNEL)]);
-    assert!(settings(&unconfigured_folder, &["--config", "fixed = true", "a.f90"]).contains("fixed = true"));
+    assert!(settings(&unconfigured_folder, &["--config", "regions = true", "a.f90"]).contains("regions = true"));
 }
 
 #[test]

@@ -18,12 +18,6 @@ fn run(folder: &Folder, arguments: &str) -> (i32, String) {
     (result.status, result.output + &result.notes)
 }
 
-/// Returns which of the two findings of [`FAULTY`] a command reports under a configuration.
-fn reported(configuration: &str, arguments: &str) -> Vec<&'static str> {
-    let (_, text) = run(&Folder::with(&[("a.f90", FAULTY), ("camfort.toml", configuration)]), arguments);
-    ["A004", "L005"].into_iter().filter(|code| text.contains(&format!("[{code}]"))).collect()
-}
-
 #[test]
 fn the_output_options_of_ruff_are_accepted() {
     let folder = Folder::with(&[("a.f90", FAULTY)]);
@@ -42,48 +36,6 @@ fn a_report_does_not_replace_a_source() {
         assert_eq!(folder.text("a.f90"), FAULTY);
     }
     assert_eq!(run(&folder, "lint -o -"), run(&folder, "lint"));
-}
-
-#[test]
-fn the_settings_show_the_rules_that_the_command_line_chooses() {
-    let folder = Folder::with(&[("camfort.toml", "select = ['L']\nignore = ['L005']")]);
-    let (_, text) = run(&folder, "lint --show-settings --select S --ignore U");
-    assert!(text.contains("select = [\"S\"]") && text.contains("ignore = [\"U\", \"L005\"]"), "{text}");
-}
-
-#[test]
-fn the_keys_select_and_ignore_choose_the_rules() {
-    assert_eq!(reported("", "lint"), ["A004", "L005"]);
-    assert_eq!(reported("select = ['L']", "lint"), ["L005"]);
-    assert_eq!(reported("ignore = ['duplicate-operand']", "lint"), ["A004"]);
-    assert_eq!(reported("select = ['A', 'L']\nignore = ['A004']", "lint"), ["L005"]);
-    assert_eq!(reported("ignore = ['A', 'L']\nrules.L005 = 'error'", "lint"), ["L005"]);
-    assert_eq!(reported("select = ['L']", "lint --select A"), ["A004"]);
-    assert_eq!(reported("ignore = ['A004']", "lint --select A004"), ["A004"]);
-    assert!(reported("ignore = ['A']", "shapes").is_empty());
-}
-
-#[test]
-fn the_key_select_gives_the_same_severities_as_the_option() {
-    let unallocated = "subroutine a(x)\nreal, allocatable :: w(:)\nw(1) = x\nprint *, w\nend\n";
-    let folder = Folder::with(&[("a.f90", unallocated)]);
-    let (_, expected) = run(&folder, "lint --select U004");
-    assert!(expected.contains("[U004]"), "{expected}");
-    assert_eq!(run(&folder, "lint --config select=['U004']").1, expected);
-}
-
-#[test]
-fn an_unknown_rule_in_a_key_is_an_error_with_its_line() {
-    let (status, text) = run(&Folder::with(&[("camfort.toml", "\nselect = ['Q9']")]), "lint");
-    assert!(status == 2 && text.contains("camfort.toml:2:"), "{text}");
-}
-
-#[test]
-fn the_key_select_does_not_turn_off_the_gate() {
-    let folder = committed(&[("a.f90", &FAULTY.replace("half(4)", "half(3)")), ("camfort.toml", "select = ['L']")]);
-    edit(&folder, "a.f90", "= 0\n", "= 1\n");
-    let (status, text) = run(&folder, "guard --same-results");
-    assert!(status == 1 && text.contains("G012"), "{text}");
 }
 
 #[test]
