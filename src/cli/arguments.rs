@@ -104,7 +104,7 @@ pub(super) struct SourceArguments {
     #[arg(long)]
     pub paper: bool,
     /// Choose the solver that compares code with specifications; with `both`, a disagreement is an error [default: z3]
-    #[arg(long, value_parser = DecisionProcedure::parser(), value_name = "z3|native|both", hide_possible_values = true)]
+    #[arg(long, value_parser = DecisionProcedure::parser(), value_name = "z3|native|both", hide = true)]
     pub solver: Option<DecisionProcedure>,
     /// Use this configuration file instead of the nearest `camfort.toml` or `fpm.toml`, or override one setting, such
     /// as `rules.S011 = "off"`; repeatable

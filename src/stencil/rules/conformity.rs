@@ -201,13 +201,10 @@ pub static UNDECIDED: Rule = Rule {
     name: "undecided",
     level: Level::Error,
     explanation: "\
-**What it does.** Reports a specification that the solver could not decide within its limit. With `--solver both`,
-it also reports a disagreement between the two solvers.
+**What it does.** Reports a specification that the solver could not decide within its limit.
 
 **Why it matters.** An undecided specification is not verified. A specification with many regions can often be
-simplified: `camfort-rs infer --report` shows the inferred form.
-
-**Options.** `--solver` selects the solver.",
+simplified: `camfort-rs infer --report` shows the inferred form.",
     // No example that fits on a page makes the solver give up.
     bad_example: Example::Sketch("$ camfort-rs check generated.f90   # hundreds of regions in a dozen dimensions\n"),
     good_example: Example::Sketch("$ camfort-rs check step.f90\n"),
