@@ -76,8 +76,6 @@ pub(super) struct Config {
     pub regions: Option<Located<bool>>,
     /// The output format.
     pub format: Option<Located<EnumValue<Format>>>,
-    /// Whether `lint` reports faults that cannot change a result at full severity, and not as notes.
-    pub report_harmless: Option<Located<bool>>,
     /// The statements that `requires` and `inputs` treat as failures.
     pub requires: RequiresTable,
     /// Axes by name, each with variables that are its sizes, bounds or indices. They override the inferred axes.
@@ -265,7 +263,6 @@ impl Config {
             annotate: self.annotate.or(other.annotate),
             regions: self.regions.or(other.regions),
             format: self.format.or(other.format),
-            report_harmless: self.report_harmless.or(other.report_harmless),
             requires: self.requires.or(other.requires),
             axes,
             facts: FactsTable { assume: self.facts.assume.or(other.facts.assume) },

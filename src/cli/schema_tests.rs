@@ -92,7 +92,6 @@ paper = true
 annotate = "neighbours"
 regions = true
 format = "concise"
-report-harmless = true
 
 [rules]
 S011 = "warning"

@@ -148,14 +148,12 @@ impl Settings {
         let regions = merge.switch("regions", flags.regions, &config.regions);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
-        let reports_harmless = merge.switch("report-harmless", false, &config.report_harmless);
         let failure_options = merge.failure_options(config)?;
         let facts = merge.facts(config)?;
         let assumptions = merge.assumptions(config);
         let data_files = merge.data_files(config, &directory);
         let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
-        levels.set_reports_harmless(reports_harmless);
         apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
         let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.allow_commands)?;
 

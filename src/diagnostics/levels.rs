@@ -17,7 +17,6 @@ pub struct Levels {
     /// rule wins.
     per_file: Vec<FileLevels>,
     global: BTreeMap<&'static Rule, Level>,
-    reports_harmless: bool,
     /// Whether the command line selects the rules to run.
     has_selection: bool,
 }
@@ -67,16 +66,6 @@ impl Levels {
     /// Sets the level of a rule, unless it already has a level for all files.
     pub fn set_if_unset(&mut self, rule: &'static Rule, level: Level) {
         self.global.entry(rule).or_insert(level);
-    }
-
-    /// Sets whether [harmless](super::Harmless) findings keep the severity of their rule.
-    pub fn set_reports_harmless(&mut self, reports_harmless: bool) {
-        self.reports_harmless = reports_harmless;
-    }
-
-    /// Returns whether harmless findings keep the severity of their rule.
-    pub fn reports_harmless(&self) -> bool {
-        self.reports_harmless
     }
 
     /// Records that the user has selected the rules that remain on.

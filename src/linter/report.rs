@@ -77,13 +77,11 @@ impl Reporter<'_> {
             findings.append(&mut family_findings);
         }
         remove_misread(file.tree(), &mut findings);
-        if !self.levels.reports_harmless() {
-            consequence::lower_harmless(file, program, &mut findings);
-            for finding in &mut findings {
-                let is_requested = self.levels.is_requested(finding.rule, &finding.location.path);
-                if finding.severity > Severity::Note && is_rarely_harmful(finding) && !is_requested {
-                    Harmless::RarelyHarmful.lower(finding);
-                }
+        consequence::lower_harmless(file, program, &mut findings);
+        for finding in &mut findings {
+            let is_requested = self.levels.is_requested(finding.rule, &finding.location.path);
+            if finding.severity > Severity::Note && is_rarely_harmful(finding) && !is_requested {
+                Harmless::RarelyHarmful.lower(finding);
             }
         }
         let was_run = |rule: &Rule| is_lint_rule(rule) && families.iter().any(|family| family.rules().contains(&rule));
