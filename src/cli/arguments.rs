@@ -181,13 +181,6 @@ pub(super) enum AnalysedBranches {
     Primary,
 }
 
-/// Which STOP with a text is a failure.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Stops {
-    Text,
-    Conditional,
-}
-
 /// Parses the value of `--fixed-line-length`. The error describes the valid values.
 pub(super) fn parse_line_length(text: &str) -> Result<FixedLineLength, String> {
     match text {

@@ -7,7 +7,7 @@ use camfort_survey::render::SurveyFormat;
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 
-use super::arguments::{AnalysedBranches, FormArgument, Stops};
+use super::arguments::{AnalysedBranches, FormArgument};
 
 /// A type whose values are chosen by name, on the command line or in the configuration. Unlike clap's `ValueEnum`, this
 /// trait can be implemented here for the types of other crates.
@@ -39,7 +39,7 @@ macro_rules! derived_choices {
     )*};
 }
 
-derived_choices!(AnalysedBranches, FormArgument, Stops);
+derived_choices!(AnalysedBranches, FormArgument);
 
 /// Implements [`Choice`] for library types, given the name and the help text of each value.
 macro_rules! choices {

@@ -19,7 +19,7 @@ use camfort_stencil::infer::Annotation;
 use serde::Deserialize;
 use toml::de::DeTable;
 
-use super::arguments::{AnalysedBranches, FormArgument, Stops};
+use super::arguments::{AnalysedBranches, FormArgument};
 use super::choices::Requirement;
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, list};
@@ -101,14 +101,6 @@ pub(super) struct RequiresTable {
     /// `mom_error(level = FATAL)`.
     #[serde(deserialize_with = "list")]
     pub fatal: Option<Located<Vec<Located<String>>>>,
-    /// Which STOP statements with a message are failures: all of them (`text`), or only `conditional` ones.
-    pub stops: Option<Located<EnumValue<Stops>>>,
-}
-
-impl RequiresTable {
-    fn or(self, other: RequiresTable) -> RequiresTable {
-        RequiresTable { fatal: self.fatal.or(other.fatal), stops: self.stops.or(other.stops) }
-    }
 }
 
 /// Facts about sizes, for example those that a library outside the project provides.
@@ -263,7 +255,7 @@ impl Config {
             annotate: self.annotate.or(other.annotate),
             regions: self.regions.or(other.regions),
             format: self.format.or(other.format),
-            requires: self.requires.or(other.requires),
+            requires: RequiresTable { fatal: self.requires.fatal.or(other.requires.fatal) },
             axes,
             facts: FactsTable { assume: self.facts.assume.or(other.facts.assume) },
             guard: GuardTable { assume: self.guard.assume.or(other.guard.assume) },

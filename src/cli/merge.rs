@@ -16,7 +16,7 @@ use camfort_project::workspace::{
 };
 use globset::Glob;
 
-use super::arguments::{AnalysedBranches, Stops};
+use super::arguments::AnalysedBranches;
 use super::build;
 use super::choices::Choice;
 use super::config::{Config, ConfigFile, FilesTable, NO_FILE, RuleTable};
@@ -124,10 +124,6 @@ impl SettingsMerge<'_> {
                 options.fatal_procedures.push(result.map_err(|message| self.error(procedure, &message))?);
             }
             self.record("requires.fatal", toml_array(&procedures.value), self.location_text(procedures));
-        }
-        if let Some(stops) = &config.requires.stops {
-            options.is_stop_message_failure = stops.value.0 == Stops::Text;
-            self.record("requires.stops", toml_string(&value_name(&stops.value.0)), self.location_text(stops));
         }
         Ok(options)
     }

@@ -108,7 +108,6 @@ preprocess = "fypp -n"
 
 [requires]
 fatal = ["endrun", "mom_error(level = FATAL)"]
-stops = "text"
 
 [axes]
 x = ["is", "ie"]
@@ -125,7 +124,7 @@ assume = ["halo >= 1"]
 "#;
 
     /// Configuration lines that each contain one mistake.
-    const INVALID_LINES: [&str; 18] = [
+    const INVALID_LINES: [&str; 17] = [
         "frm = \"fixed\"",
         "form = \"fix\"",
         "form = 1",
@@ -142,7 +141,6 @@ assume = ["halo >= 1"]
         "require = \"everything\"",
         "requires = { fatl = [] }",
         "requires = { fatal = \"endrun\" }",
-        "requires = { stops = \"all\" }",
         "inputs = { \"run.nml\" = 1 }",
     ];
 

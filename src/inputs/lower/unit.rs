@@ -187,10 +187,8 @@ impl<'t> UnitLowerer<'t> {
         };
         self.entry =
             self.forget_symbols(end, self.expressions.dummies.keys().copied().filter(is_reset).collect(), first);
-        if !self.failures.is_stop_message_failure {
-            self.mark_final_stop_normal();
-            self.ensure_normal_stop();
-        }
+        self.mark_final_stop_normal();
+        self.ensure_normal_stop();
         for (node, symbols) in std::mem::take(&mut self.forgotten_symbols) {
             let whole_arguments = self.whole_arguments.remove(&node).unwrap_or_default();
             for symbol in symbols {

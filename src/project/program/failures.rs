@@ -61,8 +61,6 @@ pub fn is_named_like_stop(name: &str) -> bool {
 pub struct FailureOptions {
     /// Procedures that end the program.
     pub fatal_procedures: Vec<FatalProcedure>,
-    /// Whether every STOP with a message is a failure.
-    pub is_stop_message_failure: bool,
 }
 
 impl FailureOptions {

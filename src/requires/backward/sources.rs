@@ -38,10 +38,7 @@ pub(super) fn failures(unit: &BackwardUnit<'_>, options: &FailureOptions) -> Fai
         site.add_action_failures(action, &mut failures, &mut message_stops);
     }
     for failure in message_stops {
-        if options.is_stop_message_failure
-            || failure.is_in_action
-            || is_conditional_or_reporting(unit, &failures, failure.position)
-        {
+        if failure.is_in_action || is_conditional_or_reporting(unit, &failures, failure.position) {
             failures.add(failure);
         }
     }

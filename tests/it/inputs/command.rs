@@ -98,7 +98,7 @@ fn the_known_part_of_a_condition_gives_a_warning() {
     assert!(plan.contains("needs m >= 1") && plan.contains("approx. n >= 1"), "{plan}");
 }
 
-/// Procedures in `fatal` end the program, and `stops` makes every STOP with a message a failure.
+/// Procedures in `fatal` end the program, and a STOP with a message that may be the normal end is not a failure.
 #[test]
 fn failures_of_the_configuration_count() {
     let directory = tempfile::tempdir().unwrap();
@@ -125,15 +125,8 @@ fn failures_of_the_configuration_count() {
     assert!(lines.len() == 2 && is_reported_at(0, "p.f90:4") && is_reported_at(1, "p.f90:5"), "{output}");
     let stops = "integer :: n\nread (*, *) n\nif (n < 1) call finish\nend\nsubroutine finish\nstop 'halt'\nend\n";
     let sources = [file("q.f90", stops)];
-    let output_for = |config: &str| {
-        let config = format!("--config={}", file("camfort.toml", config));
-        let check = format!("--check=*={}", file("in.txt", "0\n"));
-        let outcome = command(&["inputs", "--format", "concise", &config, &check], &sources);
-        String::from_utf8(outcome.stdout).unwrap()
-    };
-    assert_eq!(output_for(""), "");
-    let output = output_for("[requires]\nstops = \"text\"\n");
-    assert!(output.lines().count() == 1 && output.contains("I002"), "{output}");
+    let check = format!("--check=*={}", file("in.txt", "0\n"));
+    assert!(command(&["inputs", "--format", "concise", &check], &sources).stdout.is_empty());
 }
 
 /// Two external procedures with the same name are ambiguous, unless one is in the file of another program.
