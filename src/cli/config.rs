@@ -78,8 +78,6 @@ pub(super) struct Config {
     pub format: Option<Located<EnumValue<Format>>>,
     /// The statements that `requires` and `inputs` treat as failures.
     pub requires: RequiresTable,
-    /// Axes by name, each with variables that are its sizes, bounds or indices. They override the inferred axes.
-    pub axes: BTreeMap<Located<String>, Vec<Located<String>>>,
     /// Facts about sizes that `shapes` and `lint` cannot derive from the code.
     pub facts: FactsTable,
     /// The settings of `guard`.
@@ -233,11 +231,9 @@ impl Config {
         let mut rules: RuleTable = other.rules.into_iter().filter(|(rule_name, _)| !is_overridden(rule_name)).collect();
         rules.extend(self.rules);
         // Removing a key first lets the new one bring its own span.
-        let (mut inputs, mut axes) = (other.inputs, other.axes);
+        let mut inputs = other.inputs;
         inputs.retain(|data_file, _| !self.inputs.contains_key(data_file));
         inputs.extend(self.inputs);
-        axes.retain(|axis, _| !self.axes.contains_key(axis));
-        axes.extend(self.axes);
         Config {
             form: self.form.or(other.form),
             fixed_line_length: self.fixed_line_length.or(other.fixed_line_length),
@@ -256,7 +252,6 @@ impl Config {
             regions: self.regions.or(other.regions),
             format: self.format.or(other.format),
             requires: RequiresTable { fatal: self.requires.fatal.or(other.requires.fatal) },
-            axes,
             facts: FactsTable { assume: self.facts.assume.or(other.facts.assume) },
             guard: GuardTable { assume: self.guard.assume.or(other.guard.assume) },
             inputs,

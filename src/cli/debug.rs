@@ -89,7 +89,7 @@ fn dump(phase: Phase, project: &Project, path: &Path, bytes: Vec<u8>, settings: 
             session.query(|shapes, context| shapes.dump(&view, &context.summaries, settings.stencils.solver))
         }
         Phase::Axes => {
-            let mut analysis = Axes::new(settings.axes.clone());
+            let mut analysis = Axes::default();
             analysis.solve(&Collector::with_view(&view).collect(&Axes::collect).parts(|axes| axes));
             axes::dump(&view, analysis.model())
         }

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use anyhow::ensure;
 use camfort_diagnostics::{Level, Levels, Rule, paths};
 use camfort_inputs::split_argument;
-use camfort_lint_rules::axes::{StatedAxes, stated_spelling};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{FailureOptions, FatalProcedure};
 use camfort_project::workspace::revision::Revision;
@@ -161,29 +160,6 @@ impl SettingsMerge<'_> {
             self.record(&key, toml_string(&sources.value.display().to_string()), self.location_text(sources));
         }
         data_files
-    }
-
-    /// Returns the array axes in the configuration's `[axes]` table. It is an error if a member of an axis is not a
-    /// variable name, or is listed for two axes.
-    pub(super) fn axes(&mut self, config: &Config) -> anyhow::Result<StatedAxes> {
-        let (mut stated_axes, mut assignments) = (StatedAxes::new(), Vec::new());
-        for (axis, names) in &config.axes {
-            for name in names {
-                let Some(spelling) = stated_spelling(&name.value) else {
-                    return Err(self.error(name, &format!("'{}' is not the name of a variable", name.value)));
-                };
-                if let Some((_, other_axis)) =
-                    assignments.iter().find(|&(member, other_axis)| *member == spelling && *other_axis != &axis.value)
-                {
-                    return Err(self.error(name, &format!("'{spelling}' is already on axis '{other_axis}'")));
-                }
-                assignments.push((spelling, &axis.value));
-            }
-            let key = format!("axes.{}", toml_string(&axis.value));
-            self.record(&key, toml_array(names), self.location_text(axis));
-            stated_axes.push((axis.value.clone(), names.iter().map(|name| name.value.clone()).collect()));
-        }
-        Ok(stated_axes)
     }
 
     /// Merges a list. Command-line items come first, because the first match wins.

@@ -109,9 +109,6 @@ preprocess = "fypp -n"
 [requires]
 fatal = ["endrun", "mom_error(level = FATAL)"]
 
-[axes]
-x = ["is", "ie"]
-
 [guard]
 assume = ["dzi == 1/dz"]
 

@@ -11,7 +11,6 @@ use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::{Format, Level};
 use camfort_inputs::InputOptions;
 use camfort_interpreter::inputs::Assumption;
-use camfort_lint_rules::axes::StatedAxes;
 use camfort_project::program::FailureOptions;
 use camfort_project::program::data::StatedFact;
 use camfort_project::workspace::discovery::Exclusions;
@@ -51,8 +50,6 @@ pub(super) struct Settings {
     pub require: Option<Annotation>,
     /// The statements that `requires` and `inputs` treat as failures.
     pub failures: FailureOptions,
-    /// The axes that the configuration states.
-    pub axes: StatedAxes,
     /// The facts about sizes that the configuration states.
     pub facts: Vec<StatedFact>,
     /// The relations between the inputs of `guard --same-results`.
@@ -152,7 +149,6 @@ impl Settings {
         let facts = merge.facts(config)?;
         let assumptions = merge.assumptions(config);
         let data_files = merge.data_files(config, &directory);
-        let axes = merge.axes(config)?;
         let mut levels = merge.levels(config, &directory)?;
         apply_rule_selection(&mut levels, &flags.select, &flags.ignore)?;
         let per_file = merge.per_file_settings(directory.clone(), &config.files, flags.allow_commands)?;
@@ -189,7 +185,6 @@ impl Settings {
             known_findings: Arc::default(),
             require,
             failures: failure_options,
-            axes,
             facts,
             assumptions,
             data_files,
@@ -256,7 +251,6 @@ impl Settings {
             check: self.check_options(),
             shapes: self.shape_options(),
             requires: self.require_options(),
-            axes: self.axes.clone(),
         }
     }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Levels, Registry, Rule};
-use camfort_lint_rules::axes::{Axes, ProgramAxes, StatedAxes};
+use camfort_lint_rules::axes::{Axes, ProgramAxes};
 use camfort_lint_rules::context::FileContext;
 use camfort_lint_rules::loops::SwappedArguments;
 use camfort_lint_rules::mpi::Mpi;
@@ -36,8 +36,6 @@ pub struct LintOptions {
     pub shapes: ShapeOptions,
     /// The options for rule R001.
     pub requires: RequireOptions,
-    /// The meanings of array dimensions (axes) that the user has stated, for the X rules.
-    pub axes: StatedAxes,
 }
 
 /// The result of `lint` for one file.
@@ -75,14 +73,14 @@ impl Analysis for Lint {
     type Outcome = LintOutcome;
 
     fn new(options: LintOptions) -> Self {
-        let LintOptions { rules, levels, check, shapes, requires, axes } = options;
+        let LintOptions { rules, levels, check, shapes, requires } = options;
         Lint {
             rules,
             levels,
             check: AnalysisState::new(check),
             arrays: ArrayRules(AnalysisState::new(shapes)),
             failing_calls: FailingCalls(AnalysisState::new(requires)),
-            axes: Axes::new(axes),
+            axes: Axes::default(),
             swapped_arguments: SwappedArguments::default(),
             mpi: Mpi::default(),
             program: Arc::default(),

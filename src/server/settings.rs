@@ -70,7 +70,7 @@ impl Default for ServerSettings {
             facts: Vec::new(),
             describe_reads: Some(describe_reads),
         };
-        let lint = LintOptions { rules, levels, check: CheckOptions::default(), shapes, requires, axes: Vec::new() };
+        let lint = LintOptions { rules, levels, check: CheckOptions::default(), shapes, requires };
         ServerSettings {
             source: SourceOptions::default(),
             paths: Vec::new(),

@@ -44,29 +44,19 @@ pub(super) struct NodeGroups {
     neighbours: Vec<FxHashMap<usize, EvidenceBalance>>,
     /// For each group, the total weight of the evidence that its nodes share an axis.
     masses: Vec<u32>,
-    /// For each group, the axis that the configuration states for it.
-    stated_axes: Vec<Option<usize>>,
 }
 
 impl NodeGroups {
-    /// Partitions the nodes. `stated_axes` has an entry for each node. Nodes with the same stated axis always share a
-    /// group, and nodes with different stated axes never do.
-    pub(super) fn new(edges: &[BalancedEdge], stated_axes: Vec<Option<usize>>) -> Self {
-        let count = stated_axes.len();
+    /// Partitions `count` nodes.
+    pub(super) fn new(edges: &[BalancedEdge], count: usize) -> Self {
         let (parents, neighbours) = ((0..count).collect(), vec![FxHashMap::default(); count]);
-        let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count], stated_axes };
+        let mut groups = NodeGroups { parents, neighbours, masses: vec![0; count] };
         for &(left, right, balance) in edges {
             if left == right {
                 groups.masses[left] += balance.links;
             } else {
                 groups.neighbours[left].insert(right, balance);
                 groups.neighbours[right].insert(left, balance);
-            }
-        }
-        let mut first_nodes = FxHashMap::default();
-        for node in 0..count {
-            if let Some(axis) = groups.stated_axes[node] {
-                groups.merge(groups.group(*first_nodes.entry(axis).or_insert(node)), node);
             }
         }
         let mut links: Vec<&BalancedEdge> = edges.iter().filter(|edge| edge.2.links > 0).collect();
@@ -109,18 +99,13 @@ impl NodeGroups {
         let EvidenceBalance { links, opposition } = self.balance(left, right);
         links > opposition.saturating_mul(LINKS_PER_OPPOSITION)
             && links.saturating_mul(MAX_MASS_PER_LINK) >= self.masses[left].min(self.masses[right])
-            && (self.stated_axes[left].is_none() || self.stated_axes[right].is_none())
     }
 
     fn merge(&mut self, mut survivor: usize, mut absorbed: usize) {
-        if survivor == absorbed {
-            return;
-        }
         if self.neighbours[survivor].len() < self.neighbours[absorbed].len() {
             (survivor, absorbed) = (absorbed, survivor);
         }
         self.parents[absorbed] = survivor;
-        self.stated_axes[survivor] = self.stated_axes[survivor].or(self.stated_axes[absorbed]);
         self.masses[survivor] += self.masses[absorbed];
         for (neighbour, balance) in std::mem::take(&mut self.neighbours[absorbed]) {
             self.neighbours[neighbour].remove(&absorbed);

@@ -53,9 +53,7 @@ pub fn dump(view: &FileView<'_>, model: &ProgramAxes) -> String {
     let name = |axis: usize| Some(format!("{} ({})", axes.binary_search(&axis).ok()? + 1, model.axes[axis].name));
     let mut text = String::new();
     for &axis in &axes {
-        let suffix = if model.axes[axis].is_stated { ", stated" } else { "" };
-        let _ =
-            writeln!(text, "axis {}{suffix}\n  members: {}", name(axis).unwrap_or_default(), members_text(model, axis));
+        let _ = writeln!(text, "axis {}\n  members: {}", name(axis).unwrap_or_default(), members_text(model, axis));
         for &other_axis in &axes {
             let Some(contrast) = model.contrast_of_axes(axis, other_axis) else { continue };
             let verb = if contrast == Contrast::Doubtful { "may differ" } else { "differs" };

@@ -105,14 +105,10 @@ impl<'a> AxisFile<'a> {
         display_name(&self.sites.arrays[tuple.array].key)
     }
 
-    /// Returns a phrase such as `the axis of 'nx'`. The phrase names one of `variables` unless the configuration gives
-    /// the axis a name.
+    /// Returns a phrase such as `the axis of 'nx'`. The phrase names one of `variables`.
     pub(super) fn axis_phrase(&self, variables: &[usize]) -> String {
         let members = variables.iter().filter_map(|&variable| Some((variable, self.model.members[variable]?)));
         match members.max_by_key(|(_, member)| member.weight) {
-            Some((_, member)) if self.model.axes[member.axis].is_stated => {
-                format!("axis '{}'", self.model.axes[member.axis].name)
-            }
             Some((variable, _)) => format!("the axis of '{}'", display_name(&self.model.variables[variable].key)),
             None => "an unknown axis".to_owned(),
         }
@@ -144,9 +140,6 @@ impl<'a> AxisFile<'a> {
     /// Adds a remark to a finding that explains why two sets of variables are taken to be on different axes.
     pub(super) fn explain_contrast(&self, finding: &mut Finding, left: &[usize], right: &[usize]) {
         let Some((left_axis, right_axis)) = self.model.axis_of(left).zip(self.model.axis_of(right)) else { return };
-        if self.model.axes[left_axis].is_stated && self.model.axes[right_axis].is_stated {
-            return finding.add_remark("The configuration states that these are different axes");
-        }
         let pair = self.model.pair(left_axis, right_axis);
         let mixing_text = if pair.mixing_procedures > 1 {
             format!(", and mixed in {}", pair.mixing_procedures)

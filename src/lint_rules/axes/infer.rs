@@ -4,7 +4,6 @@
 //! one node. A spelling that turns out to serve several axes, such as `n`, is split into its variables for the second
 //! round. That round also ignores the arguments of *polymorphic* dummies, which receive values of several axes.
 
-use camfort_source::is_name_byte;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::cluster::{BalancedEdge, EvidenceBalance, NodeGroups};
@@ -19,27 +18,10 @@ const MAX_DISSENT_OF_SPELLING: u64 = 15;
 /// contradicts the group that it was put in.
 const MAX_DISSENT: u64 = 33;
 
-/// The axes that the configuration states: the name of each, and its variables as they are written in the source.
-pub type StatedAxes = Vec<(String, Vec<String>)>;
-
-/// Normalises a variable name from the configuration: `isc` for `G%isc`, and `n(1)` for `n( 1 )`. Returns `None` unless
-/// the last part is a name, perhaps with literal subscripts.
-pub fn stated_spelling(text: &str) -> Option<String> {
-    let last = text.rsplit('%').next()?.trim().to_ascii_lowercase();
-    let (name, subscripts) =
-        last.split_once('(').map_or((&last[..], None), |(name, subscripts)| (name.trim_end(), Some(subscripts)));
-    let is_name = name.starts_with(|first: char| first.is_ascii_alphabetic()) && name.bytes().all(is_name_byte);
-    let is_list = |subscripts: &str| subscripts.split(',').all(|subscript| subscript.trim().parse::<i64>().is_ok());
-    (is_name && subscripts.is_none_or(|subscripts| subscripts.strip_suffix(')').is_some_and(is_list)))
-        .then(|| last.replace(' ', ""))
-}
-
 /// The grouping of the variables after one round of inference.
 pub(super) struct AxisPartition {
     /// For each variable, its node in the clustering graph. Variables with the same name may share a node.
     pub nodes: Vec<usize>,
-    /// For each node, the axis that the configuration states for it.
-    pub stated_axes: Vec<Option<usize>>,
     pub groups: NodeGroups,
     /// The relations between variables that this round used, each with its evidence for and against a shared axis.
     pub ties: Vec<(Tie, EvidenceBalance)>,
@@ -50,29 +32,24 @@ pub(super) struct AxisPartition {
 }
 
 /// Returns the partition of the variables, and the group of each variable that has an axis.
-pub(super) fn infer_axes(program: &ProgramEvidence, stated_axes: &StatedAxes) -> (AxisPartition, Vec<Option<usize>>) {
-    let mut stated_spellings = FxHashMap::default();
-    for (axis, (_, names)) in stated_axes.iter().enumerate() {
-        stated_spellings.extend(names.iter().filter_map(|name| Some((stated_spelling(name)?, axis))));
-    }
+pub(super) fn infer_axes(program: &ProgramEvidence) -> (AxisPartition, Vec<Option<usize>>) {
     // A single letter, or the extent of an array, denotes different things in different procedures.
     let is_meaningless = |variable: usize| {
         let name = spelling(&program.variables[variable].key);
         name.len() == 1 || name.ends_with(']')
     };
-    let first = AxisPartition::new(program, &stated_spellings, &is_meaningless, &FxHashSet::default());
+    let first = AxisPartition::new(program, &is_meaningless, &FxHashSet::default());
     let is_split = |variable: usize| {
         is_meaningless(variable) || first.dissent_percent[first.nodes[variable]] > MAX_DISSENT_OF_SPELLING
     };
-    let second =
-        AxisPartition::new(program, &stated_spellings, &is_split, &first.multi_axis_variables(TieKind::Passed));
+    let second = AxisPartition::new(program, &is_split, &first.multi_axis_variables(TieKind::Passed));
     let reused_variables = second.multi_axis_variables(TieKind::Assigned);
     let axis = |(variable, &node): (usize, &usize)| {
         let is_inferred = second.dissent_percent[node] <= MAX_DISSENT
             && second.groups.mass(second.groups.group(node)) > 0
             && !program.variables[variable].is_incremented
             && !reused_variables.contains(&variable);
-        (is_inferred || second.stated_axes[node].is_some()).then(|| second.groups.group(node))
+        is_inferred.then(|| second.groups.group(node))
     };
     let axes = second.nodes.iter().enumerate().map(axis).collect();
     (second, axes)
@@ -81,18 +58,18 @@ pub(super) fn infer_axes(program: &ProgramEvidence, stated_axes: &StatedAxes) ->
 impl AxisPartition {
     fn new(
         program: &ProgramEvidence,
-        stated_spellings: &FxHashMap<String, usize>,
         is_split: &dyn Fn(usize) -> bool,
         polymorphic_variables: &FxHashSet<usize>,
     ) -> Self {
-        let (mut stated_axes, mut nodes_by_spelling) = (Vec::new(), FxHashMap::default());
+        let mut nodes_by_spelling = FxHashMap::default();
+        let mut node_count = 0;
         let mut nodes = Vec::with_capacity(program.variables.len());
         for (index, variable) in program.variables.iter().enumerate() {
-            let (name, next) = (spelling(&variable.key), stated_axes.len());
-            let axis = stated_spellings.get(name).copied();
-            let node =
-                if axis.is_none() && is_split(index) { next } else { *nodes_by_spelling.entry(name).or_insert(next) };
-            stated_axes.extend((node == next).then_some(axis));
+            let name = spelling(&variable.key);
+            let node = if is_split(index) { node_count } else { *nodes_by_spelling.entry(name).or_insert(node_count) };
+            if node == node_count {
+                node_count += 1;
+            }
             nodes.push(node);
         }
         let is_used = |tie: &Tie| {
@@ -103,11 +80,10 @@ impl AxisPartition {
         let ties = program.ties.iter().filter(|(tie, _)| is_used(tie));
         let ties: Vec<_> = ties.map(|&(tie, weight)| (tie, tie_balance(program, tie, weight))).collect();
         let mut edges = edges_between(&nodes, &ties);
-        let is_width = shared_widths(&edges, stated_axes.len());
+        let is_width = shared_widths(&edges, node_count);
         edges.retain(|&(left, right, _)| !is_width[left] && !is_width[right]);
-        let groups = NodeGroups::new(&edges, stated_axes.clone());
-        let mut partition =
-            AxisPartition { nodes, stated_axes, groups, ties, weights: Vec::new(), dissent_percent: Vec::new() };
+        let groups = NodeGroups::new(&edges, node_count);
+        let mut partition = AxisPartition { nodes, groups, ties, weights: Vec::new(), dissent_percent: Vec::new() };
         partition.weigh(&edges, &is_width);
         partition
     }

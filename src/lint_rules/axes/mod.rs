@@ -35,7 +35,6 @@ mod uses;
 
 pub use describe::{ArrayAxes, array_axes, dump};
 pub use evidence::FileAxes;
-pub use infer::{StatedAxes, stated_spelling};
 pub use model::ProgramAxes;
 pub use rules::RULES;
 
@@ -56,16 +55,12 @@ use uses::IndexUses;
 pub const REASONS: &[&str] = reasons::AxisReason::IDENTIFIERS;
 
 /// The X rules.
+#[derive(Default)]
 pub struct Axes {
-    stated_axes: StatedAxes,
     model: Arc<ProgramAxes>,
 }
 
 impl Axes {
-    pub fn new(stated_axes: StatedAxes) -> Self {
-        Axes { stated_axes, model: Arc::default() }
-    }
-
     /// Returns the axes of the program. The result is empty until [`ProgramFamily::solve`] has run.
     pub fn model(&self) -> &Arc<ProgramAxes> {
         &self.model
@@ -80,7 +75,7 @@ impl ProgramFamily for Axes {
     }
 
     fn solve(&mut self, files: &[(&Path, &FileAxes)]) {
-        self.model = Arc::new(model::solve(files, &self.stated_axes));
+        self.model = Arc::new(model::solve(files));
     }
 }
 

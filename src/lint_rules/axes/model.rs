@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::cluster::EvidenceBalance;
 use super::dimension::{DimensionAxis, common_axis, dimension_axes};
 use super::evidence::{DimensionEvidence, DummyEvidence, FileAxes, TieKind};
-use super::infer::{AxisPartition, StatedAxes, infer_axes};
+use super::infer::{AxisPartition, infer_axes};
 use super::lengths::sources::ProgramLengths;
 use super::merge::ProgramEvidence;
 use super::sites::{AxisVariable, spelling};
@@ -54,9 +54,8 @@ type Mixtures = FxHashSet<((usize, usize), usize)>;
 
 #[derive(Debug, Default)]
 pub(super) struct InferredAxis {
-    /// The axis's name from the configuration, or else the name of its variable with the most evidence.
+    /// The name of the axis's variable with the most evidence.
     pub name: String,
-    pub is_stated: bool,
     /// Whether some array is declared or allocated along the axis. Otherwise the axis is only a group of related
     /// indices.
     has_extent: bool,
@@ -79,7 +78,6 @@ pub(super) struct AxisMember {
     /// caller.
     pub is_anchored: bool,
     node: usize,
-    is_stated: bool,
 }
 
 /// The axes of the whole program. The default value has no axes.
@@ -113,13 +111,13 @@ pub struct ProgramAxes {
 
 /// Infers the axes of a program from the evidence of its files. A file's path may occur once for each preprocessor
 /// configuration.
-pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> ProgramAxes {
+pub(super) fn solve(files: &[(&Path, &FileAxes)]) -> ProgramAxes {
     let _phase = tracing::info_span!("axes", files = files.len()).entered();
     let program = ProgramEvidence::new(files);
-    let (partition, groups) = infer_axes(&program, stated_axes);
+    let (partition, groups) = infer_axes(&program);
     let ProgramEvidence { variables, indices, arrays, signatures, square_uses, origins, lengths, parts, .. } = program;
     let mut model = ProgramAxes { variables, indices, signatures, origins, lengths, ..ProgramAxes::default() };
-    model.add_members(&partition, &groups, stated_axes);
+    model.add_members(&partition, &groups);
     let extent_axis = |variable: usize| model.axis_of(&[variable]).filter(|_| model.variables[variable].is_extent);
     model.parts = parts.into_iter().filter_map(|(part, whole)| extent_axis(part).zip(extent_axis(whole))).collect();
     let mut mixtures = model.add_ties(&partition);
@@ -145,7 +143,7 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)], stated_axes: &StatedAxes) -> P
 }
 
 impl ProgramAxes {
-    fn add_members(&mut self, partition: &AxisPartition, groups: &[Option<usize>], stated_axes: &StatedAxes) {
+    fn add_members(&mut self, partition: &AxisPartition, groups: &[Option<usize>]) {
         let mut numbers = FxHashMap::default();
         for ((variable, &node), group) in self.variables.iter().zip(&partition.nodes).zip(groups) {
             let Some(group) = group else {
@@ -157,15 +155,12 @@ impl ProgramAxes {
                 self.axes.len() - 1
             });
             let (inferred_axis, weight) = (&mut self.axes[axis], partition.weights[node]);
-            if let Some(index) = partition.stated_axes[node] {
-                (inferred_axis.name, inferred_axis.is_stated) = (stated_axes[index].0.clone(), true);
-            } else if !inferred_axis.is_stated && (inferred_axis.name.is_empty() || weight > inferred_axis.top_weight) {
+            if inferred_axis.name.is_empty() || weight > inferred_axis.top_weight {
                 inferred_axis.name = display_name(&variable.key);
             }
             inferred_axis.has_extent |= variable.is_extent;
             inferred_axis.top_weight = weight.max(inferred_axis.top_weight);
-            let is_stated = partition.stated_axes[node].is_some();
-            self.members.push(Some(AxisMember { axis, weight, is_anchored: !variable.is_local, node, is_stated }));
+            self.members.push(Some(AxisMember { axis, weight, is_anchored: !variable.is_local, node }));
         }
     }
 
@@ -246,12 +241,9 @@ impl ProgramAxes {
         variables.iter().any(|&variable| self.neighbours.contains(&(variable, axis)))
     }
 
-    /// Tests whether one of the given variables is a bound of an array, or belongs to an axis that the configuration
-    /// states.
+    /// Tests whether one of the given variables is a bound of an array.
     pub(super) fn has_extent(&self, variables: &[usize]) -> bool {
-        variables.iter().any(|&variable| {
-            self.members[variable].is_some_and(|member| member.is_stated || self.variables[variable].is_extent)
-        })
+        variables.iter().any(|&variable| self.members[variable].is_some() && self.variables[variable].is_extent)
     }
 
     /// Returns the axes of the dimensions of an array that several files can refer to.
@@ -275,11 +267,7 @@ impl ProgramAxes {
             + later_cost * mixing_count.saturating_sub(first.len() as u32);
         let is_certain = opposition >= MIN_OPPOSITION + extra_opposition;
         let is_likely = opposition >= MIN_OPPOSITION + OPPOSITION_PER_MIXTURE_FOR_NOTE * mixing_count.saturating_sub(1);
-        if left == right {
-            None
-        } else if self.axes[left].is_stated && self.axes[right].is_stated {
-            Some(Contrast::Clear)
-        } else if ![left, right].iter().all(|&axis| self.axes[axis].has_extent || self.axes[axis].is_stated) {
+        if left == right || !self.axes[left].has_extent || !self.axes[right].has_extent {
             None
         } else if is_certain {
             Some(if opposition >= AMPLE_OPPOSITION { Contrast::Clear } else { Contrast::Sparse })
@@ -318,9 +306,6 @@ impl ProgramAxes {
     /// declaration must also be known to be independent of the sizes on that axis.
     fn variable_contrast(&self, variable: usize, axis: usize, is_independent: bool) -> Option<Contrast> {
         let member = self.members[variable]?;
-        if member.is_stated {
-            return Some(Contrast::Clear);
-        }
         let variable_balance = |axis| self.balance_by_variable.get(&(variable, axis)).copied().unwrap_or_default();
         let node_balance = self.balance_by_node.get(&(member.node, axis)).copied().unwrap_or_default();
         let support = variable_balance(axis).opposition + variable_balance(member.axis).links;

@@ -1,4 +1,4 @@
-//! The X rules beyond the marked cases: configuration, `debug axes`, conventions and fixes.
+//! The X rules beyond the marked cases: `debug axes`, conventions and fixes.
 
 use std::path::Path;
 
@@ -54,42 +54,11 @@ fn the_fix_puts_the_index_of_the_right_axis() {
 }
 
 #[test]
-fn stated_axes_need_no_evidence() {
-    let text = "subroutine clear(g, row)\n  type grid\n    integer :: is, ie, je\n  end type\n  type(grid) :: g\n  \
-                real :: row(:)\n  do i = g%is, g%je\n    row(i) = 0\n  end do\nend subroutine\n";
-    assert!(!lint(&[("a.f90", text)]).contains("X001"));
-    let config = "[axes]\nx = [\"G%is\", \"ie\"]\ny = [\"je\"]\n";
-    let output = lint(&[("a.f90", text), ("camfort.toml", config)]);
-    assert!(output.contains("warning") && output.contains("X001"), "{output}");
-}
-
-#[test]
-fn a_stated_axis_overrides_inference() {
-    let text = plate(&["t(i,j)", "t(i,j)", "t(i,j)", "t(j,i)"]);
-    assert!(lint(&[("a.f90", &text)]).contains("X002"));
-    assert!(!lint(&[("a.f90", &text), ("camfort.toml", "[axes]\nside = [\"nx\", \"ny\"]\n")]).contains("X002"));
-}
-
-#[test]
-fn wrong_statements_of_axes_are_refused() {
-    for (config, message) in [
-        ("[axes]\nx = [\"nx\"]\ny = [\"g%NX\"]\n", "camfort.toml:3:6: 'nx' is already on axis 'x'"),
-        ("[axes]\nx = [\"nx+1\"]\n", "'nx+1' is not the name of a variable"),
-    ] {
-        let outcome = Folder::with(&[("a.f90", "end\n"), ("camfort.toml", config)]).run(&["lint"]);
-        assert!(outcome.status == 2 && outcome.notes.contains(message), "{}", outcome.notes);
-    }
-}
-
-#[test]
 fn debug_lists_axes_with_evidence_from_other_files() {
-    let folder = Folder::with(&[
-        ("plate.f90", &plate(&[])),
-        ("sweep.f90", &sweep(0, "t(i,j)")),
-        ("camfort.toml", "[axes]\nx = [\"nx\"]\n"),
-    ]);
+    let sweeps: String = (0..3).map(|number| sweep(number, "t(i,j)")).collect();
+    let folder = Folder::with(&[("plate.f90", &plate(&[])), ("sweeps.f90", &sweeps)]);
     let output = folder.run(&["debug", "axes", "plate.f90"]).output;
-    for line in ["(x), stated", "(ny): kept apart in 2 procedures", "array plate::t: "] {
+    for line in ["(nx)", "(ny): kept apart in 4 procedures", "array plate::t: "] {
         assert!(output.contains(line), "{output}");
     }
 }
@@ -102,7 +71,7 @@ fn equal_evidence_of_several_configurations_counts_once() {
     let view = project.view(path, text);
     let evidence = Axes::collect(&view);
     let dump = |copies: usize| {
-        let mut family = Axes::new(Vec::new());
+        let mut family = Axes::default();
         family.solve(&vec![(path, &evidence); copies]);
         axes::dump(&view, family.model())
     };
