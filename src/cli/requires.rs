@@ -58,10 +58,6 @@ pub(super) struct RequiresArguments {
     #[arg(long, requires = "schema")]
     pub approximate: bool,
 
-    /// Also list the places where a procedure may stop but the condition was too large to compute
-    #[arg(long, conflicts_with = "schema")]
-    pub undecided: bool,
-
     /// Report requirements on arguments that no comment of the procedure mentions by name
     #[arg(long)]
     pub undocumented: bool,
@@ -162,7 +158,6 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         all: lists_all,
         schema,
         approximate,
-        undecided,
         undocumented,
         narrowing,
         source,
@@ -190,12 +185,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     // Output for programs is complete, and its counts say so.
     let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);
     let lists_all = *lists_all || is_complete;
-    let selection = RequirementSelection {
-        entry,
-        lists_inner_procedures: is_complete,
-        lists_all,
-        lists_undecided: *undecided || lists_all,
-    };
+    let selection = RequirementSelection { entry, lists_inner_procedures: is_complete, lists_all };
     let task = RequiresTask { options, output_settings, selection, schema };
     let exit = run::run(&task, settings, paths, output_options, false, terminal)?;
     if let (Some(printing), Some(entry)) = (&task.schema, &task.selection.entry)

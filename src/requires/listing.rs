@@ -19,10 +19,9 @@ pub struct RequirementSelection {
     /// Whether procedures that have a caller in their own file are listed in full, like procedures without such a
     /// caller.
     pub lists_inner_procedures: bool,
-    /// Whether to list also the requirements that no caller or user can act on.
+    /// Whether to list also the requirements that no caller or user can act on, and the failure points whose
+    /// condition could not be computed.
     pub lists_all: bool,
-    /// Whether to list the failure points whose condition could not be computed.
-    pub lists_undecided: bool,
 }
 
 impl RequirementSelection {
@@ -56,7 +55,7 @@ impl RequirementSelection {
                 }
             }
             let mut undecided_failures = procedure.undecided.as_slice();
-            if self.lists_undecided {
+            if self.lists_all {
                 counts.shown.undecided += undecided_failures.len();
             } else {
                 counts.omitted.undecided += std::mem::take(&mut undecided_failures).len();

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
 
 use camfort_diagnostics::counts::Additive;
-use camfort_diagnostics::{Entry, Finding, Levels, Registry, Rule, Suppressions};
+use camfort_diagnostics::{Finding, Levels, Registry, Rule, Suppressions};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::program::data::StatedFact;
 use camfort_project::program::{Collector, ProgramModel};
@@ -15,7 +15,6 @@ use camfort_syntax::nesting::Omission;
 
 use super::file::{FileRequest, FileShapes};
 use super::kept::{DescribeReads, FileShapeSummary};
-use super::listed::ListedProcedure;
 use super::reasons::Mitigation;
 use super::rules;
 use super::schedule::Schedule;
@@ -44,8 +43,6 @@ pub struct ShapesOutcome {
     pub findings: Vec<Finding>,
     /// The number of proof obligations with each verdict, such as *holds* or *fails*.
     pub counts: VerdictCounts,
-    /// The procedures that have preconditions or undecided checks, in source order.
-    pub procedures: Vec<ListedProcedure>,
 }
 
 /// Checks the shapes of arrays.
@@ -138,27 +135,20 @@ impl Analysis for Shapes {
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileShapeSummary>) -> ShapesOutcome {
         let file_shapes = context.summaries.view_summary(view);
-        let (counts, procedures) = (file_shapes.counts, file_shapes.listed_procedures.clone());
         let mut findings = view.front_end_findings();
         findings.extend(file_shapes.findings(view, self.options.describe_reads));
         let ShapeOptions { rules, levels, report_possible, .. } = &self.options;
         let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && (rule.options.is_empty() || *report_possible);
         let findings = Suppressions::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
-        ShapesOutcome { findings, counts, procedures }
+        ShapesOutcome { findings, counts: file_shapes.counts }
     }
 
     /// Merges the results of all preprocessor configurations. Obligations are counted each time that their procedure
-    /// is analysed. A procedure's listing comes from the first configuration that contains the procedure.
+    /// is analysed.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> ShapesOutcome) -> ShapesOutcome {
         let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         for outcome in other_outcomes {
             merged.counts.add(&outcome.counts);
-            let is_new = |new: &ListedProcedure| {
-                view.texts().is_in_root(new.span())
-                    && merged.procedures.iter().all(|procedure| procedure.span() != new.span())
-            };
-            let new: Vec<ListedProcedure> = outcome.procedures.into_iter().filter(is_new).collect();
-            merged.procedures.extend(new);
         }
         merged
     }

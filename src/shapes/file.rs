@@ -22,16 +22,15 @@ use serde::{Deserialize, Serialize};
 
 use super::collect::ObligationCollector;
 use super::kept::{FileShapeSummary, OutOfBoundsFinding};
-use super::listed::{ListedProcedure, UndecidedStatement};
 use super::mitigation::{ReportedOverruns, mitigation, within_actual_condition};
 use super::reasons::Mitigation;
 use super::schedule::{Schedule, ScheduledComponent};
 use super::storage::element_count;
-use super::{invocation, possible, provenance, rules, statement, text};
+use super::{invocation, possible, provenance, statement, text};
 use crate::forward::{
-    Callees, CheckedStatement, Footprint, NotAnalysed, ObligationSource, Point, PointVisitor, ProcedureSummary,
-    ProgramFacts, StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement,
-    record_provisos, regions,
+    Callees, CheckedStatement, Footprint, ObligationSource, Point, PointVisitor, ProcedureSummary, ProgramFacts,
+    StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement, record_provisos,
+    regions,
 };
 
 /// Generates the proof obligations about array shapes and bounds for each statement.
@@ -69,7 +68,6 @@ struct UnitShapes {
     /// The findings that are dropped or downgraded if a condition holds at every call, in the order of the statements.
     provisional: Vec<ProvisionalFinding>,
     counts: VerdictCounts,
-    undecided: Vec<UndecidedStatement>,
     out_of_bounds: Vec<OutOfBoundsFinding>,
     dump: String,
 }
@@ -128,7 +126,6 @@ pub(super) struct FileRequest<'v> {
 pub(super) struct FileShapes<'v> {
     tree: &'v Tree,
     outcomes: BTreeMap<UnitId, UnitShapes>,
-    summaries: BTreeMap<UnitId, Arc<ProcedureSummary>>,
     public_summaries: PublicProcedures<Arc<ProcedureSummary>>,
 }
 
@@ -204,7 +201,7 @@ impl<'v> FileShapes<'v> {
             outcome.resolve_provisional(provisos.0.get(unit).map_or(&[], Vec::as_slice));
         }
         let public_summaries = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
-        FileShapes { tree: calls.procedures.tree, outcomes, summaries: procedures, public_summaries }
+        FileShapes { tree: calls.procedures.tree, outcomes, public_summaries }
     }
 
     /// Returns the units that have an error or a warning.
@@ -216,13 +213,7 @@ impl<'v> FileShapes<'v> {
     /// Reduces the analysed file to the results that are cached: its findings, counts and procedure summaries.
     pub(super) fn into_cached(self) -> FileShapeSummary {
         let mut file_shapes = FileShapeSummary { procedures: self.public_summaries, ..FileShapeSummary::default() };
-        for (unit, outcome) in self.outcomes {
-            let procedure = self.summaries.get(&unit);
-            let has_preconditions = procedure.is_some_and(|procedure| !procedure.assumptions.is_empty());
-            if has_preconditions || !outcome.undecided.is_empty() {
-                let listing = ListedProcedure::new(self.tree, unit, procedure.cloned(), outcome.undecided);
-                file_shapes.listed_procedures.push(listing);
-            }
+        for outcome in self.outcomes.into_values() {
             file_shapes.counts.add(&outcome.counts);
             file_shapes.findings.push((outcome.findings, outcome.out_of_bounds));
         }
@@ -333,33 +324,25 @@ impl<'v> UnitAnalysis<'v> {
 
     fn analyse_unit(&self, unit: UnitId) -> UnitShapes {
         self.with_unit(unit, |symbolic_unit| self.outcome(symbolic_unit, unit))
-            .unwrap_or_else(|reason| self.unanalysed_result(unit, reason))
+            .unwrap_or_else(|| self.unanalysed_result(unit))
     }
 
     /// Returns the result for a unit that cannot be analysed, which counts as one undecided obligation.
-    fn unanalysed_result(&self, unit: UnitId, reason: NotAnalysed) -> UnitShapes {
-        let tree = self.context.tree;
-        let Some(&first) = self.context.calls.procedures.statements(unit).first() else { return UnitShapes::default() };
-        let undecided = UndecidedStatement {
-            line: tree.source.texts.locate(tree.statements[first].span).1.line,
-            obligations: vec![(&rules::OUT_OF_BOUNDS, "all the checks of this procedure".to_owned())],
-            reason: reason.to_string(),
-        };
+    fn unanalysed_result(&self, unit: UnitId) -> UnitShapes {
+        if self.context.calls.procedures.statements(unit).is_empty() {
+            return UnitShapes::default();
+        }
         let counts = VerdictCounts { obligations: 1, undecided: 1, ..VerdictCounts::default() };
-        UnitShapes { counts, undecided: vec![undecided], ..UnitShapes::default() }
+        UnitShapes { counts, ..UnitShapes::default() }
     }
 
     /// Runs a closure on a fresh symbolic unit, if the unit can be analysed.
-    pub(super) fn with_unit<R>(
-        &self,
-        unit: UnitId,
-        action: impl FnOnce(&mut SymbolicUnit<'_>) -> R,
-    ) -> Result<R, NotAnalysed> {
+    pub(super) fn with_unit<R>(&self, unit: UnitId, action: impl FnOnce(&mut SymbolicUnit<'_>) -> R) -> Option<R> {
         let (tree, resolved) = (self.context.tree, self.context.resolved);
         let procedures = &self.context.calls.procedures;
         let statements = procedures.statements(unit).to_vec();
         if statements.is_empty() {
-            return Err(NotAnalysed::Empty);
+            return None;
         }
         let effects = procedures.effects(unit);
         let flow = unit_flow(tree, resolved, unit, statements, effects);
@@ -384,7 +367,7 @@ impl<'v> UnitAnalysis<'v> {
         };
         let solver = ConditionSolver::new(self.request.solver, self.request.answers.clone());
         let code = UnitCode::new(parts);
-        Ok(action(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
+        Some(action(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
     }
 
     fn outcome(&self, symbolic_unit: &mut SymbolicUnit<'_>, unit: UnitId) -> UnitShapes {
@@ -408,7 +391,6 @@ impl<'v> UnitAnalysis<'v> {
                 }
                 provenance::add_fact_remarks(symbolic_unit, statement, finding);
             }
-            outcome.undecided.extend(text::undecided_statement(symbolic_unit, statement));
             if let Some(array) = statement.out_of_bounds_array().filter(|_| finding.is_some()) {
                 let (finding_index, array) = (outcome.findings.len(), array.to_owned());
                 outcome.out_of_bounds.push(OutOfBoundsFinding { finding_index, statement: statement.statement, array });

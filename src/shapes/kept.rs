@@ -9,7 +9,6 @@ use camfort_syntax::StatementId;
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
-use super::listed::ListedProcedure;
 use super::reasons::Mitigation;
 use crate::forward::{ProcedureSummary, VerdictCounts};
 
@@ -25,8 +24,6 @@ pub struct FileShapeSummary {
     pub findings: Vec<(Vec<Finding>, Vec<OutOfBoundsFinding>)>,
     /// The number of proof obligations with each verdict, such as *holds* or *fails*.
     pub counts: VerdictCounts,
-    /// The procedures that have preconditions or undecided checks, in source order.
-    pub listed_procedures: Vec<ListedProcedure>,
 }
 
 /// A finding about an out-of-bounds subscript.

@@ -20,15 +20,12 @@ mod analysis;
 mod arguments;
 mod buffers;
 mod collect;
-#[cfg(feature = "schema")]
-mod document_schema;
 mod file;
 pub mod forward;
 mod guards;
 mod intrinsic;
 mod invocation;
 mod kept;
-mod listed;
 mod mitigation;
 mod possible;
 mod provenance;
@@ -43,10 +40,7 @@ mod summary;
 mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
-#[cfg(feature = "schema")]
-pub use document_schema::document_schema;
 pub use kept::{DescribeReads, FileShapeSummary};
-pub use listed::{ListedProcedure, ListingOptions};
 
 /// The identifiers of the reasons that can lower a finding of the A rules.
 pub const REASONS: &[&str] = reasons::Mitigation::IDENTIFIERS;

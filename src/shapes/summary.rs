@@ -57,7 +57,7 @@ impl UnitAnalysis<'_> {
         let mut changes = SharedChanges::default();
         for &unit in cycle {
             let unit_changes = self.with_unit(unit, |symbolic_unit| shared_changes(symbolic_unit));
-            changes.add_all(&unit_changes.unwrap_or_else(|_| SharedChanges::everything()));
+            changes.add_all(&unit_changes.unwrap_or_else(SharedChanges::everything));
         }
         seed(&changes);
     }
@@ -66,7 +66,7 @@ impl UnitAnalysis<'_> {
     /// changes to non-local variables.
     fn initial_summary(&self, id: UnitId) -> Option<ProcedureSummary> {
         let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
-        let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, heading, may_be_changed)).ok()?;
+        let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, heading, may_be_changed))?;
         for dummy in &mut summary.dummies {
             (dummy.has_explicit_shape, dummy.dimensions) = (false, None);
         }

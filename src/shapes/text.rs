@@ -5,7 +5,6 @@ use camfort_diagnostics::{Finding, Location, Mark, Rule};
 use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term, difference, substitute, variable_term};
 use camfort_source::Span;
 
-use super::listed::UndecidedStatement;
 use super::reasons::Mitigation;
 use super::rules;
 use crate::forward::{
@@ -35,19 +34,6 @@ pub(super) fn finding(
         }
         Verdict::OnlyIf(equality) => Some(equality_finding(unit, checked, equality, &earlier_obligations)),
     }
-}
-
-/// Describes a statement whose verdict is undecided.
-pub(super) fn undecided_statement(unit: &SymbolicUnit<'_>, statement: &CheckedStatement) -> Option<UndecidedStatement> {
-    let gap = if let Verdict::Undecided(gap) = statement.verdict { gap } else { statement.search_gap? };
-    let unproved_obligations = statement.unproved_obligations();
-    Some(UndecidedStatement {
-        line: line_of(unit, unit.code.tree.statements[statement.statement].span),
-        obligations: unproved_obligations
-            .map(|obligation| (obligation.rule, obligation_text(unit, obligation)))
-            .collect(),
-        reason: gap.text(&unit.store.variables),
-    })
 }
 
 /// Returns the findings for a statement's anomalies (code that is suspicious but need not fail), at most one per rule.

@@ -20,7 +20,7 @@ fn checked_namelist(count: usize) -> String {
 }
 
 pub fn shapes_passes_many_checks(size: usize) -> Vec<Work> {
-    let (outcome, work) = run(&["shapes", "--undecided"], &checked_namelist(size));
+    let (outcome, work) = run(&["shapes"], &checked_namelist(size));
     assert!(outcome.output.contains("a(4)"), "{}{}", outcome.output, outcome.notes);
     vec![work]
 }
@@ -28,10 +28,8 @@ pub fn shapes_passes_many_checks(size: usize) -> Vec<Work> {
 pub fn shapes_passes_many_calls_that_may_stop(size: usize) -> Vec<Work> {
     let callee = "subroutine put(x, m, k)\nreal :: x(m)\nif (k > m) error stop 'k'\nx(k) = 0\nend\n";
     let calls = each(size, |k| format!("call put(x, m, {})", k + 1));
-    let (outcome, work) = run(
-        &["shapes", "--undecided"],
-        &format!("{callee}subroutine s(x, m)\nreal :: x(m), a(3)\n{calls}a(4) = 0\nend\n"),
-    );
+    let (outcome, work) =
+        run(&["shapes"], &format!("{callee}subroutine s(x, m)\nreal :: x(m), a(3)\n{calls}a(4) = 0\nend\n"));
     assert!(outcome.output.contains("a(4)"), "{}{}", outcome.output, outcome.notes);
     vec![work]
 }
@@ -60,10 +58,8 @@ pub fn requires_lists_each_of_many_checks(size: usize) -> Vec<Work> {
 
 pub fn requires_says_where_it_cuts_a_long_chain_of_calls(size: usize) -> Vec<Work> {
     let link = |k| format!("subroutine s{k}(m)\nif (m == {k}) error stop 'm'\ncall s{}(m)\nend", k + 1);
-    let (outcome, work) = run(
-        &["requires", "--undecided", "--entry", "s0"],
-        &(each(size, link) + &format!("subroutine s{size}(m)\nend\n")),
-    );
+    let (outcome, work) =
+        run(&["requires", "--all", "--entry", "s0"], &(each(size, link) + &format!("subroutine s{size}(m)\nend\n")));
     assert!(outcome.output.contains("m /= 32 ") && !outcome.output.contains("m /= 33 "), "{}", outcome.output);
     assert!(outcome.output.contains("too many nested calls"), "{}", outcome.output);
     vec![work]

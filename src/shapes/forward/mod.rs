@@ -75,7 +75,7 @@ pub use obligation::{
     Tolerance,
 };
 pub use point::Point;
-pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, NotAnalysed, regions};
+pub use region::{Counter, Iteration, LoopRegion, LoopRegionId, LoopRegions, regions};
 pub use reshape::allocated_bounds;
 pub use state::{
     DimensionBounds, Dimensions, SymbolicState, explicit_dimension, extent_between, extent_product, from_extent,

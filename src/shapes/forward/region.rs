@@ -148,25 +148,12 @@ const MAX_DEPTH: usize = 128;
 /// The maximum number of backward GO TO jumps in a unit.
 const MAX_JUMPS_BACK: usize = 2_000;
 
-/// The reason why a unit is not analysed.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum NotAnalysed {
-    /// There is nothing to analyse.
-    #[error("it has no statements")]
-    Empty,
-    /// The unit jumps into a loop, which Fortran 2023, 11.1.2.1, forbids.
-    #[error("control jumps into a DO loop")]
-    JumpIntoLoop,
-    /// The unit exceeds the limits on loops.
-    #[error("it has too many nested loops")]
-    TooManyLoops,
-}
-
-/// Finds the regions of a unit: the unit itself and its loops, outer loops first.
-pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed> {
+/// Finds the regions of a unit: the unit itself and its loops, outer loops first. Returns `None` if the unit exceeds
+/// the limits on loops, or jumps into a loop, which Fortran 2023, 11.1.2.1, forbids.
+pub fn regions(tree: &Tree, flow: &UnitFlow) -> Option<LoopRegions> {
     // FORALL constructs become regions only during symbolic execution, but their depth costs as much.
     if flow.loops.loops.iter().any(|flow_loop| limits::exceeds!(flow_loop.depth as usize, MAX_DEPTH)) {
-        return Err(NotAnalysed::TooManyLoops);
+        return None;
     }
     let ranges = region_ranges(tree, flow)?;
     let last = FlowPosition::new(flow.statements.len().saturating_sub(1));
@@ -181,7 +168,7 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
             stack.pop();
         }
         if limits::exceeds!(stack.len(), MAX_DEPTH) {
-            return Err(NotAnalysed::TooManyLoops);
+            return None;
         }
         let region = LoopRegion { parent: stack.last().copied(), first, last, do_loop, exits, ..LoopRegion::default() };
         stack.push(regions.push(region));
@@ -197,12 +184,12 @@ pub fn regions(tree: &Tree, flow: &UnitFlow) -> Result<LoopRegions, NotAnalysed>
             enclosing_region.reentries.push(target);
         }
     }
-    Ok(regions)
+    Some(regions)
 }
 
 type PositionRange = (FlowPosition, FlowPosition, Option<LoopId>);
 
-fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, NotAnalysed> {
+fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Option<Vec<PositionRange>> {
     let mut loops: Vec<PositionRange> = Vec::new();
     for (id, flow_loop) in flow.loops.loops.iter_enumerated() {
         if let StatementKind::Do { .. } = tree.statements[flow_loop.header].kind {
@@ -217,13 +204,13 @@ fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, Not
             .filter(move |&&(source, target)| first < target && target <= end && !(first..=end).contains(&source.last))
     };
     if loops.iter().any(|&(first, end, _)| jumps_into(first, end).next().is_some()) {
-        return Err(NotAnalysed::JumpIntoLoop);
+        return None;
     }
     let is_by_goto =
         |&(first, end): &_| first <= end && !loops.iter().any(|&(header, last, _)| header == first && end <= last);
     let mut by_goto: Vec<_> = jumps.iter().map(|&(source, target)| (target, source.last)).filter(is_by_goto).collect();
     if limits::exceeds!(by_goto.len(), MAX_JUMPS_BACK) {
-        return Err(NotAnalysed::TooManyLoops);
+        return None;
     }
     // Each region grows to cover the regions that overlap it and the jumps into it, until all regions nest.
     loop {
@@ -251,7 +238,7 @@ fn region_ranges(tree: &Tree, flow: &UnitFlow) -> Result<Vec<PositionRange>, Not
     by_goto.dedup();
     loops.extend(by_goto.into_iter().map(|(first, end)| (first, end, None)));
     loops.sort_by_key(|&(first, end, do_loop)| (first, std::cmp::Reverse(end), do_loop.is_some()));
-    Ok(loops)
+    Some(loops)
 }
 
 fn edges(flow: &UnitFlow) -> impl Iterator<Item = (BlockId, BlockId)> {

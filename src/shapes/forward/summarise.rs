@@ -144,14 +144,10 @@ impl ExportNumbering {
         };
         let tree = unit.code.tree;
         Some(Assumption {
-            rule: first.rule,
             line: tree.source.texts.locate(tree.statements[statement.statement].span).1.line,
             file: options.file.to_path_buf(),
             text: (options.text)(unit, first),
-            other_obligations: other_obligations
-                .iter()
-                .map(|obligation| (obligation.rule, (options.text)(unit, obligation)))
-                .collect(),
+            other_obligations: other_obligations.iter().map(|obligation| (options.text)(unit, obligation)).collect(),
             guard,
             condition,
             is_exact,

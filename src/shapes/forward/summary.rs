@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use camfort_diagnostics::Rule;
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_variable};
 use camfort_project::program::CallChanges;
 use camfort_project::program::calls::CallSite;
@@ -185,16 +184,14 @@ impl DummySummary {
 /// A precondition of a procedure: a condition that must hold on entry, or else the procedure fails.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Assumption {
-    /// The rule that would be violated.
-    pub rule: &'static Rule,
     /// The line of the statement that imposes the precondition.
     pub line: u32,
     /// The file that contains the statement.
     pub file: PathBuf,
     /// The text of the precondition, using the procedure's own variable names.
     pub text: String,
-    /// The statement's other obligations that do not always hold, with their rules.
-    pub other_obligations: Vec<(&'static Rule, String)>,
+    /// The statement's other obligations that do not always hold.
+    pub other_obligations: Vec<String>,
     /// The path condition of the statement. It is meaningful only if `is_exact` is set.
     pub guard: Condition,
     /// The condition that must hold under the guard.
@@ -206,7 +203,7 @@ pub struct Assumption {
 impl Assumption {
     /// Formats all obligations of the statement, any one of which may be the violated one.
     pub fn all_texts(&self) -> String {
-        let other_texts = self.other_obligations.iter().map(|(_, text)| text.as_str());
+        let other_texts = self.other_obligations.iter().map(String::as_str);
         let mut texts: Vec<&str> = std::iter::once(self.text.as_str()).chain(other_texts).collect();
         texts.dedup();
         let left = texts.len().saturating_sub(MAX_QUOTED_OBLIGATIONS);

@@ -25,7 +25,7 @@ fn undecided_requirements_are_reported() {
         outcome.output,
         outcome.notes
     );
-    let outcome = folder.run(&["requires", "--undecided", "given_up.f90"]);
+    let outcome = folder.run(&["requires", "--all", "given_up.f90"]);
     assert!(outcome.output.contains("undecided  given_up.f90:24  \"too big\"  (too large)"), "{}", outcome.output);
     assert!(
         outcome.output.contains("undecided  given_up.f90:31  \"late\"  (control jumps into a loop)"),

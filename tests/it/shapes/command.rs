@@ -3,40 +3,10 @@
 use crate::common::Folder;
 
 #[test]
-fn assumptions_of_procedures_are_listed() {
-    let text = "subroutine step(a, m)\n  integer, intent(in) :: m\n  real, intent(inout) :: a(:)\n  \
-                if (m > 1) a(m) = 0\nend subroutine\n";
-    let folder = Folder::with(&[("a.f90", text)]);
-    let outcome = folder.run(&["shapes", "--assumptions", "a.f90"]);
-    assert!(
-        outcome.output.contains("= subscript 1 of 'a(m)' must be within 1:size(a)  exact  A004  line 4"),
-        "{}",
-        outcome.output
-    );
-    let json = folder.run(&["shapes", "--assumptions", "--format", "json", "a.f90"]).output;
-    let document: serde_json::Value = serde_json::from_str(&json).unwrap();
-    assert_eq!(document["procedures"][0]["procedure"], "step");
-    assert_eq!(document["procedures"][0]["requires"][0]["rule"], "A004");
-    assert!(!folder.run(&["shapes", "--format", "json", "a.f90"]).output.contains("\"procedures\""));
-}
-
-#[test]
-fn undecided_checks_are_listed() {
-    let text = "subroutine step(a, k, n)\n  real :: a(n)\n  if (k > n .and. is_wide(k)) a(k) = 0\nend subroutine\n";
-    let folder = Folder::with(&[("a.f90", text)]);
-    let outcome = folder.run(&["shapes", "--undecided", "a.f90"]);
-    let line = "= subscript 1 of 'a(k)' must be within 1:n  undecided  A004  line 3  (depends on '";
-    assert!(outcome.output.contains(line), "{}", outcome.output);
-    let json = folder.run(&["shapes", "--undecided", "--format", "json", "a.f90"]).output;
-    let document: serde_json::Value = serde_json::from_str(&json).unwrap();
-    assert_eq!(document["procedures"][0]["undecided"][0]["rule"], "A004");
-}
-
-#[test]
-fn a_unit_that_shapes_gives_up_is_listed() {
+fn a_unit_that_shapes_gives_up_is_counted() {
     let text = "subroutine s(a, n)\nreal a(n)\nif (n > 3) go to 1\ndo i = 1, n\n1 a(i) = 0\nend do\nend\n";
-    let outcome = Folder::with(&[("a.f90", text)]).run(&["shapes", "--undecided", "a.f90"]);
-    assert!(outcome.output.contains("(control jumps into a DO loop)"), "{}", outcome.output);
+    let outcome = Folder::with(&[("a.f90", text)]).run(&["shapes", "--statistics", "a.f90"]);
+    assert!(outcome.notes.contains("1 undecided"), "{}", outcome.notes);
 }
 
 #[test]

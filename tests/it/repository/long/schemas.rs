@@ -8,7 +8,6 @@ fn the_documented_schemas_are_those_of_the_records() {
         ("infer", camfort_stencil::document_schema::infer_schema()),
         ("check", camfort_stencil::document_schema::check_schema()),
         ("guard", camfort_rs::guard_schema()),
-        ("shapes", camfort_shapes::document_schema()),
         ("requires", camfort_requires::document_schema()),
         ("inputs", schema_of::<camfort_inputs::Plan>()),
         ("survey", camfort_survey::render::json::document_schema()),
