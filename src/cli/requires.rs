@@ -5,14 +5,13 @@ use std::path::PathBuf;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use anyhow::bail;
-use camfort_diagnostics::{Contents, Entry, Format, Level, Report};
+use camfort_diagnostics::{Contents, Entry, Format, Report};
 use camfort_inputs::namelists::{Catalogue, procedure_schemas};
 use camfort_project::analysis::Session;
 use camfort_project::program::Collector;
 use camfort_project::workspace::FileView;
 use camfort_requires::{
-    ProcedureRequirements, REQUIREMENT_UNDOCUMENTED, RequireOptions, RequirementCounts, RequirementSelection,
-    RequirementsEntry, Requires, schema,
+    ProcedureRequirements, RequireOptions, RequirementCounts, RequirementSelection, RequirementsEntry, Requires, schema,
 };
 use clap::Args;
 
@@ -51,16 +50,12 @@ pub(super) struct RequiresArguments {
     pub all: bool,
 
     /// Print a JSON Schema for the procedure's input: its arguments, or the namelist groups that it reads
-    #[arg(long, requires = "entry", conflicts_with_all = ["format", "undocumented"])]
+    #[arg(long, requires = "entry", conflicts_with = "format")]
     pub schema: bool,
 
     /// With --schema, also include conditions that are only approximate
     #[arg(long, requires = "schema")]
     pub approximate: bool,
-
-    /// Report requirements on arguments that no comment of the procedure mentions by name
-    #[arg(long)]
-    pub undocumented: bool,
 
     #[command(flatten)]
     pub narrowing: NarrowingArguments,
@@ -152,24 +147,12 @@ impl Task for RequiresTask {
 }
 
 pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    let RequiresArguments {
-        paths,
-        entry,
-        all: lists_all,
-        schema,
-        approximate,
-        undocumented,
-        narrowing,
-        source,
-        output_options,
-    } = arguments;
+    let RequiresArguments { paths, entry, all: lists_all, schema, approximate, narrowing, source, output_options } =
+        arguments;
     // Requirements follow the primary configuration, but any branch may add variables to a namelist group.
     let mut flags: Flags = run::common_flags(paths, source, output_options);
     flags.primary_only |= !*schema;
-    let mut settings: Settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
-    if *undocumented {
-        settings.stencils.levels.set_if_unset(&REQUIREMENT_UNDOCUMENTED, Level::Note);
-    }
+    let settings: Settings = narrowing.load_settings(&paths.named_paths(), flags, &source.config)?;
     let contents = Contents::Entries(RequirementsEntry::NAME);
     let mut output_settings = OutputSettings::new(output_options, &settings, contents, *schema, false)?;
     if *schema {

@@ -138,9 +138,7 @@ impl Analysis for Requires {
             });
         }
         let RequireOptions { rules, levels, .. } = &self.options;
-        let is_requested = |rule: &Rule| rule.options.is_empty() || levels.is_configured(rule, view.path());
-        findings.retain(|finding| is_requested(finding.rule));
-        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME) && is_requested(rule);
+        let was_run = |rule: &Rule| rule.is_reported_by(Self::NAME);
         let findings = Suppressions::unsuppressed(&view.tree().source, *rules, levels, findings, was_run);
         RequiresOutcome { findings, procedures, inputs: Arc::clone(&self.inputs) }
     }

@@ -2,12 +2,11 @@
 
 use camfort_diagnostics::{Finding, Location, Mark, Note};
 use camfort_project::program::FailureOptions;
-use camfort_source::Span;
 use camfort_syntax::{Tree, UnitId};
 
 use super::reasons::FailureReason;
 use super::rules;
-use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements, VariableRoot};
+use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements};
 
 pub(super) fn unit_findings(
     tree: &Tree,
@@ -16,9 +15,7 @@ pub(super) fn unit_findings(
     options: &FailureOptions,
 ) -> Vec<Finding> {
     let is_fatal = options.fatal_procedure(&outcome.contract.name).is_some();
-    let mut findings = if is_fatal { Vec::new() } else { certain_failures(tree, unit, outcome) };
-    findings.extend(undocumented_findings(tree, unit, outcome));
-    findings
+    if is_fatal { Vec::new() } else { certain_failures(tree, unit, outcome) }
 }
 
 /// Returns the R001 and R002 findings of a unit.
@@ -81,40 +78,4 @@ fn requirement_note(requirement: &Requirement) -> Note {
 /// Formats a location as `file:line`.
 pub(super) fn format_location(location: &SourceLocation) -> String {
     format!("{}:{}", location.file.display(), location.line)
-}
-
-/// Reports the dummy arguments that have a requirement but are not mentioned in the procedure's comments.
-fn undocumented_findings(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
-    let mut findings = Vec::new();
-    let Some(opening) = tree.units[unit].opening else { return findings };
-    let mut comments: Option<String> = None;
-    for (position, dummy) in outcome.contract.dummies.iter().enumerate() {
-        let root = VariableRoot::Dummy(u32::try_from(position).unwrap_or(u32::MAX));
-        let concerns_dummy =
-            |requirement: &&Requirement| !requirement.condition.has_unknown() && requirement.condition.mentions(&root);
-        let Some(requirement) = outcome.contract.requirements.iter().find(concerns_dummy) else { continue };
-        let comments = comments.get_or_insert_with(|| comments_of(tree, unit));
-        let mut words = comments.split(|character: char| !(character.is_ascii_alphanumeric() || character == '_'));
-        if words.any(|word| word == dummy.name) {
-            continue;
-        }
-        let location = Location::from_span(&tree.source.texts, tree.statements[opening].span);
-        let message = format!("No comment documents the requirement on '{}'", dummy.name);
-        let mut finding = Finding::new(&rules::REQUIREMENT_UNDOCUMENTED, location, message);
-        finding.add_subject(&dummy.name);
-        finding.notes.push(requirement_note(requirement));
-        findings.push(finding);
-    }
-    findings
-}
-
-/// Returns the comments in a unit and directly above it, in lower case.
-fn comments_of(tree: &Tree, unit: UnitId) -> String {
-    let program_unit = &tree.units[unit];
-    let (first, last) = (program_unit.opening.unwrap_or(program_unit.first), program_unit.last);
-    let previous_end = first.index().checked_sub(1).map(|previous| tree.statements.as_raw_slice()[previous].span.end);
-    let span = Span::new(previous_end.unwrap_or(0), tree.statements[last].span.end);
-    let comments = tree.source.comments.iter().filter(|comment| span.encloses(comment.span));
-    let texts = comments.map(|comment| String::from_utf8_lossy(tree.source.texts.bytes(comment.span)).to_lowercase());
-    texts.collect::<Vec<_>>().join("\n")
 }

@@ -38,7 +38,7 @@ pub use counts::RequirementCounts;
 pub use document_schema::document_schema;
 pub use entry::{ArgumentRecord, ProcedureRequirements, RequirementsEntry};
 pub use listing::RequirementSelection;
-pub use rules::{CALL_ALWAYS_FAILS, REQUIREMENT_UNDOCUMENTED};
+pub use rules::CALL_ALWAYS_FAILS;
 pub use schema::schema;
 
 /// The identifiers of the reasons that can lower a finding of the R rules.

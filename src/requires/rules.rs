@@ -3,7 +3,7 @@
 use camfort_diagnostics::{Example, Harm, Level, Rule};
 
 /// All R rules, ordered by code.
-pub(super) const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS, &REQUIREMENT_UNDOCUMENTED];
+pub(super) const ALL: &[&Rule] = &[&CALL_ALWAYS_FAILS, &NEVER_RETURNS];
 
 /// The defaults of the R rules.
 const REQUIREMENT_RULE: Rule = Rule { commands: &["requires"], ..Rule::DEFAULT };
@@ -92,40 +92,6 @@ subroutine half(n, m)
   if (n < 3) error stop 'too small'
   if (n > 5) error stop 'too large'
   m = n/2
-end subroutine
-",
-    ),
-    ..REQUIREMENT_RULE
-};
-
-pub static REQUIREMENT_UNDOCUMENTED: Rule = Rule {
-    code: "R003",
-    name: "requirement-undocumented",
-    level: Level::Off,
-    options: &["--undocumented"],
-    explanation: "\
-**What it does.** Reports a dummy argument that must have certain values for the program not to stop, if no comment
-in the procedure or directly above it mentions the argument. The finding shows the requirement and the location of
-the stop.
-
-**Why it matters.** Without documentation, callers discover the requirement only when the program stops.
-
-**Options.** This rule is off by default. Enable it with `--undocumented`, or give it a severity in the
-configuration.",
-    bad_example: Example::File(
-        "\
-subroutine reserve(count)
-  integer, intent(in) :: count
-  if (count < 1) error stop 'count'
-end subroutine
-",
-    ),
-    good_example: Example::File(
-        "\
-! Reserves memory; count is positive.
-subroutine reserve(count)
-  integer, intent(in) :: count
-  if (count < 1) error stop 'count'
 end subroutine
 ",
     ),
