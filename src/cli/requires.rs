@@ -53,10 +53,6 @@ pub(super) struct RequiresArguments {
     #[arg(long, requires = "entry", conflicts_with = "format")]
     pub schema: bool,
 
-    /// With --schema, also include conditions that are only approximate
-    #[arg(long, requires = "schema")]
-    pub approximate: bool,
-
     #[command(flatten)]
     pub narrowing: NarrowingArguments,
     #[command(flatten)]
@@ -75,9 +71,8 @@ struct RequiresTask {
 }
 
 /// The state of `--schema`.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct SchemaPrinting {
-    approximate: bool,
     /// The entry procedure in each file that defines one of that name. Only the first is described.
     entry_by_file: Mutex<BTreeMap<PathBuf, ProcedureRequirements>>,
     text: OnceLock<String>,
@@ -131,12 +126,12 @@ impl Task for RequiresTask {
 
     /// Builds the schema: the arguments and their conditions from this analysis, and the groups from `inputs`.
     fn finish(&self, session: &Session<'_, Requires>) -> FileOutcome<RequirementCounts> {
-        if let Some(SchemaPrinting { approximate, entry_by_file, text }) = &self.schema
+        if let Some(SchemaPrinting { entry_by_file, text }) = &self.schema
             && let Some((file, entry)) = entry_by_file.lock().unwrap_or_else(PoisonError::into_inner).pop_first()
         {
             let catalogue = Catalogue::new(&mut Collector::new(session.project()), &self.options.failures);
-            let groups = procedure_schemas(&catalogue, &file, &entry.qualified_name, *approximate);
-            text.get_or_init(|| format!("{:#}\n", schema(&entry, groups.properties, groups.conditions, *approximate)));
+            let groups = procedure_schemas(&catalogue, &file, &entry.qualified_name);
+            text.get_or_init(|| format!("{:#}\n", schema(&entry, groups.properties, groups.conditions)));
         }
         FileOutcome::default()
     }
@@ -147,8 +142,7 @@ impl Task for RequiresTask {
 }
 
 pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    let RequiresArguments { paths, entry, all: lists_all, schema, approximate, narrowing, source, output_options } =
-        arguments;
+    let RequiresArguments { paths, entry, all: lists_all, schema, narrowing, source, output_options } = arguments;
     // Requirements follow the primary configuration, but any branch may add variables to a namelist group.
     let mut flags: Flags = run::common_flags(paths, source, output_options);
     flags.primary_only |= !*schema;
@@ -160,11 +154,7 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
     }
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
     let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
-    let schema = schema.then(|| SchemaPrinting {
-        approximate: *approximate,
-        entry_by_file: Mutex::default(),
-        text: OnceLock::new(),
-    });
+    let schema = schema.then(SchemaPrinting::default);
     // Output for programs is complete, and its counts say so.
     let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);
     let lists_all = *lists_all || is_complete;

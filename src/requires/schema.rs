@@ -15,16 +15,11 @@ use crate::backward::{
     any, as_section, build, not,
 };
 
-/// Builds the schema of a procedure's input. With `includes_approximate`, inexact requirements are included.
+/// Builds the schema of a procedure's input. Only exact requirements are included.
 ///
 /// `groups` holds the schemas of the namelist groups that the procedure reads, and `group_conditions` further
 /// conditions on their values. A group is never required, because it may be optional or belong to another file.
-pub fn schema(
-    procedure: &ProcedureRequirements,
-    groups: Map<String, Value>,
-    group_conditions: Value,
-    includes_approximate: bool,
-) -> Value {
+pub fn schema(procedure: &ProcedureRequirements, groups: Map<String, Value>, group_conditions: Value) -> Value {
     let names = PropertyNames { procedure, groups: &groups };
     let mut properties = Map::new();
     let mut required_names: Vec<Value> = Vec::new();
@@ -35,8 +30,7 @@ pub fn schema(
             required_names.push(argument.name.clone().into());
         }
     }
-    let is_included = |requirement: &&Requirement| includes_approximate || !requirement.condition.has_unknown();
-    let requirements = procedure.requirements.iter().filter(is_included);
+    let requirements = procedure.requirements.iter().filter(|requirement| !requirement.condition.has_unknown());
     let mut conditions: Vec<Value> = requirements.map(|requirement| names.requirement_schema(requirement)).collect();
     if group_conditions != Value::Bool(true) {
         conditions.push(group_conditions);

@@ -35,22 +35,16 @@ pub struct GroupSchemas {
     pub conditions: Value,
 }
 
-/// Describes the groups that a procedure or its callees read. With `includes_approximate`, a condition counts even if
-/// the run may not reach its test, and variables that are used without a default are required.
-pub fn procedure_schemas(
-    catalogue: &Catalogue,
-    file: &Path,
-    qualified_name: &str,
-    includes_approximate: bool,
-) -> GroupSchemas {
+/// Describes the groups that a procedure or its callees read.
+pub fn procedure_schemas(catalogue: &Catalogue, file: &Path, qualified_name: &str) -> GroupSchemas {
     let reads = catalogue.conditions.reads_of(file, qualified_name);
     let is_reached = |read: Location| reads.contains(&format!("{}:{}", read.path.display(), read.start.line));
     let groups = catalogue.groups().iter().filter(|group| group.reads.iter().map(CodeRange::location).any(is_reached));
-    // A program may use an undefined variable without failing, as in `cfg%dt = dt` for a feature that is off.
-    let describe = if includes_approximate { group_schema_with_required } else { group_schema };
+    // No variable is required: a program may use an undefined one without failing, as in `cfg%dt = dt` for a feature
+    // that is off.
     GroupSchemas {
-        properties: group_properties(&Vec::from_iter(groups), describe),
-        conditions: catalogue.conditions.schema(&reads, includes_approximate),
+        properties: group_properties(&Vec::from_iter(groups), group_schema),
+        conditions: catalogue.conditions.schema(&reads),
     }
 }
 

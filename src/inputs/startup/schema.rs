@@ -22,9 +22,8 @@ const NO_DOCUMENT: Schema = Schema::Bool(false);
 
 impl StartupConditions {
     /// Returns the schema of the conditions on the values from some READs, which are given as `file:line`. If several
-    /// programs execute these READs, a document must suit one of them. With `includes_approximate`, a test counts even
-    /// if the run may not reach it.
-    pub(crate) fn schema(&self, reads: &BTreeSet<String>, includes_approximate: bool) -> Schema {
+    /// programs execute these READs, a document must suit one of them.
+    pub(crate) fn schema(&self, reads: &BTreeSet<String>) -> Schema {
         let mut alternatives = Vec::new();
         for program in
             self.programs.iter().filter(|program| program.reads.iter().any(|read| reads.contains(&read.location)))
@@ -34,7 +33,7 @@ impl StartupConditions {
             let mut schemas = Vec::new();
             for condition in program.conditions.iter().filter(|condition| condition.is_listed()) {
                 if condition.inputs.iter().any(|&input| reads.contains(&read_of(input).location)) {
-                    schemas.extend(writer.condition_schema(condition, includes_approximate));
+                    schemas.extend(writer.condition_schema(condition));
                 }
             }
             alternatives.push(all_of(schemas));
@@ -74,14 +73,14 @@ impl<'p> SchemaWriter<'p> {
     }
 
     /// Returns the schema that rejects the violations of a condition, unless it would reject nothing.
-    fn condition_schema(&mut self, condition: &StartupCondition, includes_approximate: bool) -> Option<Schema> {
+    fn condition_schema(&mut self, condition: &StartupCondition) -> Option<Schema> {
         let mut parts =
             Vec::from_iter(condition.tests.iter().chain(&condition.guards).map(|&test| self.test(test, true)));
         let likely_outcomes = condition.likely_guards.iter().map(|&test| (test, true));
         for (test, outcome) in
             likely_outcomes.chain([(condition.doubt_condition, false), (condition.ended_condition, false)])
         {
-            parts.push(if includes_approximate { not(self.test(test, !outcome)) } else { self.test(test, outcome) });
+            parts.push(self.test(test, outcome));
         }
         let violation = all_of(parts);
         if violation == NO_DOCUMENT {
