@@ -5,15 +5,14 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
-use anyhow::{Context, bail};
-use camfort_diagnostics::{Contents, Document, FindingCounts, Format, Report};
+use camfort_diagnostics::{Contents, FindingCounts, Format, Report};
 use camfort_inputs::namelists::{Catalogue, reference_markdown, reference_schema, reference_text};
 use camfort_inputs::{
-    FileValidation, InputFile, InputOptions, Inputs, Plan, data_path, is_complete, named_files, plan_text,
-    reads_nothing, split_argument, validate,
+    FileValidation, InputFile, InputOptions, Inputs, Plan, is_complete, named_files, plan_text, reads_nothing,
+    split_argument, validate,
 };
 use camfort_project::analysis::Session;
-use camfort_project::workspace::{FileView, files};
+use camfort_project::workspace::FileView;
 use camfort_source::{SourceText, SourceTexts};
 use clap::{Args, ValueEnum};
 
@@ -35,8 +34,6 @@ Examples:
   camfort-rs inputs --check '*=in.txt' --check 10=grades.txt src/
                                                         name the units; '*' is standard input
   camfort-rs inputs --approximate src/main.f90          also show partly known conditions
-  camfort-rs inputs --format json src/main.f90 > plan.json
-  camfort-rs inputs --plan plan.json --check run.nml    validate without the sources
 
 Exit status: 0 no error found, 1 an error in the data, 2 a file could not be checked or the run itself failed.";
 
@@ -54,13 +51,9 @@ pub(super) struct InputsArguments {
     /// only one file at all
     #[arg(long, value_name = "[NAME=]FILE")]
     pub check: Vec<String>,
-    /// Load the description of the program's input from a file that `inputs --format json` wrote earlier, so that the
-    /// Fortran sources are not needed
-    #[arg(long, value_name = "FILE", requires = "check")]
-    pub plan: Option<PathBuf>,
     /// Also show conditions on the input that could be derived only in part, and warn about invalid data even if the
     /// program may never reach the READ statement
-    #[arg(long, conflicts_with = "plan")]
+    #[arg(long)]
     pub approximate: bool,
     /// Print the namelist groups with the type, default and comment of each variable; `schema` is JSON Schema
     #[arg(
@@ -333,7 +326,7 @@ fn describe_read_files(plan: &Plan) -> String {
 }
 
 pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-    let InputsArguments { paths, check, plan, approximate, namelists, source, output_options } = arguments;
+    let InputsArguments { paths, check, approximate, namelists, source, output_options } = arguments;
     let data_files = check.iter().map(|argument| split_argument(argument));
     let files: Vec<InputFile> = data_files.map(|(name, path)| InputFile::load(name, path.into())).collect();
     // Plans follow the primary configuration, but a namelist group may be read in any branch.
@@ -350,9 +343,6 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
     if is_json || *namelists == Some(ReferenceFormat::Schema) {
         output_settings.syntax = Some(StreamSyntax::Json);
     }
-    if let Some(plan) = plan {
-        return run_plan(plan, &files, &output_settings, &settings, output_options, terminal);
-    }
     let task = InputsTask {
         files,
         reference: namelists.map(|format| if is_json { ReferenceFormat::Schema } else { format }),
@@ -368,39 +358,4 @@ pub(super) fn run(arguments: &InputsArguments, terminal: &mut Terminal) -> anyho
         coverage: OnceLock::new(),
     };
     run::run(&task, settings, paths, output_options, false, terminal)
-}
-
-/// Checks data files against the reading plan that was loaded with `--plan`.
-fn run_plan(
-    path: &Path,
-    files: &[InputFile],
-    output_settings: &OutputSettings,
-    settings: &Settings,
-    options: &OutputArguments,
-    terminal: &mut Terminal,
-) -> anyhow::Result<Exit> {
-    let text = files::read_text(path).with_context(|| format!("cannot read '{}'", path.display()))?;
-    let plan: Plan =
-        serde_json::from_str(&text).with_context(|| format!("'{}' is not a reading plan", path.display()))?;
-    if let Some(file) = files.iter().find(|file| data_path(&plan, file.name.as_deref(), file.path.clone()).is_none()) {
-        let name = file.name.as_ref().map_or(String::new(), |name| format!("{name}="));
-        let (path, description) = (file.path.display(), describe_read_files(&plan));
-        bail!("cannot match '{name}{path}' to an input of the program ({description}); use --check UNIT=FILE");
-    }
-    let (outcome, coverage) =
-        render_validations(files, validate(None, &[&plan], files).files, output_settings, plan.is_approximate);
-    terminal.set_output(options.output_file.as_deref(), output_settings.syntax)?;
-    let mut document = Document::new(&output_settings.output, output_settings.contents);
-    terminal.print(document.head().as_bytes())?;
-    let emitted_file = document.add(outcome.report)?;
-    let mut counts = FindingCounts::default();
-    emitted_file.findings.iter().for_each(|finding| counts.add(finding));
-    output_settings.print(&emitted_file.text, terminal)?;
-    document.print_tail(|text| output_settings.print(text, terminal))?;
-    outcome.failures.iter().for_each(|failure| terminal.note(&format!("error: {failure}")));
-    let has_failed = !outcome.failures.is_empty();
-    if !options.quiet {
-        terminal.print_to_stderr(&coverage.closing_text(&counts, has_failed));
-    }
-    Ok(run::exit_status(has_failed, &counts, &settings.exit))
 }

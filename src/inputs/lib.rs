@@ -40,7 +40,7 @@ mod validate;
 
 pub use analysis::{InputOptions, Inputs, InputsOutcome};
 pub use check::{
-    CheckedData, DataFault, DataFaultKind, DataPath, check_data_files, data_path, findings, named_files, split_argument,
+    CheckedData, DataFault, DataFaultKind, DataPath, check_data_files, findings, named_files, split_argument,
 };
 pub use code::FileCode;
 pub use expression::{

@@ -374,8 +374,7 @@ fn group_not_found(
 }
 
 /// Returns whether the namelist check has already reported a failure that a reading plan finds in a group. If the two
-/// checks blame different values, the plan's finding replaces the earlier finding, so that checking against a saved
-/// plan gives the same result.
+/// checks blame different values, the plan's finding replaces the earlier finding.
 fn merge_violation(
     namelist_findings: &mut [Finding],
     failing_values: &[(DataPosition, String)],

@@ -26,17 +26,10 @@ pub fn trials() -> Vec<Trial> {
     trials
 }
 
-/// Checks the data files of a program against its source, and against its saved plan.
+/// Checks the data files of a program against its source.
 fn exactly_the_faults_in_the_data_are_found(program: &Value) {
-    let directory = tempfile::tempdir().unwrap();
-    let plan = directory.path().join("plan.json");
-    let output = command(&["inputs", "--format", "json"], &sources(program));
-    assert!(output.status.success());
-    std::fs::write(&plan, output.stdout).unwrap();
     for case in program["data"].as_array().unwrap() {
-        for options in [&[][..], &["--plan", plan.to_str().unwrap()]] {
-            assert_eq!(difference(program, case, &inputs(program, case, options)), None, "{options:?}");
-        }
+        assert_eq!(difference(program, case, &inputs(program, case)), None);
     }
 }
 
@@ -92,7 +85,7 @@ fn sources(program: &Value) -> Vec<String> {
 }
 
 /// Returns the findings for the data files of a case. A unit from NEWUNIT is identified by its file name.
-fn inputs(program: &Value, case: &Value, options: &[&str]) -> BTreeSet<Found> {
+fn inputs(program: &Value, case: &Value) -> BTreeSet<Found> {
     let mut arguments: Vec<String> = Vec::new();
     for (unit, file) in case["check"].as_object().unwrap() {
         let is_unit = unit == "*" || unit.parse::<u32>().is_ok();
@@ -100,11 +93,8 @@ fn inputs(program: &Value, case: &Value, options: &[&str]) -> BTreeSet<Found> {
         let path = base().join(file.as_str().unwrap());
         arguments.extend(["--check".to_owned(), format!("{name}={}", path.display())]);
     }
-    if options.is_empty() {
-        arguments.extend(sources(program));
-    }
-    let options = [&["inputs", "--format", "json"], options].concat();
-    let output = command(&options, &arguments);
+    arguments.extend(sources(program));
+    let output = command(&["inputs", "--format", "json"], &arguments);
     let text = String::from_utf8(output.stdout).unwrap();
     let document: Value = serde_json::from_str(&text).unwrap_or_else(|_| panic!("{text}"));
     let findings = document["findings"].as_array().unwrap().iter();

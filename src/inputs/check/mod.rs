@@ -13,4 +13,5 @@ pub(super) use facts::{ErrorReaction, nearest_name};
 pub use findings::findings;
 pub(super) use findings::{fault_message, stop_text};
 pub(crate) use named::candidate_inputs;
-pub use named::{data_path, named_files, split_argument};
+pub(crate) use named::data_path;
+pub use named::{named_files, split_argument};

@@ -38,7 +38,7 @@ pub(crate) fn candidate_inputs<'p>(plan: &'p Plan, name: Option<&str>) -> Vec<Na
 /// Finds the input file of a reading plan that corresponds to the data file `path`. `name`, if specified, restricts the
 /// candidates to that unit or file name. The result is the candidate with the same file name as `path`, or else the
 /// only candidate.
-pub fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
+pub(crate) fn data_path(plan: &Plan, name: Option<&str>, path: PathBuf) -> Option<DataPath> {
     let has_same_file_name = |file: &&NamedFile<'_>| Path::new(file.2).file_name() == path.file_name();
     let candidates = candidate_inputs(plan, name);
     let exact_matches: Vec<usize> = candidates.iter().filter(has_same_file_name).map(|candidate| candidate.0).collect();

@@ -1,5 +1,5 @@
 //! A reading plan: the values that a program reads, in order, with their conditions. It is plain data, and is the JSON
-//! format of `camfort-rs inputs --format json` and `--plan`.
+//! format of `camfort-rs inputs --format json`.
 
 use serde::{Deserialize, Serialize};
 

@@ -28,18 +28,6 @@ fn an_error_that_hides_a_later_file_is_the_result_of_the_run() {
     assert!(notes.contains("control.stations.dat' is not checked"), "{notes}");
 }
 
-#[test]
-fn data_that_a_saved_plan_does_not_read_is_named_with_advice() {
-    let directory = tempfile::tempdir().unwrap();
-    let plan = directory.path().join("plan.json");
-    let program = base().join("tides/tides.f90").display().to_string();
-    std::fs::write(&plan, command(&["inputs", "--format", "json"], &[program]).stdout).unwrap();
-    let outcome = command(&["inputs", "--check=unknown=records.dat", "--plan", plan.to_str().unwrap()], &[]);
-    assert_eq!(outcome.status.code(), Some(2));
-    let notes = String::from_utf8_lossy(&outcome.stderr);
-    assert!(notes.contains("cannot match 'unknown=records.dat'") && notes.contains("--check UNIT=FILE"), "{notes}");
-}
-
 /// Covers initial values, DATA, constant arrays, COMMON and short integers. gfortran confirmed each expected result.
 #[test]
 fn values_that_declarations_give_are_known() {
