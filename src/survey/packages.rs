@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use anyhow::Context;
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions};
 
 use super::partial::FileName;
@@ -38,10 +37,9 @@ pub struct Packages {
     pub unreadable: Vec<(PathBuf, String)>,
 }
 
-/// Finds the packages. Each directory in `paths` is a package; with `split`, each of its subdirectories is a package
-/// instead. A file in `paths` belongs to the package of its directory. If directories are nested, a file belongs to the
-/// inner one.
-pub fn find_packages(paths: &[PathBuf], split: bool, exclusions: &Exclusions) -> anyhow::Result<Packages> {
+/// Finds the packages. Each directory in `paths` is a package. A file in `paths` belongs to the package of its
+/// directory. If directories are nested, a file belongs to the inner one.
+pub fn find_packages(paths: &[PathBuf], exclusions: &Exclusions) -> Packages {
     let mut packages = Packages::default();
     // The paths to search for each package.
     let mut roots: BTreeMap<PathBuf, Vec<PathBuf>> = BTreeMap::new();
@@ -50,11 +48,6 @@ pub fn find_packages(paths: &[PathBuf], split: bool, exclusions: &Exclusions) ->
             Ok(metadata) if !metadata.is_dir() => {
                 let directory = path.parent().unwrap_or(Path::new(""));
                 roots.entry(directory.to_path_buf()).or_default().push(path.clone());
-            }
-            Ok(_) if split => {
-                for directory in directories_in(path)? {
-                    roots.entry(directory.clone()).or_default().push(directory);
-                }
             }
             _ => roots.entry(path.clone()).or_default().push(path.clone()),
         }
@@ -71,21 +64,7 @@ pub fn find_packages(paths: &[PathBuf], split: bool, exclusions: &Exclusions) ->
         packages.unreadable.extend(unreadable);
     }
     packages.all.sort_by(|left, right| left.name.cmp(&right.name));
-    Ok(packages)
-}
-
-/// Returns the directories in a directory, without hidden ones.
-fn directories_in(path: &Path) -> anyhow::Result<Vec<PathBuf>> {
-    let entries = fs::read_dir(path).with_context(|| format!("cannot read '{}'", path.display()))?;
-    let mut directories = Vec::new();
-    for entry in entries {
-        let entry = entry.with_context(|| format!("cannot read '{}'", path.display()))?;
-        let is_hidden = entry.file_name().to_string_lossy().starts_with('.');
-        if !is_hidden && entry.path().is_dir() {
-            directories.push(entry.path());
-        }
-    }
-    Ok(directories)
+    packages
 }
 
 /// Returns the name of each directory, or its whole path if the name is ambiguous.

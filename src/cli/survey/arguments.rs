@@ -12,7 +12,7 @@ pub(crate) const SURVEY_EXAMPLES: &str = "\
 Examples:
   camfort-rs survey src/                           summarise one package
   camfort-rs survey --tables src/                  print all tables
-  camfort-rs survey --packages --format json all/  survey each directory in all/, and add the totals
+  camfort-rs survey --format json all/*/           survey each directory in all/, and add the totals
   camfort-rs survey --partial a.jsonl src/         save progress after each file; rerun to resume
   camfort-rs survey merge a.jsonl b.jsonl          merge the results of several machines
 
@@ -28,9 +28,6 @@ pub(crate) struct SurveyArguments {
     /// directory
     #[arg(default_value = ".", value_name = "PATH")]
     pub paths: Vec<PathBuf>,
-    /// Treat each subdirectory of a PATH as a package
-    #[arg(long, help_heading = "Files")]
-    pub packages: bool,
     #[command(flatten)]
     pub exclude: ExcludeArguments,
     /// Classify only every N-th file of each package, starting with the K-th; the shares 1/N to N/N cover all files
@@ -93,9 +90,6 @@ pub(crate) struct SurveyOutput {
     /// With the format `full`, print all tables in place of the summary
     #[arg(long)]
     pub tables: bool,
-    /// Like --tables, but print the tables of each package as well as the totals
-    #[arg(long)]
-    pub each: bool,
 }
 
 /// The subset of the files that `--share` selects: the files whose position modulo `count` equals `index`.

@@ -41,7 +41,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     let settings = Settings::load(&arguments.paths, flags, &arguments.source.config)?;
     settings.report_warnings(terminal);
     let exclusions = settings.exclusions(None)?;
-    let discovery = packages::find_packages(&arguments.paths, arguments.packages, &exclusions)?;
+    let discovery = packages::find_packages(&arguments.paths, &exclusions);
     let driver = Driver::new(arguments.jobs)?;
     let survey_options = SurveyOptions { paper: settings.stencils.paper };
     let row_file = create_row_file(&arguments.output)?;
@@ -152,11 +152,7 @@ fn print(
     first_occurrences: Option<&FirstOccurrences>,
     terminal: &mut Terminal,
 ) -> anyhow::Result<()> {
-    let detail = match (output.tables, output.each) {
-        (_, true) => LevelOfDetail::PerPackage,
-        (true, false) => LevelOfDetail::Total,
-        (false, false) => LevelOfDetail::Summary,
-    };
+    let detail = if output.tables { LevelOfDetail::Total } else { LevelOfDetail::Summary };
     let heading = Heading { date: Utc::now().format("%Y-%m-%d").to_string(), command: command_text() };
     let text = render(study, output.format, detail, &heading, first_occurrences);
     let syntax = match output.format {

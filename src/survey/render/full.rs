@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use camfort_diagnostics::counts::with_thousands_separators;
 
-use super::outline::{LevelOfDetail, TOTAL, report_sections};
+use super::outline::{LevelOfDetail, report_sections};
 use super::tables::{SHAPES_TABLE, StudyTables, Table, percentage};
 use crate::Study;
 
@@ -18,11 +18,7 @@ pub fn render(study: &Study, detail: LevelOfDetail) -> String {
         return summary(&sections);
     }
     let mut text = sizes_text(&sections) + "\n" + &hypotheses_text(&sections);
-    for (name, tables) in &sections {
-        let is_total = *name == TOTAL || sections.len() == 1;
-        if detail != LevelOfDetail::PerPackage && !is_total {
-            continue;
-        }
+    if let Some((name, tables)) = sections.last() {
         if sections.len() > 1 {
             let _ = write!(text, "\n== {name} ==\n");
         }

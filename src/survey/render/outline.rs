@@ -15,8 +15,6 @@ pub enum LevelOfDetail {
     Summary,
     /// The tables for all packages together.
     Total,
-    /// The tables for all packages together, and for each package.
-    PerPackage,
 }
 
 /// The date and the command line of a survey, for the heading of its report.

@@ -72,11 +72,6 @@ fn people_get_text() {
         (0, "4 files, 25 lines; 96 % analysed (1 line could not be parsed)\n")
     );
     insta::assert_snapshot!("survey_full", outcome.output);
-    let per_package_output = folder.run(&["survey", "--each", "one", "two"]).output;
-    assert!(
-        per_package_output.contains("\n== one ==\n") && per_package_output.contains("\n== all packages ==\n"),
-        "{per_package_output}"
-    );
 }
 
 #[test]
@@ -124,7 +119,7 @@ fn packages_are_the_directories_that_are_named() {
         summaries.collect::<Vec<_>>()
     };
     assert_eq!(packages(&["all"]), ["all 2"]);
-    assert_eq!(packages(&["--packages", "all"]), ["one 1", "two 1"]);
+    assert_eq!(packages(&["all/one", "all/two"]), ["one 1", "two 1"]);
     assert_eq!(packages(&["all/one", "other/one"]), ["all/one 1", "other/one 1"]);
     // A nested package keeps its own files, and a path that is named twice is counted once.
     assert_eq!(packages(&["all", "all/one", "all"]), ["all 1", "one 1"]);
