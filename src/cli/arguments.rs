@@ -120,7 +120,7 @@ pub(super) struct SourceArguments {
 #[command(next_help_heading = "Output")]
 pub(super) struct OutputArguments {
     /// Set the output format [default: full]
-    #[arg(long, visible_alias = "output-format", value_parser = Format::parser(), value_name = "FORMAT")]
+    #[arg(long, value_parser = Format::parser(), value_name = "FORMAT")]
     pub format: Option<Format>,
     /// End with the number of findings per rule; `infer` adds the share of fully specified computations and the reasons
     /// for missing specifications, and `shapes` adds the number of array checks, grouped by their result

@@ -66,7 +66,7 @@ pub(super) struct GuardArguments {
     #[arg(long, visible_alias = "since", value_name = "DIR|REV", default_value = "HEAD")]
     pub base: String,
     /// Compare the files that are staged in git, and not those in the work tree
-    #[arg(long, alias = "cached", conflicts_with = "fix")]
+    #[arg(long, conflicts_with = "fix")]
     pub staged: bool,
     /// Run both versions of each changed procedure on invented inputs, and fail unless their results are the same
     #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]

@@ -77,7 +77,6 @@ pub(crate) struct SurveyOutput {
     /// array computation
     #[arg(
         long,
-        alias = "output-format",
         value_parser = SurveyFormat::parser(),
         default_value = "full",
         hide_possible_values = true,
@@ -85,7 +84,7 @@ pub(crate) struct SurveyOutput {
     )]
     pub format: SurveyFormat,
     /// Write to FILE instead of standard output
-    #[arg(short, long, alias = "output-file", value_name = "FILE")]
+    #[arg(short, long, value_name = "FILE")]
     pub output: Option<PathBuf>,
     /// With the format `full`, print all tables in place of the summary
     #[arg(long)]

@@ -19,12 +19,12 @@ fn run(folder: &Folder, arguments: &str) -> (i32, String) {
 }
 
 #[test]
-fn the_output_options_of_ruff_are_accepted() {
+fn a_report_can_be_written_to_a_file() {
     let folder = Folder::with(&[("a.f90", FAULTY)]);
     let (_, expected) = run(&folder, "lint --quiet --format json");
-    assert_eq!(run(&folder, "lint --quiet --output-format json -o out.json"), (1, String::new()));
+    assert_eq!(run(&folder, "lint --quiet --format json -o out.json"), (1, String::new()));
     assert_eq!(folder.text("out.json"), expected);
-    assert_eq!(run(&folder, "survey --quiet --output-format csv --output-file out.csv"), (0, String::new()));
+    assert_eq!(run(&folder, "survey --quiet --format csv -o out.csv"), (0, String::new()));
 }
 
 #[test]
