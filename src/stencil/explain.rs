@@ -2,10 +2,11 @@
 
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorError, OperatorSum, Term};
+use camfort_math::region::MAX_RANK;
 
 use crate::check::{union_phrase, weight_grid};
 use crate::spec::{
-    Approximation, CommentText, DenoteError, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionEnvironment, Specification,
+    Approximation, CommentText, DenoteError, MAX_EXPANSION_STEPS, Region, RegionEnvironment, Specification,
     SpecificationLine, SyntaxError, WORDS, denote, find_word, parse, recognise, specification_texts,
 };
 

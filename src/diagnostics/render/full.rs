@@ -18,7 +18,7 @@ const MAX_EXCERPT_LINES: u32 = 6;
 /// The number of lines around a marked location that may be shown when another marked location is nearby.
 const CONTEXT_LINES: u32 = 3;
 /// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
-const MAX_LINE_LENGTH: usize = 400;
+pub(super) const MAX_LINE_LENGTH: usize = 400;
 
 /// Renders the selected findings of one file, followed by its entries.
 pub fn render<E: Entry>(report: &Report<'_, E>, selection: &[usize], palette: &Palette) -> Vec<Piece> {

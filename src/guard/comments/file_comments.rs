@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
 use camfort_math::Budget;
-use camfort_math::region::{DecodedIndex, Direction, Interval, UnionNormalForm};
+use camfort_math::region::{DecodedIndex, Direction, Interval, MAX_RANK, UnionNormalForm};
 use camfort_solve::Solver;
 use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId, UnitKind};
@@ -20,9 +20,7 @@ use camfort_stencil::attach::{
 use camfort_stencil::check::{self, CheckInput};
 use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, to_paper_model};
 use camfort_stencil::infer::{Reason, is_included_or_expanded};
-use camfort_stencil::spec::{
-    self, MAX_EXPANSION_STEPS, MAX_RANK, Region, RegionDeclaration, Specification, SpecificationText,
-};
+use camfort_stencil::spec::{self, MAX_EXPANSION_STEPS, Region, RegionDeclaration, Specification, SpecificationText};
 
 /// The specification comments of a file and of its included files.
 #[derive(Clone, Debug)]

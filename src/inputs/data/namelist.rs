@@ -3,7 +3,9 @@
 
 use super::cursor::{Cursor, DataPosition};
 use super::list::{ListReader, is_separator};
-use super::namelist_names::{NameFault, NameTargets, NamelistVariable, PeekedName, peek_name, read_name};
+use super::namelist_names::{
+    MAX_NAME_LENGTH, NameFault, NameTargets, NamelistVariable, PeekedName, peek_name, read_name,
+};
 use super::scanned::{Scanned, ValueFault, ValueFaultKind, text_for_message};
 use crate::expression::DataType;
 
@@ -62,9 +64,6 @@ pub struct GroupRead {
     /// The I/O condition (error or end of file) that the runtime raises at the first fault, if any.
     pub io_condition: Option<IoCondition>,
 }
-
-/// The maximum number of bytes of lookahead for a name after a value.
-const MAX_NAME_LENGTH: usize = 200;
 
 /// Reads the next occurrence of a group.
 pub fn read_group(

@@ -8,7 +8,7 @@ use crate::expression::DataType;
 /// The maximum number of array elements that one name in a namelist file may denote.
 const MAX_ELEMENTS: usize = 1 << 22;
 /// The maximum number of bytes of lookahead for a name.
-const MAX_NAME_LENGTH: usize = 200;
+pub(super) const MAX_NAME_LENGTH: usize = 200;
 /// The maximum number of digits in a subscript.
 const MAX_DIGITS: usize = 18;
 

@@ -8,7 +8,7 @@ use super::expression::{ExpressionLowerer, data_type, shape_bounds};
 use crate::expression::DataExpression;
 
 /// The maximum depth to which structures are split into components.
-const MAX_DEPTH: usize = 6;
+pub(crate) const MAX_COMPONENT_DEPTH: usize = 6;
 /// The maximum number of components into which a variable is split.
 const MAX_LEAVES: usize = 10_000;
 /// The maximum number of components whose values an assignment of a structure is known to copy.
@@ -75,7 +75,10 @@ impl ExpressionLowerer<'_> {
             return (!limits::exceeds!(leaves.len(), MAX_LEAVES)).then_some(());
         };
         let table = self.resolved.derived_type(id)?;
-        if limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) || table.parent.is_some() || table.is_incomplete {
+        if limits::reached!(MAX_COMPONENT_DEPTH, depth >= MAX_COMPONENT_DEPTH)
+            || table.parent.is_some()
+            || table.is_incomplete
+        {
             return None;
         }
         for component in &table.components {

@@ -16,4 +16,5 @@ mod stops;
 mod unit;
 
 pub(super) use expression::data_type;
+pub(crate) use leaves::MAX_COMPONENT_DEPTH;
 pub(super) use unit::lower_file;

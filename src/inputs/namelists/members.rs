@@ -7,10 +7,7 @@ use camfort_source::limits;
 use super::group::GroupMember;
 use super::key::EntityKey;
 use crate::expression::DataType;
-use crate::lower::data_type;
-
-/// The maximum depth of nested structures whose components are listed.
-const MAX_DEPTH: usize = 6;
+use crate::lower::{MAX_COMPONENT_DEPTH, data_type};
 
 /// Builds the group member for a variable from the results of name resolution. The details of the variable's
 /// declaration are added later.
@@ -64,7 +61,7 @@ fn typed_member(
 /// procedure. Such a procedure is required if there are pointer or allocatable components (Fortran 2023, 12.6.4.7).
 fn components(view: &FileView<'_>, structure: &DerivedTypeTable, depth: usize) -> Option<Vec<GroupMember>> {
     let has_known_components = !structure.is_incomplete && structure.parent.is_none() && structure.bindings.is_empty();
-    if !has_known_components || limits::reached!(MAX_DEPTH, depth >= MAX_DEPTH) {
+    if !has_known_components || limits::reached!(MAX_COMPONENT_DEPTH, depth >= MAX_COMPONENT_DEPTH) {
         return None;
     }
     let mut members = Vec::new();

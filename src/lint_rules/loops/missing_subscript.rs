@@ -16,11 +16,8 @@ use super::file::SuspectToken;
 use super::forms::{ShiftedExpression, as_name, last_subscripts};
 use super::reasons::LoopReason;
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
-use super::unit::{CountedLoop, LoopUnit};
+use super::unit::{CountedLoop, LoopUnit, MAX_REFERENCES};
 use crate::context::{Mention, MentionContext};
-
-/// The maximum number of references to the target that are examined in one loop.
-const MAX_REFERENCES: usize = 64;
 
 /// The maximum number of loops around an assignment that is examined. The work grows with the square of this number.
 const MAX_DEPTH: u32 = 32;

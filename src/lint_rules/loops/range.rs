@@ -14,13 +14,11 @@ use super::forms::{ExpressionForm, ShiftedExpression, as_reference, terms};
 use super::overwritten::{is_renamed_formula, plain_value};
 use super::reasons::LoopReason;
 use super::rules::SUSPICIOUS_LOOP_RANGE;
-use super::unit::{CountedLoop, LoopUnit};
+use super::unit::{CountedLoop, LoopUnit, MAX_REFERENCES};
 use crate::context::{Mention, MentionContext, SubscriptSite};
 
 /// The largest literal that is taken to be a lower bound, as `1` is in `do k = n, 1`.
 const MAX_LITERAL_LOWER_BOUND: i64 = 2;
-/// The maximum number of references that are examined for a loop with one iteration.
-const MAX_REFERENCES: usize = 64;
 
 /// The maximum distance, in statements, between such a loop and its twin.
 const MAX_TWIN_DISTANCE: usize = 16;

@@ -19,6 +19,9 @@ use super::file::LoopFile;
 use super::forms::ShiftedExpression;
 use crate::context::{Mention, MentionContext, Mentions, ProcedureContext};
 
+/// The maximum number of references to a variable that a rule examines for one loop.
+pub(super) const MAX_REFERENCES: usize = 64;
+
 /// A DO loop with a variable and bounds.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct CountedLoop<'t> {

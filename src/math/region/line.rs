@@ -20,9 +20,10 @@ const ALONG_BAND_BASE: i64 = 2;
 /// The position, within the band of fixed indices, at which the encodings of named constants with unknown values start.
 const NAMED_CONSTANTS_START: i64 = 1 << (BAND_BITS - 2);
 
-/// The highest dimension of an assignment's left side that can be encoded. It is enough for a reference such as
-/// `a(…)%b(…)%c(…)%d(…)` with fifteen subscripts in each part.
-pub const MAX_DIMENSION: usize = 60;
+/// The highest rank of an array in a region, and of an assignment's left side. It is enough for a reference such as
+/// `a(…)%b(…)%c(…)%d(…)` with fifteen subscripts in each part. Region variables belong to no array, so they are
+/// evaluated at this rank.
+pub const MAX_RANK: usize = 60;
 
 /// The loop variable to which an offset is relative.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -30,7 +31,7 @@ pub enum Direction {
     /// The default loop variable for this dimension of the array.
     #[default]
     Usual,
-    /// The loop variable in the given dimension of the assignment's left side, from 1 to [`MAX_DIMENSION`].
+    /// The loop variable in the given dimension of the assignment's left side, from 1 to [`MAX_RANK`].
     Along(usize),
     /// A loop variable that is not on the assignment's left side.
     Free,
@@ -56,7 +57,7 @@ impl DecodedIndex {
             DecodedIndex::Offset(Direction::Usual, value) => (0, value),
             DecodedIndex::Offset(Direction::Free, value) => (FREE_BAND, value),
             DecodedIndex::Offset(Direction::Along(dimension), value) => {
-                let is_known = (1..=MAX_DIMENSION).contains(&dimension);
+                let is_known = (1..=MAX_RANK).contains(&dimension);
                 (is_known.then(|| ALONG_BAND_BASE + dimension as i64)?, value)
             }
             DecodedIndex::Fixed(value) => ((value < NAMED_CONSTANTS_START).then_some(FIXED_BAND)?, value),
@@ -77,7 +78,7 @@ impl DecodedIndex {
             FIXED_BAND if value >= MAX_ENCODED_MAGNITUDE => DecodedIndex::UnknownFixed,
             FIXED_BAND if value >= NAMED_CONSTANTS_START => DecodedIndex::Named(value),
             FIXED_BAND => DecodedIndex::Fixed(value),
-            band if (ALONG_BAND_BASE + 1..=ALONG_BAND_BASE + MAX_DIMENSION as i64).contains(&band) => {
+            band if (ALONG_BAND_BASE + 1..=ALONG_BAND_BASE + MAX_RANK as i64).contains(&band) => {
                 DecodedIndex::Offset(Direction::Along((band - ALONG_BAND_BASE) as usize), value)
             }
             _ => DecodedIndex::Offset(Direction::Usual, code),
@@ -140,7 +141,7 @@ mod tests {
 
     fn decoded_index() -> impl Strategy<Value = DecodedIndex> {
         let direction =
-            prop_oneof![Just(Direction::Usual), Just(Direction::Free), (1..=MAX_DIMENSION).prop_map(Direction::Along)];
+            prop_oneof![Just(Direction::Usual), Just(Direction::Free), (1..=MAX_RANK).prop_map(Direction::Along)];
         let value = prop_oneof![-4..4i64, Just(MAX_ENCODED_MAGNITUDE), Just(-MAX_ENCODED_MAGNITUDE)];
         prop_oneof![
             (direction, value).prop_map(|(direction, value)| DecodedIndex::Offset(direction, value)),
@@ -166,7 +167,7 @@ mod tests {
     #[test]
     fn what_has_no_place_has_no_integer() {
         assert_eq!(DecodedIndex::Offset(Direction::Usual, MAX_ENCODED_MAGNITUDE + 1).encode(), None);
-        assert_eq!(DecodedIndex::Offset(Direction::Along(MAX_DIMENSION + 1), 0).encode(), None);
+        assert_eq!(DecodedIndex::Offset(Direction::Along(MAX_RANK + 1), 0).encode(), None);
         assert_eq!(DecodedIndex::Offset(Direction::Along(0), 0).encode(), None);
         assert_eq!(DecodedIndex::Fixed(NAMED_CONSTANTS_START).encode(), None);
         for offset in [i64::MIN, i64::MAX, -(1 << BAND_BITS)] {

@@ -38,7 +38,7 @@ pub use infer::{InferredRegions, RegionLanguage, infer_regions, shortest_cover};
 pub use integers::IntegerSet;
 pub use interval::{Interval, IntervalKind};
 pub use line::{
-    ANY_FIXED, DecodedIndex, Direction, MAX_DIMENSION, MAX_ENCODED_MAGNITUDE, UNKNOWN_FIXED, encoded_offset_range,
+    ANY_FIXED, DecodedIndex, Direction, MAX_ENCODED_MAGNITUDE, MAX_RANK, UNKNOWN_FIXED, encoded_offset_range,
     encoded_range,
 };
 pub use scheme::{Component, IndexScheme, IntervalScheme, Scheme, SubscriptScheme};

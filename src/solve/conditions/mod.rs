@@ -39,7 +39,7 @@ use shared::AnswerKey;
 pub use answer::{Model, Satisfiable};
 pub use shared::SharedAnswers;
 
-/// The maximum number of answers that one solver caches.
+/// The maximum number of answers in the cache of one solver, and in the cache that all solvers share.
 const MAX_CACHED_ANSWERS: usize = 1 << 16;
 
 /// A solver for conditions, with a cache and a work limit.

@@ -8,11 +8,9 @@ use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term};
 use rustc_hash::FxHashMap;
 use twox_hash::XxHash3_128;
 
+use super::MAX_CACHED_ANSWERS;
 use super::answer::{Effort, Satisfiable};
 use crate::DecisionProcedure;
-
-/// The maximum number of cached answers.
-const MAX_SHARED_ANSWERS: usize = 1 << 16;
 
 /// The minimum number of comparisons in a cached condition. Smaller ones are faster to decide than to look up.
 const MIN_COMPARISONS: usize = 12;
@@ -91,7 +89,7 @@ impl SharedAnswers {
             Satisfiable::Unknown => CachedAnswer::Unknown,
         };
         let mut cache = self.lock();
-        if cache.len() < MAX_SHARED_ANSWERS {
+        if cache.len() < MAX_CACHED_ANSWERS {
             cache.insert(key.hash, CacheEntry { answer, work });
         }
     }

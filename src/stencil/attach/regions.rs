@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::Path;
 
 use camfort_diagnostics::Finding;
+use camfort_math::region::MAX_RANK;
 use camfort_math::{Budget, BudgetExhausted};
 use camfort_project::workspace::{PerFile, Project};
 use camfort_semantics::names::{Resolved, SymbolKind};
@@ -16,7 +17,7 @@ use super::position::{comment_texts, denote_finding, finding, name_span, stateme
 use crate::computations::ArrayAccess;
 use crate::rules;
 use crate::spec::{
-    Denotation, DenoteError, MAX_RANK, MIN_EXPANSION_STEPS, OldSpelling, Region, RegionDeclaration, RegionEnvironment,
+    Denotation, DenoteError, MIN_EXPANSION_STEPS, OldSpelling, Region, RegionDeclaration, RegionEnvironment,
     SpecificationLine, SpecificationText, SpelledName, denote, denote_declaration, parse, specification_texts,
 };
 

@@ -10,10 +10,6 @@ use camfort_math::{Budget, BudgetExhausted};
 
 use super::tree::{Region, RegionConstant, SpelledName, union_to_region};
 
-/// The maximum array rank for which regions are evaluated. It allows a reference such as `a(…)%b(…)%c(…)%d(…)` with
-/// fifteen subscripts in each part. Region variables belong to no array, so they are evaluated at this rank.
-pub const MAX_RANK: usize = 60;
-
 /// The maximum number of products in an expanded region expression. A readable specification has far fewer.
 const MAX_PRODUCTS: usize = 2048;
 
@@ -64,7 +60,7 @@ impl Denotation {
 #[derive(Clone, Copy)]
 pub struct RegionEnvironment<'m> {
     /// Returns the region of a region variable, given its lower-case name. The region was evaluated at the declaration,
-    /// for rank [`MAX_RANK`] and with an empty `default_dimensions`.
+    /// for the highest rank and with an empty `default_dimensions`.
     pub regions: &'m dyn Fn(&str) -> Option<Denotation>,
     /// The value of a named constant, by its name in lower case; `None` if it is not known.
     pub constants: &'m dyn Fn(&str) -> Option<i64>,
@@ -373,6 +369,8 @@ fn limit_products(
 
 #[cfg(test)]
 mod tests {
+    use camfort_math::region::MAX_RANK;
+
     use super::*;
     use crate::spec::{SpecificationLine, parse};
 

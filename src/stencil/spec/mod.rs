@@ -23,8 +23,8 @@ pub use comment::{
     specification_texts,
 };
 pub use denote::{
-    Denotation, DenoteError, MAX_EXPANSION_STEPS, MAX_RANK, MIN_EXPANSION_STEPS, RegionEnvironment, denote,
-    denote_declaration, shorter_region,
+    Denotation, DenoteError, MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS, RegionEnvironment, denote, denote_declaration,
+    shorter_region,
 };
 pub(crate) use glossary::find_word;
 pub use glossary::{WORDS, Word, WordKind, word_page};

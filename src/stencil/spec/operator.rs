@@ -4,7 +4,7 @@
 use camfort_math::operator::{
     CheckedArithmetic, Grid, GridKind, MAX_TERMS, NamedFactors, Operator, OperatorSum, Rational, Term,
 };
-use camfort_math::region::{Direction, MAX_DIMENSION};
+use camfort_math::region::{Direction, MAX_RANK};
 use nom::Parser;
 use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while1};
@@ -291,7 +291,7 @@ fn set_attribute<'a>(operator: &mut Operator, attribute: &str, input: Remaining<
             operator.dimension = usize::try_from(value).unwrap_or(usize::MAX);
         }
         "along=" => {
-            (rest, value) = number(input, MAX_DIMENSION as i64)?;
+            (rest, value) = number(input, MAX_RANK as i64)?;
             operator.direction = Direction::Along(value as usize);
         }
         "order=" => {

@@ -5,7 +5,7 @@
 
 use std::cell::RefCell;
 
-use camfort_math::region::{DecodedIndex, Direction, MAX_DIMENSION, MAX_ENCODED_MAGNITUDE};
+use camfort_math::region::{DecodedIndex, Direction, MAX_ENCODED_MAGNITUDE, MAX_RANK};
 use nom::branch::alt;
 use nom::bytes::complete::{tag, take_while, take_while1};
 use nom::combinator::{cut, opt, peek, recognize, verify};
@@ -358,8 +358,8 @@ impl SpecificationParser {
         match attribute {
             Along => {
                 // Unlike `dim`, this number is encoded with each offset, and the encoding has room for no higher one.
-                let (rest, dimension) = number(value(rest)?.0, MAX_DIMENSION as i64)?;
-                attributes.direction = Direction::Along(usize::try_from(dimension).unwrap_or(MAX_DIMENSION));
+                let (rest, dimension) = number(value(rest)?.0, MAX_RANK as i64)?;
+                attributes.direction = Direction::Along(usize::try_from(dimension).unwrap_or(MAX_RANK));
                 Ok((rest, ()))
             }
             At => {

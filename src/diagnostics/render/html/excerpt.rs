@@ -6,6 +6,7 @@ use std::path::Path;
 use camfort_source::{LineColumn, SourceText, SourceTexts};
 use serde::Serialize;
 
+use crate::render::full::MAX_LINE_LENGTH;
 use crate::render::quotation::printable;
 use crate::{Finding, Location, Mark, paths};
 
@@ -13,8 +14,6 @@ use crate::{Finding, Location, Mark, paths};
 const CONTEXT_LINES: u32 = 2;
 /// The maximum number of source lines that are shown for one marked location.
 const MAX_MARKED_LINES: u32 = 12;
-/// The maximum number of characters shown of a line. Generated code can have lines of megabytes.
-const MAX_LINE_LENGTH: usize = 400;
 /// The last column at which a label runs to the right. A later label runs to the left, where it has more room.
 const LAST_LEFT_COLUMN: u32 = 48;
 /// The maximum number of merged findings whose source is shown.

@@ -5,9 +5,9 @@ use super::{read, text};
 use crate::Budget;
 use crate::region::DecodedIndex::{Fixed, Offset, UnknownFixed};
 use crate::region::{
-    Component, DecodedIndex, Direction, Extent, InferredRegions, Interval, IntervalScheme, MAX_DIMENSION,
-    MAX_ENCODED_MAGNITUDE, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions, join,
-    shortest_cover, split,
+    Component, DecodedIndex, Direction, Extent, InferredRegions, Interval, IntervalScheme, MAX_ENCODED_MAGNITUDE,
+    MAX_RANK, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, coalesce, infer_regions, join, shortest_cover,
+    split,
 };
 use proptest::prelude::*;
 
@@ -89,8 +89,8 @@ fn directions_and_fixed_indices_stand_by_themselves() {
     assert_eq!(inferred(&reads_from_indices(&reads.each_ref().map(|read| read.as_slice()))), "PP + PX(1) + X?P");
     let reads = [[usual(0), Some(Fixed(1))], [usual(1), Some(UnknownFixed)], [usual(2), Some(UnknownFixed)]];
     assert_eq!(inferred(&reads_from_indices(&reads.each_ref().map(|read| read.as_slice()))), "F2X(1) + F2oX?");
-    let highest = Some(Offset(Direction::Along(MAX_DIMENSION), -1));
-    assert_eq!(inferred(&reads_from_indices(&[&[highest]])), format!("B1o>{MAX_DIMENSION}"));
+    let highest = Some(Offset(Direction::Along(MAX_RANK), -1));
+    assert_eq!(inferred(&reads_from_indices(&[&[highest]])), format!("B1o>{MAX_RANK}"));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Tests that printed specifications parse back to the same tree, and that old keywords keep their meaning.
 
-use camfort_math::region::{DecodedIndex, Direction, Interval, MAX_DIMENSION};
+use camfort_math::region::{DecodedIndex, Direction, Interval, MAX_RANK};
 use proptest::prelude::*;
 
 use crate::spec::{
@@ -73,7 +73,7 @@ fn constant(is_directed: bool) -> impl Strategy<Value = Region> {
     ];
     let direction = prop_oneof![
         3 => Just(Direction::Usual),
-        u32::from(is_directed) => (1usize..=MAX_DIMENSION).prop_map(Direction::Along),
+        u32::from(is_directed) => (1usize..=MAX_RANK).prop_map(Direction::Along),
         u32::from(is_directed) => Just(Direction::Free),
     ];
     let fixed_index = prop_oneof![(-50i64..50).prop_map(DecodedIndex::Fixed), Just(DecodedIndex::UnknownFixed)];
