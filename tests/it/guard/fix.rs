@@ -488,5 +488,5 @@ fn two_arrays_of_one_statement_are_rewritten_at_once() {
     assert!(fixed.ends_with(
         "+!= stencil readOnce, pointed(along=2, dim=1)* &\n+!= & backward(along=1, depth=1, dim=2) :: t, u\n"
     ));
-    assert_eq!(fixed.matches("+!=").count(), 1, "{fixed}");
+    assert_eq!(fixed.matches("+!= stencil").count(), 1, "{fixed}");
 }

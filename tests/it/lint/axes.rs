@@ -56,7 +56,7 @@ fn the_fix_puts_the_index_of_the_right_axis() {
 #[test]
 fn debug_lists_axes_with_evidence_from_other_files() {
     let sweeps: String = (0..3).map(|number| sweep(number, "t(i,j)")).collect();
-    let folder = Folder::with(&[("plate.f90", &plate(&[])), ("sweeps.f90", &sweeps)]);
+    let folder = Folder::with(&[("plate.f90", &plate(&[])), ("sweeps.f90", &sweeps), ("camfort.toml", "")]);
     let output = folder.run(&["debug", "axes", "plate.f90"]).output;
     for line in ["(nx)", "(ny): kept apart in 4 procedures", "array plate::t: "] {
         assert!(output.contains(line), "{output}");
