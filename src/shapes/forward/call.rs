@@ -183,7 +183,7 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
     let Some(callee) = call.callee() else { return obligations };
     let caller_path = &point.unit.code.tree.source.texts.root().path;
     let mut binding = CallSubstitution::new(callee, call.site);
-    for assumption in callee.assumptions.iter().filter(|assumption| assumption.is_exact) {
+    for assumption in &callee.assumptions {
         let is_counter =
             |variable: SymbolicVariable| callee.variables[variable.0 as usize].origin == VariableOrigin::Counter;
         let is_loop_range = |conjunct: &Condition| conjunct.any_variable(&mut |variable| is_counter(variable));

@@ -16,7 +16,7 @@ use super::store::{VariableInfo, VariableOrigin, condition_variables, term_varia
 use super::summary::{Assumption, CalleeAllocation, ProcedureSummary, ReturnCondition};
 use super::unit::SymbolicUnit;
 
-/// The maximum number of preconditions that a procedure exports to its callers.
+/// The maximum number of preconditions of a procedure, including the inexact ones, which its callers do not get.
 const MAX_ASSUMPTIONS: usize = 40;
 
 /// The maximum number of comparisons in the condition of an exported precondition.
@@ -109,48 +109,43 @@ impl ExportNumbering {
         options: &AssumptionOptions<'_>,
     ) -> Vec<Assumption> {
         let mut assumptions = Vec::new();
+        let mut inexact_count = 0;
         for statement in
             statements.iter().filter(|statement| matches!(statement.verdict, Verdict::Assumed | Verdict::Undecided(_)))
         {
-            if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() >= MAX_ASSUMPTIONS) {
+            if limits::reached!(MAX_ASSUMPTIONS, assumptions.len() + inexact_count >= MAX_ASSUMPTIONS) {
                 break;
             }
-            assumptions.extend(self.assumption(unit, statement, options));
+            if statement.unproved.is_empty() {
+                continue;
+            }
+            match exact_precondition(unit, statement) {
+                Some(precondition) => assumptions.extend(self.assumption(unit, statement, &precondition, options)),
+                None => inexact_count += 1,
+            }
         }
         assumptions
     }
 
+    /// Returns `None` if the guard or the condition depends on a value that a caller does not have.
     fn assumption(
         &mut self,
         unit: &mut SymbolicUnit<'_>,
         statement: &CheckedStatement,
+        (guard, condition): &(Condition, Condition),
         options: &AssumptionOptions<'_>,
     ) -> Option<Assumption> {
-        let obligations: Vec<&Obligation> = statement.unproved_obligations().collect();
-        let (first, other_obligations) = obligations.split_first()?;
-        let guard = Condition::all([statement.path_condition.clone(), first.guard.clone()]);
-        // The obligations of a statement are checked together, so all their instances are exported together.
-        let condition = Condition::all(statement.unproved_conditions.iter().cloned());
-        // An earlier call may end the program under conditions that are not exported.
-        let is_exported = matches!(statement.verdict, Verdict::Assumed)
-            && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
-            && !unit.exits.may_end_before(statement.statement)
-            && obligations.iter().all(|obligation| obligation.tolerance.is_none());
-        let is_exact = is_exported && unit.store.depends_only_on_entry(&guard);
-        let (guard, condition) = if is_exact {
-            (self.export_condition(unit, &guard)?, self.export_condition(unit, &condition)?)
-        } else {
-            (Condition::True, Condition::True)
-        };
+        let guard = self.export_condition(unit, guard)?;
+        let condition = self.export_condition(unit, condition)?;
         let tree = unit.code.tree;
+        let mut texts = statement.unproved_obligations().map(|obligation| (options.text)(unit, obligation));
         Some(Assumption {
             line: tree.source.texts.locate(tree.statements[statement.statement].span).1.line,
             file: options.file.to_path_buf(),
-            text: (options.text)(unit, first),
-            other_obligations: other_obligations.iter().map(|obligation| (options.text)(unit, obligation)).collect(),
+            text: texts.next()?,
+            other_obligations: texts.collect(),
             guard,
             condition,
-            is_exact,
         })
     }
 
@@ -158,6 +153,22 @@ impl ExportNumbering {
         self.add_variables(unit, condition_variables(condition));
         self.condition(condition)
     }
+}
+
+/// Returns the condition for reaching a statement, and the condition that must then hold. Returns `None` unless a call
+/// that violates the second certainly fails.
+fn exact_precondition(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement) -> Option<(Condition, Condition)> {
+    let first = statement.unproved_obligations().next()?;
+    let guard = Condition::all([statement.path_condition.clone(), first.guard.clone()]);
+    // The obligations of a statement are checked together, so all their instances are exported together.
+    let condition = Condition::all(statement.unproved_conditions.iter().cloned());
+    // An earlier call may end the program under conditions that are not exported.
+    let is_exact = matches!(statement.verdict, Verdict::Assumed)
+        && !limits::exceeds!(guard.size() + condition.size(), MAX_ASSUMPTION)
+        && !unit.exits.may_end_before(statement.statement)
+        && statement.unproved_obligations().all(|obligation| obligation.tolerance.is_none())
+        && unit.store.depends_only_on_entry(&guard);
+    is_exact.then_some((guard, condition))
 }
 
 /// Completes a summary that holds a procedure's interface and side effects, in the unit's own symbolic variables.

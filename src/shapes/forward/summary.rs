@@ -192,12 +192,10 @@ pub struct Assumption {
     pub text: String,
     /// The statement's other obligations that do not always hold.
     pub other_obligations: Vec<String>,
-    /// The path condition of the statement. It is meaningful only if `is_exact` is set.
+    /// The path condition of the statement.
     pub guard: Condition,
     /// The condition that must hold under the guard.
     pub condition: Condition,
-    /// Whether the guard is exactly the condition for reaching the statement. Otherwise a violation is not certain.
-    pub is_exact: bool,
 }
 
 impl Assumption {

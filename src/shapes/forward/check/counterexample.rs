@@ -11,11 +11,14 @@ use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, constant, va
 use camfort_solve::conditions::{Model, Satisfiable};
 
 use super::checker::ObligationChecker;
-use super::verdict::{CheckedStatement, Gap};
+use super::verdict::CheckedStatement;
 use crate::forward::store::{VariableOrigin, boolean_variables, condition_variables};
 
 /// The ranges in which inputs are sought first. A user is more likely to write `n = 51` than `n = -1`.
 const PREFERRED_RANGES: [(i64, i64); 3] = [(1, 8), (1, i32::MAX as i64), (-1, 8)];
+
+/// The search could neither find failing inputs nor exclude them.
+struct Inconclusive;
 
 /// Values for which an obligation fails.
 #[derive(Clone, Debug)]
@@ -35,9 +38,9 @@ impl Counterexample {
 }
 
 impl ObligationChecker<'_> {
-    /// Records in a statement the inputs for which it fails, or else the reason why that could not be decided.
+    /// Records in a statement the inputs for which it fails, or else whether that could not be decided.
     pub(super) fn find_counterexample(&mut self, statement: &mut CheckedStatement) {
-        let mut first_gap = None;
+        let mut is_inconclusive = false;
         for &number in statement.unproved.iter().filter(|&&number| statement.obligations[number].tolerance.is_none()) {
             match self.counterexample(statement, number) {
                 Ok(None) => {}
@@ -45,39 +48,38 @@ impl ObligationChecker<'_> {
                     statement.counterexample = Some(counterexample);
                     return;
                 }
-                Err(gap) => first_gap = first_gap.or(Some(gap)),
+                Err(Inconclusive) => is_inconclusive = true,
             }
         }
-        statement.search_gap = first_gap;
+        statement.is_search_inconclusive = is_inconclusive;
     }
 
-    fn counterexample(&mut self, statement: &CheckedStatement, number: usize) -> Result<Option<Counterexample>, Gap> {
+    fn counterexample(
+        &mut self,
+        statement: &CheckedStatement,
+        number: usize,
+    ) -> Result<Option<Counterexample>, Inconclusive> {
         let obligation = &statement.obligations[number];
         let reached = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
         let deciding = self.deciding_variables(&obligation.condition, &reached)?;
         let inputs = Vec::from_iter(deciding.iter().copied().filter(|&variable| self.is_input(variable)));
-        if let Some(variable) = self.unknown_test(&reached, &deciding) {
-            return Err(Gap::Opaque(variable));
-        }
-        if let Some(counter) = self.counter_with_unknown_range(statement, &deciding) {
-            return Err(Gap::Opaque(counter));
-        }
-        if let Some(input) = inputs.iter().copied().find(|&input| self.is_from_finished_loop(input, statement)) {
-            return Err(Gap::Opaque(input));
-        }
-        if inputs.is_empty() {
-            return Err(Gap::Unreached);
+        if self.has_unknown_test(&reached, &deciding)
+            || self.has_counter_with_unknown_range(statement, &deciding)
+            || inputs.iter().any(|&input| self.is_from_finished_loop(input, statement))
+            || inputs.is_empty()
+        {
+            return Err(Inconclusive);
         }
         // `read *, n; call validate(n); a(n) = 0`
         let first_read = inputs.iter().map(|input| self.store.read_values[input]).min();
         if self.exits.may_end_between(first_read, statement.statement) {
-            return Err(Gap::EarlierStop);
+            return Err(Inconclusive);
         }
 
         let conjuncts = self.with_background([reached, obligation.condition.not()], true);
         let query = self.store.with_definitions(Condition::all(conjuncts));
         let Satisfiable::Model(model) = self.solver.satisfiable(&query) else {
-            return if self.solver.is_impossible(&[query]) { Ok(None) } else { Err(Gap::BudgetSpent) };
+            return if self.solver.is_impossible(&[query]) { Ok(None) } else { Err(Inconclusive) };
         };
         let model = self.preferred_model(&query, &inputs).unwrap_or(model);
         Ok(Some(Counterexample { obligation: number, inputs, model }))
@@ -89,7 +91,7 @@ impl ObligationChecker<'_> {
         &mut self,
         condition: &Condition,
         reached: &Condition,
-    ) -> Result<BTreeSet<SymbolicVariable>, Gap> {
+    ) -> Result<BTreeSet<SymbolicVariable>, Inconclusive> {
         let mut deciding = self.known_closure(condition_variables(condition))?;
         let context = self.store.with_definitions(reached.clone());
         let mut tests = comparisons(&context);
@@ -104,7 +106,7 @@ impl ObligationChecker<'_> {
     }
 
     /// Returns variables with those in their definitions. Fails if one of them is neither an input nor modelled.
-    fn known_closure(&mut self, variables: Vec<SymbolicVariable>) -> Result<BTreeSet<SymbolicVariable>, Gap> {
+    fn known_closure(&mut self, variables: Vec<SymbolicVariable>) -> Result<BTreeSet<SymbolicVariable>, Inconclusive> {
         let closure = self.store.definition_closure(variables);
         for &variable in &closure {
             let is_known = match self.store.variables.info(variable).origin {
@@ -114,7 +116,7 @@ impl ObligationChecker<'_> {
                 VariableOrigin::Entry(_) | VariableOrigin::Element | VariableOrigin::Data(_) => false,
             };
             if !is_known {
-                return Err(Gap::Opaque(variable));
+                return Err(Inconclusive);
             }
         }
         Ok(closure)
@@ -125,11 +127,11 @@ impl ObligationChecker<'_> {
         self.store.read_values.contains_key(&variable)
     }
 
-    /// Returns an unmodelled value on the path that is computed from a deciding variable, as in `if (is_valid(n))`.
+    /// Returns whether the path tests an unmodelled function of a deciding variable, as in `if (is_valid(n))`.
     /// Whether an unknown callee returns counts too, if such a variable selects the call: `if (n > 50) call die()`.
-    fn unknown_test(&mut self, reached: &Condition, deciding: &BTreeSet<SymbolicVariable>) -> Option<SymbolicVariable> {
+    fn has_unknown_test(&mut self, reached: &Condition, deciding: &BTreeSet<SymbolicVariable>) -> bool {
         let mut variables = self.store.dependency_closure(std::slice::from_ref(reached)).into_iter();
-        variables.find(|&variable| {
+        variables.any(|variable| {
             let call_condition = self.exits.call_conditions.get(&variable);
             self.store.inputs_of(variable).iter().any(|read| deciding.contains(read))
                 || call_condition.is_some_and(|test| test.any_variable(&mut |tested| deciding.contains(&tested)))
@@ -143,12 +145,12 @@ impl ObligationChecker<'_> {
         self.store.regions[region].parent.is_some() && !statement.enclosing_loops.contains(&region)
     }
 
-    /// Returns a deciding loop counter that may not take all the values that the path condition allows.
-    fn counter_with_unknown_range(
+    /// Returns whether a deciding loop counter may not take all the values that the path condition allows.
+    fn has_counter_with_unknown_range(
         &self,
         statement: &CheckedStatement,
         deciding: &BTreeSet<SymbolicVariable>,
-    ) -> Option<SymbolicVariable> {
+    ) -> bool {
         let mut exclusions = comparisons(&statement.path_condition);
         exclusions.retain(|test| matches!(test, Condition::Compare(Relation::NotZero, _)));
         for region in self.store.regions.iter() {
@@ -157,11 +159,11 @@ impl ObligationChecker<'_> {
                 let may_end_at_value =
                     region.exits.is_left_early() && exclusions.iter().any(|test| test.mentions(counter.variable));
                 if may_end_at_value || counter.last.is_none() {
-                    return Some(counter.variable);
+                    return true;
                 }
             }
         }
-        None
+        false
     }
 
     /// Returns a model of a query whose integer inputs are all in one of the [`PREFERRED_RANGES`].

@@ -44,7 +44,7 @@ impl VerdictCounts {
             Verdict::Holds | Verdict::Unreachable => {}
             Verdict::Fails(..) | Verdict::Contradicts(_) => self.fail += unproved_count,
             Verdict::OnlyIf(_) => self.degenerate += unproved_count,
-            Verdict::Assumed if statement.search_gap.is_none() => self.assumed += unproved_count,
+            Verdict::Assumed if !statement.is_search_inconclusive => self.assumed += unproved_count,
             Verdict::Assumed | Verdict::Undecided(_) => self.undecided += unproved_count,
         }
     }

@@ -85,7 +85,7 @@ pub fn check_statement(
         verdict: Verdict::Holds,
         earlier_obligations: Vec::new(),
         counterexample: None,
-        search_gap: None,
+        is_search_inconclusive: false,
         arrays: Vec::new(),
         proviso: None,
     };

@@ -75,8 +75,8 @@ pub struct CheckedStatement {
     pub earlier_obligations: Vec<FactOrigin>,
     /// Inputs for which an unproved obligation fails, if they were searched for.
     pub counterexample: Option<Counterexample>,
-    /// The reason why the search for such inputs was inconclusive.
-    pub search_gap: Option<Gap>,
+    /// Whether the search could neither find such inputs nor exclude them.
+    pub is_search_inconclusive: bool,
     /// The arrays that the statement names, if the verdict is reported.
     pub arrays: Vec<NamedArray>,
     /// A condition on the procedure's arguments. If every call satisfies it, the finding on this statement is
@@ -114,8 +114,6 @@ pub enum Gap {
     Opaque(SymbolicVariable),
     /// No known path to the statement satisfies the obligations of earlier statements.
     Unreached,
-    /// An earlier call may end the program, and may thereby reject the failing values.
-    EarlierStop,
 }
 
 impl Gap {
@@ -124,7 +122,6 @@ impl Gap {
         match self {
             Gap::BudgetSpent => "the limit on solver queries for this procedure was reached".to_owned(),
             Gap::Opaque(variable) => format!("depends on '{}', whose value is unknown", variables.info(variable).text),
-            Gap::EarlierStop => "an earlier call may stop the program for the failing values".to_owned(),
             Gap::Unreached => "no input is known to reach the statement".to_owned(),
         }
     }
