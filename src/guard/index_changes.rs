@@ -316,17 +316,18 @@ impl Correspondence {
         pairs.map(|pair| pair.files[Old].as_str()).chain([file])
     }
 
-    /// Returns a text from the old version of a unit, with the new names of its variables and of all procedures.
-    pub fn with_new_names(&self, unit: Option<&str>, text: &str) -> String {
-        let mut names = FxHashMap::default();
-        for pair in &self.units {
-            let [old, new] = pair.names();
-            if old != new {
-                names.insert(old.to_owned(), new.to_owned());
-            }
-            if unit == Some(old) {
-                names.extend(pair.new_names.clone());
-            }
+    /// Returns a text from a unit in an old file, with the new names of its variables and of all procedures. `unit` is
+    /// the name without the hosts.
+    pub fn with_new_names(&self, file: &str, unit: Option<&str>, text: &str) -> String {
+        let (local_pairs, other_pairs): (Vec<_>, Vec<_>) = self.units.iter().partition(|pair| pair.files[Old] == file);
+        // The unit and the other procedures of its file hide their namesakes in other files.
+        let renamed_elsewhere = other_pairs.iter().map(|pair| pair.names());
+        let renamed_elsewhere = renamed_elsewhere.filter(|&[old, new]| old != new && unit != Some(old));
+        let procedures = renamed_elsewhere.chain(local_pairs.iter().map(|pair| pair.names()));
+        let mut names = FxHashMap::from_iter(procedures.map(|[old, new]| (old.to_owned(), new.to_owned())));
+
+        for pair in local_pairs.iter().filter(|pair| unit == Some(pair.names()[Old])) {
+            names.extend(pair.new_names.clone());
         }
         renamed_text(text, &names)
     }

@@ -11,9 +11,10 @@ use camfort_lint_rules::Family;
 use camfort_lint_rules::parallel::Parallel;
 use camfort_lint_rules::undefined::Undefined;
 use camfort_linter::flood;
+use camfort_project::workspace::program::SourceFile;
 use camfort_project::workspace::{Driver, Project};
 
-use super::new_findings::{findings, remove_known};
+use super::new_findings::{PlacedFinding, findings, remove_known};
 
 const FAMILIES: [&dyn Family; 2] = [&Undefined, &Parallel];
 
@@ -22,6 +23,7 @@ const FAMILIES: [&dyn Family; 2] = [&Undefined, &Parallel];
 pub(super) fn new_findings(
     driver: &Driver,
     projects: &[Project; 2],
+    old_files: &[SourceFile],
     correspondence: &Correspondence,
     levels: &Levels,
     results: &[ProcedureResult],
@@ -32,17 +34,20 @@ pub(super) fn new_findings(
     }
 
     let analyse = |(paths, procedures): &([&Path; 2], Vec<&ProcedureResult>)| {
-        new_findings_in_file(projects, correspondence, *paths, procedures, levels)
+        let old_name = old_files.iter().find(|file| file.path == paths[0]).map_or("", |file| &file.name);
+        let rename = |finding: &mut PlacedFinding| finding.rename(correspondence, old_name);
+        new_findings_in_file(projects, &rename, *paths, procedures, levels)
     };
     let mut findings = driver.map(&Vec::from_iter(files), analyse).concat();
     findings.iter_mut().for_each(|finding| finding.severity = Severity::Error);
     findings
 }
 
-/// Returns the new findings in some procedures of a file. `paths` has the old and the new path of the file.
+/// Returns the new findings in some procedures of a file. `paths` has the old and the new path of the file, and `rename`
+/// gives an old finding the new names.
 fn new_findings_in_file(
     projects: &[Project; 2],
-    correspondence: &Correspondence,
+    rename: &dyn Fn(&mut PlacedFinding),
     paths: [&Path; 2],
     procedures: &[&ProcedureResult],
     levels: &Levels,
@@ -58,7 +63,7 @@ fn new_findings_in_file(
 
     if new.iter().any(|placed| is_relevant(&placed.finding)) {
         let mut old = findings(&old_view, &FAMILIES, levels);
-        old.iter_mut().for_each(|finding| finding.rename(correspondence));
+        old.iter_mut().for_each(rename);
         remove_known(&mut new, old.iter().collect());
     }
 

@@ -31,10 +31,10 @@ impl PlacedFinding {
         PlacedFinding { unit: enclosing_unit(&finding, view.all_texts()), statement, finding }
     }
 
-    /// Gives a finding of the old version the names of the new one.
-    pub(super) fn rename(&mut self, correspondence: &Correspondence) {
+    /// Gives a finding in an old file the names of the new version. `file` is the name of that file.
+    pub(super) fn rename(&mut self, correspondence: &Correspondence, file: &str) {
         let old_unit = self.unit.take();
-        let renamed = |text: &str| correspondence.with_new_names(old_unit.as_deref(), text);
+        let renamed = |text: &str| correspondence.with_new_names(file, old_unit.as_deref(), text);
         self.finding.subjects = BTreeSet::from_iter(self.finding.subjects.iter().map(|name| renamed(name)));
         self.unit = old_unit.as_deref().map(renamed);
         self.statement = renamed(&self.statement);

@@ -29,8 +29,8 @@ use super::new_findings::{self, PlacedFinding};
 const OTHER_BUILD_REASONS: [&str; 2] = ["degenerate-constant", "depends-on-constant"];
 
 impl GuardRun<'_> {
-    /// Adds the new overruns to the outcome, except those that `--same-results` has `reported`. Analyses nothing unless a
-    /// layout, a width, a range or an offset changed.
+    /// Adds the new overruns to the outcome, except those that `--same-results` has `reported`. Analyses nothing unless
+    /// a layout, a width, a range or an offset changed.
     pub(super) fn add_overruns(&self, recordings: &RecordedVersions, reported: &[Finding], outcome: &mut GuardOutcome) {
         let GuardRun { driver, scope, .. } = self;
         let changes = &IndexChanges::new(recordings, &outcome.comparison, scope);
@@ -76,11 +76,13 @@ impl OverrunSearch<'_> {
         let old_names = BTreeSet::from_iter(new.keys().flat_map(|file| correspondence.old_files(file)));
         let old_files = Vec::from_iter(versions.old.files.iter().filter(|file| old_names.contains(file.name.as_str())));
         let mut old = self.analyse(&self.index(&versions.old, old_others), &old_files);
-        for placed in old.values_mut().flatten() {
-            placed.rename(correspondence);
-            // A read of undefined elements is a note in `b = c(:)`, and the same fault once that has become a loop.
-            if placed.finding.rule == &ELEMENTS_NOT_DEFINED {
-                placed.finding.severity = Severity::Error;
+        for (file, findings) in &mut old {
+            for placed in findings {
+                placed.rename(correspondence, file);
+                // A read of undefined elements is a note in `b = c(:)`, and the same fault once that has become a loop.
+                if placed.finding.rule == &ELEMENTS_NOT_DEFINED {
+                    placed.finding.severity = Severity::Error;
+                }
             }
         }
 

@@ -65,7 +65,9 @@ impl GuardRun<'_> {
         let mut findings = Vec::new();
         if compared.results.iter().any(|result| result.is_procedure) {
             let correspondence = outcome.comparison.correspondence();
-            findings = directives::new_findings(&self.driver, &projects, correspondence, levels, &compared.results);
+            let old_files = &self.scope.compared().old.files;
+            findings =
+                directives::new_findings(&self.driver, &projects, old_files, correspondence, levels, &compared.results);
         }
         let mut faults = [&outcome.syntax_errors[..], &findings].concat();
         levels.apply(&mut faults);

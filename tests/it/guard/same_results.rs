@@ -169,6 +169,27 @@ fn only_a_new_race_in_a_changed_procedure_fails() {
 }
 
 #[test]
+fn an_old_race_is_recognised_beside_a_namesake_of_its_procedure() {
+    let module = |module: &str, procedure: &str, scalar: &str| {
+        format!(
+            "module {module}\ncontains\nsubroutine {procedure}(n, a)\nreal :: a(n), {scalar}\n!$omp parallel do\n\
+             do i = 1, n\n{scalar} = 2*a(i)\na(i) = {scalar}*{scalar}\nend do\nend subroutine\nend module\n"
+        )
+    };
+    for (procedure, scalar) in [("work", "scratch"), ("labour", "t")] {
+        let folder = Folder::with(&[
+            ("old/p.f90", &module("p", "work", "t")),
+            ("old/q.f90", &module("q", "work", "t")),
+            ("new/p.f90", &module("p", "work", "tmp")),
+            ("new/q.f90", &module("q", procedure, scalar)),
+            ("new/camfort.toml", ""),
+        ]);
+        let result = guard(&folder, &["--same-results"]);
+        assert_eq!(result.status, 0, "{}{}", result.output, result.notes);
+    }
+}
+
+#[test]
 fn a_caller_is_not_the_same_unless_its_changed_callees_are() {
     let program = |product: &str, value: &str| {
         let caller = kernel(&format!("b = {product}\nif (m*m == 1522756) call rare(b(1))"));
