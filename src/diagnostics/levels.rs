@@ -85,21 +85,16 @@ impl Levels {
 
     /// Turns on a rule that is off. It gets its own level, or becomes a warning if it is off by default.
     pub fn turn_on(&mut self, rule: &'static Rule) {
-        let enabled_level = self.turn_on_unless_set(rule);
+        let enabled_level = if rule.level == Level::Off { Level::Warning } else { rule.level };
+        if rule.level == Level::Off {
+            self.set_if_unset(rule, enabled_level);
+        }
+
         let file_levels = self.per_file.iter_mut().filter_map(|files| files.levels.get_mut(rule));
         file_levels
             .chain(self.global.get_mut(rule))
             .filter(|level| **level == Level::Off)
             .for_each(|level| *level = enabled_level);
-    }
-
-    /// Like [`Levels::turn_on`], but keeps the configured levels. Returns the level that the rule has when it is on.
-    fn turn_on_unless_set(&mut self, rule: &'static Rule) -> Level {
-        let enabled_level = if rule.level == Level::Off { Level::Warning } else { rule.level };
-        if rule.level == Level::Off {
-            self.set_if_unset(rule, enabled_level);
-        }
-        enabled_level
     }
 
     /// Returns the level of a rule in a file. A rule that a command-line option requests is never off.
