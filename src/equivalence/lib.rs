@@ -4,7 +4,7 @@
 //! procedure counts as the same only if all outputs agree in every run, and a slip in each change would have shown.
 //!
 //! The crate takes the [pairs](camfort_guard::pairing) of procedures, variables and elements from `camfort-guard`. It
-//! knows nothing of stencils, nor of how the pairs were found.
+//! does not know how the pairs were found.
 //!
 //! Entry point: [`ResultComparer::compare`]; result: [`ComparedResults`].
 //!

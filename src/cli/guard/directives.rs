@@ -43,8 +43,8 @@ pub(super) fn new_findings(
     findings
 }
 
-/// Returns the new findings in some procedures of a file. `paths` has the old and the new path of the file, and `rename`
-/// gives an old finding the new names.
+/// Returns the new findings in some procedures of a file. `paths` has the old and the new path of the file, and
+/// `rename` gives an old finding the new names.
 fn new_findings_in_file(
     projects: &[Project; 2],
     rename: &dyn Fn(&mut PlacedFinding),

@@ -2,7 +2,8 @@
 //!
 //! The first line of `new.f90` gives the verdict, as in `!expect differs`. Unless that is the true answer, the line
 //! goes on with this answer and its evidence: `!expect not compared; truly differs: n = 0 leaves a(1) unset`. The true
-//! answer is a fact about the pair, so it stays when the verdict changes. It is `unknown` if it depends on missing code.
+//! answer is a fact about the pair, so it stays when the verdict changes. It is `unknown` if it depends on missing
+//! code.
 //!
 //! A line that ends in `! guilty` must be blamed. A pair that ends in `! long runs` needs an optimised build, and so is
 //! a long test.
