@@ -62,8 +62,7 @@ pub struct FileWords {
 }
 
 impl FileWords {
-    /// Collects the [`significant_words`] of some statements or lines, ignoring letter case. The kind in `1.0_wp` is a
-    /// word too.
+    /// Collects the words of some statements or lines, ignoring letter case. The kind in `1.0_wp` is a word too.
     pub fn new<'t>(statements: impl IntoIterator<Item = &'t [u8]>) -> Self {
         let mut words = FileWords::default();
         for statement in statements {
