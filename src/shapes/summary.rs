@@ -1,5 +1,4 @@
-//! The summary of a procedure for its callers: its dummy arguments, the variables that it may change, and whether it
-//! may end the program.
+//! The summary of a procedure for its callers: its dummy arguments, and whether it may end the program.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,13 +7,13 @@ use camfort_math::symbolic::Term;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::ProcedureHeading;
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{Intent, StatementKind, UnitId, UnitKind, declarative};
+use camfort_syntax::{Intent, StatementKind, UnitId, declarative};
 
 use super::file::UnitAnalysis;
 use super::text;
 use crate::forward::{
-    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SharedChanges,
-    SymbolicUnit, summarise,
+    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SymbolicUnit,
+    summarise,
 };
 
 impl UnitAnalysis<'_> {
@@ -28,7 +27,7 @@ impl UnitAnalysis<'_> {
         let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
         let mut summary = ProcedureSummary {
             result_extents: result_extents(unit, heading),
-            shared_changes: shared_changes(unit),
+
             may_stop: may_stop(unit),
             has_stop: !unit.code.stopping_calls.is_empty()
                 || unit.code.flow.statements.iter().any(|&id| unit.code.ends_program(id)),
@@ -41,29 +40,15 @@ impl UnitAnalysis<'_> {
         Some(summarise(unit, summary, statements, &options))
     }
 
-    /// Creates the initial summaries of mutually recursive procedures. Each procedure is assumed to change every
-    /// variable that any procedure in the cycle, or any of their callees, changes. It is also assumed to change every
-    /// argument that its declarations allow it to change.
+    /// Creates the initial summaries of mutually recursive procedures.
     pub(super) fn seed_cycle(&self, cycle: &[UnitId]) {
-        let expected = cycle.iter().filter_map(|&unit| Some((unit, self.initial_summary(unit)?)));
-        let expected: Vec<(UnitId, ProcedureSummary)> = expected.collect();
-        let seed = |changes: &SharedChanges| {
-            let summaries = expected.iter().map(|(unit, procedure)| {
-                (*unit, Arc::new(ProcedureSummary { shared_changes: changes.clone(), ..procedure.clone() }))
-            });
-            self.summaries.borrow_mut().extend(summaries);
-        };
-        seed(&SharedChanges::default());
-        let mut changes = SharedChanges::default();
-        for &unit in cycle {
-            let unit_changes = self.with_unit(unit, |symbolic_unit| shared_changes(symbolic_unit));
-            changes.add_all(&unit_changes.unwrap_or_else(SharedChanges::everything));
-        }
-        seed(&changes);
+        let summaries = cycle.iter().filter_map(|&unit| Some((unit, Arc::new(self.initial_summary(unit)?))));
+        let summaries = Vec::from_iter(summaries);
+        self.summaries.borrow_mut().extend(summaries);
     }
 
-    /// Returns the initial summary of a procedure in a recursive cycle, built from its declarations. The summary omits
-    /// changes to non-local variables.
+    /// Returns the initial summary of a procedure in a recursive cycle, built from its declarations. It is assumed
+    /// to change every argument that they allow it to change.
     fn initial_summary(&self, id: UnitId) -> Option<ProcedureSummary> {
         let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
         let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, heading, may_be_changed))?;
@@ -73,8 +58,8 @@ impl UnitAnalysis<'_> {
         Some(summary)
     }
 
-    /// Builds a summary from declarations alone. It assumes that the procedure has no preconditions, may end the
-    /// program and changes only its arguments.
+    /// Builds a summary from declarations alone. It assumes that the procedure has no preconditions, and may end
+    /// the program.
     fn declared_summary(
         &self,
         unit: &mut SymbolicUnit<'_>,
@@ -86,7 +71,7 @@ impl UnitAnalysis<'_> {
             file: self.path.to_path_buf(),
             dummies: self.dummies(unit, heading, is_changed),
             result_extents: None,
-            shared_changes: SharedChanges::default(),
+
             may_stop: true,
             has_stop: true,
             returns: ReturnCondition::UNKNOWN,
@@ -168,32 +153,6 @@ fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
 fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
     may_be_changed(unit, symbol)
         && (unit.code.resolved.symbol(symbol).intent == Some(Intent::Out) || unit.code.may_change(symbol))
-}
-
-/// Returns the non-local variables that a procedure may change other than through its arguments.
-fn shared_changes(unit: &SymbolicUnit<'_>) -> SharedChanges {
-    let mut changes = SharedChanges::default();
-    for &(symbol, _) in &unit.code.flow.effects.changes {
-        let variable = unit.code.resolved.symbol(symbol);
-        if unit.code.dummies.contains(&Some(symbol)) {
-            continue;
-        }
-        if variable.use_associated || variable.is_doubtful || variable.in_common || variable.is_equivalenced {
-            changes.add(unit.code.root(symbol), variable.in_common || variable.is_equivalenced);
-        } else {
-            changes.includes_host |= unit.code.is_shared(symbol);
-        }
-    }
-    for &position in &unit.code.flow.effects.calls {
-        changes.add_all(&unit.code.calls(unit.code.flow.statements[position]).shared_changes);
-    }
-    if unit.code.flow.effects.has_implicit_call() {
-        changes.add_all(&SharedChanges::everything());
-    }
-    // Callers do not see the changes that its internal procedures make to its local variables.
-    let host_kind = unit.code.tree.units[unit.code.flow.unit].parent.map(|host| unit.code.tree.units[host].kind);
-    changes.includes_host &= host_kind.is_some_and(|kind| !matches!(kind, UnitKind::Module | UnitKind::Submodule));
-    changes
 }
 
 fn may_stop(unit: &SymbolicUnit<'_>) -> bool {

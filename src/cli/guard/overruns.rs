@@ -15,7 +15,7 @@ use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
 use camfort_linter::ArrayRules;
 use camfort_project::analysis::Analysis;
-use camfort_project::program::{Collector, ProgramModel};
+use camfort_project::program::ProgramModel;
 use camfort_project::workspace::program::{Program, SourceFile};
 use camfort_project::workspace::{Driver, OtherFiles, Project};
 use camfort_shapes::{ShapeOptions, Shapes};
@@ -105,15 +105,17 @@ impl OverrunSearch<'_> {
         findings
     }
 
-    fn index(&self, program: &Program, other_files: &[PathBuf]) -> Project {
+    fn index(&self, program: &Program, other_files: &[PathBuf]) -> Arc<Project> {
         let paths = program.paths();
         let others = || other_files.to_vec();
-        self.driver.build_project(&paths, &paths, program.options.clone(), OtherFiles::Always(&others), None, || ())
+        let options = program.options.clone();
+        Arc::new(self.driver.build_project(&paths, &paths, options, OtherFiles::Always(&others), None, || ()))
     }
 
     /// Returns the findings in some files of a project, by the names of the files.
-    fn analyse<'f>(&self, project: &Project, files: &[&'f SourceFile]) -> BTreeMap<&'f str, Vec<PlacedFinding>> {
-        let program = Arc::new(ProgramModel::new(&mut Collector::parallel(project, self.driver, &mut || ())));
+    fn analyse<'f>(&self, project: &Arc<Project>, files: &[&'f SourceFile]) -> BTreeMap<&'f str, Vec<PlacedFinding>> {
+        let paths = Vec::from_iter(files.iter().map(|file| file.path.as_path()));
+        let program = Arc::new(ProgramModel::for_files(project, self.driver, &paths));
         let arrays = ArrayRules::new(self.options.clone(), Arc::clone(&program));
         let families: [&dyn Family; 3] = [&arrays, &MissingAllocations(&program), &Undefined];
         let findings = self.driver.map(files, |file| {

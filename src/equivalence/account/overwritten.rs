@@ -5,7 +5,7 @@
 
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, UnitKey};
 use camfort_project::workspace::Side::New;
-use camfort_semantics::flow::may_jump;
+use camfort_semantics::flow::FirstAccess;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_source::{contains_word, is_conditional_line};
 use camfort_syntax::visit::{Access, walk_references};
@@ -14,20 +14,11 @@ use rustc_hash::FxHashMap;
 
 use super::Auditor;
 use crate::changes::facts::Subject;
-use crate::changes::statements::{callees_at, is_jump, statement_words};
+use crate::changes::statements::{callees_at, statement_words};
 use crate::changes::versions::{is_procedure, units};
 
 /// The maximum number of procedures that are followed.
 const MAX_PROCEDURES: usize = 100;
-
-/// The first thing that some code does with the variable.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum FirstAccess {
-    /// It does not read the variable, and need not assign it.
-    None,
-    Assigns,
-    MayRead,
-}
 
 impl Auditor<'_, '_> {
     pub(super) fn is_overwritten(&self, subject: &Subject) -> bool {
@@ -50,12 +41,12 @@ impl Auditor<'_, '_> {
         if main_programs.is_empty() && subject.is_public {
             return false;
         }
-        let is_set_up = !main_programs.is_empty()
-            && main_programs.iter().all(|&main| search.procedure(main) != FirstAccess::MayRead);
+        let is_set_up =
+            !main_programs.is_empty() && main_programs.iter().all(|&main| search.procedure(main) != FirstAccess::Read);
         let mut users = all_units.into_iter().filter(|&unit| {
             is_procedure(unit) && statement_words(unit.file, unit.statements().iter().copied()).contains(name)
         });
-        is_set_up || users.all(|unit| search.procedure(unit) != FirstAccess::MayRead)
+        is_set_up || users.all(|unit| search.procedure(unit) != FirstAccess::Read)
     }
 }
 
@@ -97,29 +88,17 @@ impl Search<'_> {
             return access;
         }
         // A recursive call finds this cautious answer.
-        self.known.insert(unit.key(), FirstAccess::MayRead);
+        self.known.insert(unit.key(), FirstAccess::Read);
         let source = &unit.file.tree.source;
         // An inactive branch or a missing file may have a read that the tree lacks.
         if self.known.len() > MAX_PROCEDURES
             || conditional_texts(unit.file).next().is_some()
             || !source.missing_includes.is_empty()
         {
-            return FirstAccess::MayRead;
+            return FirstAccess::Read;
         }
 
-        let mut first = FirstAccess::None;
-        let mut may_have_jumped = false;
-        for &id in unit.statements() {
-            let tree = &unit.file.tree;
-            // An assignment inside a construct, or after `if (done) return`, may be skipped.
-            let is_certain = !may_have_jumped && tree.construct_of[id].is_none();
-            let access = self.statement(unit, id);
-            if access == FirstAccess::MayRead || access == FirstAccess::Assigns && is_certain {
-                first = access;
-                break;
-            }
-            may_have_jumped |= is_jump(unit.file, id) || may_jump(tree, id);
-        }
+        let first = unit.liveness().first_access_from_entry(|id| self.statement(unit, id));
         self.known.insert(unit.key(), first);
         first
     }
@@ -153,19 +132,16 @@ impl Search<'_> {
 
         let callees = callees_at(file, id);
         for name in &callees {
-            let access = self
-                .program
-                .procedure(file, unit.scope(), name)
-                .map_or(FirstAccess::MayRead, |body| self.procedure(body));
-            may_read |= access == FirstAccess::MayRead;
+            let access =
+                self.program.procedure(file, unit.scope(), name).map_or(FirstAccess::Read, |body| self.procedure(body));
+            may_read |= access == FirstAccess::Read;
             // A generic name calls only one of its procedures, and a function reference need not be evaluated.
             assigns |=
-                access == FirstAccess::Assigns && callees.len() == 1 && matches!(kind, StatementKind::Call { .. });
+                access == FirstAccess::Overwrite && callees.len() == 1 && matches!(kind, StatementKind::Call { .. });
         }
-        // `if (c) x = 0` need not assign `x`.
-        match (may_read, assigns && kind.action().is_none()) {
-            (true, _) => FirstAccess::MayRead,
-            (false, true) => FirstAccess::Assigns,
+        match (may_read, assigns) {
+            (true, _) => FirstAccess::Read,
+            (false, true) => FirstAccess::Overwrite,
             (false, false) => FirstAccess::None,
         }
     }

@@ -11,21 +11,21 @@
 //! `liveness` knows which statements cannot affect a result, `mentions` lists the names that they use, and `literals`
 //! finds the constants that may have been rounded.
 
+pub(super) mod callees;
 mod conditions;
 mod constants;
 pub(super) mod declarations;
 pub(super) mod facts;
 pub(super) mod files;
+mod implied;
 pub(crate) mod layouts;
 pub(super) mod literals;
-pub(super) mod liveness;
 pub(super) mod meaning;
 pub(super) mod mentions;
 mod moved;
 pub(super) mod moves;
 pub(super) mod normaliser;
 pub(super) mod operands;
-pub(super) mod resolution;
 pub(super) mod signature;
 pub(super) mod statements;
 pub(super) mod text;

@@ -14,8 +14,8 @@ use camfort_syntax::print::Substitution;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
+use super::callees::Callee;
 use super::meaning::Meanings;
-use super::resolution::Dispatch;
 use crate::term::{Key, Operator, Origin, Term, fingerprint};
 
 /// The intrinsic functions whose specific names may also choose the kind of the result.
@@ -109,10 +109,11 @@ impl<'m> Normaliser<'_, 'm> {
     fn overloads(&self, entity: Entity<'_>, reference: &Reference) -> u64 {
         let has_other_arguments = |name: &str| self.meanings.pair.surroundings.correspondence.callers(name).is_some();
         if let SymbolKind::Generic { specifics, .. } = &entity.symbol().kind {
-            let positional = reference.arguments().take_while(|argument| argument.keyword.is_none());
-            let types = Vec::from_iter(positional.map(|argument| self.type_of(argument.expression()?)));
             let mark = self.mark(specifics.iter().any(|name| has_other_arguments(name)));
-            return FxBuildHasher.hash_one((self.specifics(entity.name(), &types), mark));
+            let callees = self.callees(reference);
+            // A generic name that is not called, as in `call solve(f)`, denotes the specific procedure of that name.
+            let callees = if callees.is_empty() { self.generic_callees(entity.name(), 0) } else { callees };
+            return FxBuildHasher.hash_one((callees, mark));
         }
         let bound =
             self.file.names.binding_of(&self.file.tree, self.id, reference).and_then(|binding| binding.procedure);
@@ -204,7 +205,7 @@ impl<'m> Normaliser<'_, 'm> {
             UnaryOperator::Not if term.category() == Some(TypeCategory::Logical) => {
                 Term::new(Operator::Not, vec![term], type_)
             }
-            _ => Term::call(self.defined_operator(OperatorName::unary(operator), [Some(operand), None]), vec![term]),
+            _ => Term::call(self.defined_operator(OperatorName::unary(operator), &[Some(operand)]), vec![term]),
         }
     }
 
@@ -229,8 +230,8 @@ impl<'m> Normaliser<'_, 'm> {
     fn binary(&self, operator: BinaryOperator, terms: [Term; 2], operands: [Option<&Expression>; 2]) -> Term {
         let name = OperatorName::binary(operator);
         match Term::binary(operator, &terms[0], &terms[1]) {
-            Some(term) if !self.may_be_defined_for_ranks(name, operands) => term,
-            _ => Term::call(self.defined_operator(name, operands), terms.into()),
+            Some(term) if !self.may_be_defined_for_ranks(name, &operands) => term,
+            _ => Term::call(self.defined_operator(name, &operands), terms.into()),
         }
     }
 
@@ -280,8 +281,8 @@ impl<'m> Normaliser<'_, 'm> {
             let mut identity = fingerprint((name, declarations[position - 1], self.unmatched([name])));
             let mut type_ = None;
             if position + 1 == reference.parts.len() {
-                let bindings = self.bindings(reference);
-                if bindings.iter().any(Dispatch::is_resolved) {
+                let bindings = self.callees(reference);
+                if bindings.iter().any(Callee::is_resolved) {
                     identity = fingerprint((bindings, self.overloads(entity, reference)));
                 }
                 type_ = self.reference_type(reference);

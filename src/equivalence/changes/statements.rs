@@ -6,7 +6,9 @@ use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
+use camfort_project::program::calls::call_site;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::{Access, walk_references};
@@ -456,10 +458,16 @@ pub(crate) fn callees_at(file: &File, id: StatementId) -> Vec<&str> {
     let mut names = Vec::new();
     walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
         let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
-        let bound = file.names.binding_of(&file.tree, id, reference).and_then(|binding| binding.procedure);
-        names.extend(bound.map(|(_, name)| name));
+        let context = ExpressionContext { tree: &file.tree, resolved: &file.names, statement: id };
+        let overloads = call_site(context, reference).into_iter().flat_map(|site| site.overloads);
+        let specifics = overloads.flat_map(|overload| overload.procedures).flatten();
+        names.extend(specifics.map(|specific| specific.name.text(&file.tree, &file.names)));
         match &file.names.symbol(symbol).kind {
-            SymbolKind::Generic { specifics, .. } => names.extend(specifics.iter().map(String::as_str)),
+            // Unless it is called, a generic name denotes the specific procedure of that name.
+            SymbolKind::Generic { .. } if access != Access::Called && reference.as_name().is_some() => {
+                names.push(Entity { file, id: symbol }.name())
+            }
+
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
                 if access != Access::Declared =>
             {

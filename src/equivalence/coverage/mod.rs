@@ -4,7 +4,9 @@
 //! why a goal does not count yet, and a *lead* is the run that came closest to it. This step only observes runs.
 
 pub(super) mod goal;
+mod idle;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_interpreter::Execution;
@@ -20,7 +22,7 @@ use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::goal::{Check, Gap, Goal, Lead, Target};
-use super::changes::liveness::Liveness;
+use self::idle::IdleStatements;
 use super::changes::statements::is_jump;
 use super::changes::variant::Variant;
 use super::changes::versions::with_internal_procedures;
@@ -46,7 +48,7 @@ impl Coverage {
         if statements.is_empty() {
             return;
         }
-        let liveness = Liveness::new(&variant.pair.programs[side], unit);
+        let idle = IdleStatements::new(&variant.pair.programs[side], unit);
         let other_unit = variant.counterpart(side, unit);
         let other = variant.units[side.other()];
         let other_texts = FxHashSet::from_iter(
@@ -57,8 +59,8 @@ impl Coverage {
             let id = statement.id;
             self.probes.statements.insert(file.site(id));
             let is_added = side == New && statement.counterpart.is_none() && statement.crossed.is_empty();
-            if liveness.is_dead(id)
-                || is_added && liveness.is_initialisation(id)
+            if idle.contains(id)
+                || is_added && idle.is_initialisation(id)
                 || variant.allocates_one_sided_variables(side, unit, id)
             {
                 continue;
@@ -78,10 +80,11 @@ impl Coverage {
                 goal.add_checks(file, statement);
             }
 
+            let exclusive = LazyCell::new(|| idle.liveness.exclusive_statements(id));
             for &crossed in &statement.crossed {
                 // The order shows only if both statements act, which a jump prevents.
                 let companion = if is_jump(file, id) || is_jump(file, crossed) { None } else { Some(id) };
-                if liveness.is_dead(crossed) || companion.is_some() && liveness.are_exclusive([id, crossed]) {
+                if idle.contains(crossed) || companion.is_some() && exclusive.contains(&crossed) {
                     continue;
                 }
                 let goal = self.goals.entry(file.site(crossed)).or_insert_with(Goal::moved);

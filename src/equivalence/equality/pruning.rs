@@ -1,5 +1,6 @@
 //! Removes dead code from a graph, combines its tests, and marks the points where paths join.
 
+use camfort_semantics::flow::live_variables;
 use camfort_syntax::BinaryOperator::And;
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexVec, index_vec};
@@ -14,7 +15,7 @@ const MAX_ROUNDS: usize = 20;
 pub(super) fn prune(mut graph: Graph, variables: &Variables) -> Graph {
     let mut order = reachable_steps(&mut graph);
     for _ in 0..MAX_ROUNDS {
-        let live = live_variables(&graph, &order, variables);
+        let live = live_before_steps(&graph, &order, variables);
         let mut has_changed = false;
         for &id in &order {
             if let Some(successor) = bypass(&graph, id, &live, variables) {
@@ -92,39 +93,27 @@ fn after_skips(graph: &Graph, mut id: StepId) -> StepId {
     id
 }
 
-/// Returns the variables whose values before each step may matter. An assignment to a dead variable uses nothing, so a
-/// counter that only `n = n + 1` reads is dead.
-fn live_variables(graph: &Graph, order: &[StepId], variables: &Variables) -> IndexVec<StepId, FixedBitSet> {
+/// Returns the variables whose values before each step may matter. An assignment to a dead variable uses nothing.
+fn live_before_steps(graph: &Graph, order: &[StepId], variables: &Variables) -> IndexVec<StepId, FixedBitSet> {
     let is_visible = |&index: &usize| variables.all[index].storage != Storage::Local;
     let mut visible = FixedBitSet::with_capacity(variables.all.len());
     visible.extend((0..variables.all.len()).filter(is_visible));
 
-    let mut live = index_vec![FixedBitSet::new(); graph.steps.len()];
-    let mut has_grown = true;
-    while std::mem::take(&mut has_grown) {
-        for &id in order {
-            let Step { action, successors, is_kept, .. } = &graph.steps[id];
-            let mut before = visible.clone();
-            for &successor in successors {
-                before.union_with(&live[successor]);
+    let successors = |id: StepId| graph.steps[id].successors.iter().copied();
+    live_variables(graph.steps.len(), order, successors, |id, live| {
+        live.union_with(&visible);
+        let Step { action, is_kept, .. } = &graph.steps[id];
+        let used = match action {
+            Action::Assign { variable, value } if *is_kept || live.contains(variables.index(*variable)) => {
+                live.set(variables.index(*variable), variables.storage(*variable) != Storage::Local);
+                value
             }
-            let used: Option<&Term> = match action {
-                Action::Assign { variable, value } if *is_kept || before.contains(variables.index(*variable)) => {
-                    before.set(variables.index(*variable), variables.storage(*variable) != Storage::Local);
-                    Some(value)
-                }
-                Action::Branch(condition) => Some(condition),
-                Action::Effect(effect) => Some(&effect.term),
-                Action::Assign { .. } | Action::Skip | Action::Join | Action::Return | Action::Unknown => None,
-            };
-            if let Some(term) = used {
-                term.walk_variables(&mut |key| before.insert(variables.index(key)));
-            }
-            has_grown |= before != live[id];
-            live[id] = before;
-        }
-    }
-    live
+            Action::Branch(condition) => condition,
+            Action::Effect(effect) => &effect.term,
+            Action::Assign { .. } | Action::Skip | Action::Join | Action::Return | Action::Unknown => return,
+        };
+        used.walk_variables(&mut |key| live.insert(variables.index(key)));
+    })
 }
 
 /// Returns the step to which control can go at once, if a step makes no difference.

@@ -1,11 +1,10 @@
 //! Recognises the kinds of loops that runs treat specially.
 
-use camfort_interpreter::program::{File, Program, ProgramUnit};
+use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::{walk_indices, walk_references};
 use camfort_syntax::{Argument, DoControl, StatementId, StatementKind, forms};
 
-use crate::changes::liveness::Liveness;
 use crate::changes::mentions::{Mention, variable_mentions};
 use crate::changes::statements::callees_at;
 
@@ -37,11 +36,11 @@ pub(super) fn repeats_work(file: &File, header: StatementId) -> bool {
 
 /// Returns whether two versions of a loop are like `do k = 1, n` and `do k = n, 1, -1`, and the order of the iterations
 /// cannot matter. Under a rare condition, as in `if (t(k) > 300) top = k`, it could matter without showing in a run.
-pub(crate) fn is_plain_reversal<'p>(program: &'p Program<'p>, headers: [(ProgramUnit<'p>, StatementId); 2]) -> bool {
+pub(crate) fn is_plain_reversal(headers: [(ProgramUnit<'_>, StatementId); 2]) -> bool {
     let ranges = headers.map(|(unit, header)| ascending_range(unit.file, header));
     let [Some((range, step)), Some((other_range, other_step))] = ranges else { return false };
     let (unit, header) = headers[0];
-    range == other_range && step == -other_step && has_independent_iterations(program, unit, header)
+    range == other_range && step == -other_step && has_independent_iterations(unit, header)
 }
 
 /// Returns the texts of the least and the greatest value of a loop's counter, and its step if that is 1 or -1.
@@ -57,7 +56,7 @@ fn ascending_range(file: &File, header: StatementId) -> Option<([String; 2], i64
 }
 
 /// Returns whether each iteration changes only temporaries, and elements such as `a(i,k)` that no other one uses.
-fn has_independent_iterations<'p>(program: &'p Program<'p>, unit: ProgramUnit<'p>, header: StatementId) -> bool {
+fn has_independent_iterations(unit: ProgramUnit<'_>, header: StatementId) -> bool {
     let file = unit.file;
     let StatementKind::Do { control: DoControl::Counted { variable, .. }, .. } = &file.tree.statements[header].kind
     else {
@@ -72,7 +71,7 @@ fn has_independent_iterations<'p>(program: &'p Program<'p>, unit: ProgramUnit<'p
     let dimension = |mention: &Mention<'_>| mention.reference.parts[0].lists.first()?.items.iter().position(is_counter);
     let whole = header..*file.extent(header).end() + 1;
     let all = variable_mentions(unit, &whole);
-    let liveness = Liveness::new(program, unit);
+    let liveness = unit.liveness();
     all.iter().filter(|mention| mention.access.requires_variable()).all(|change| {
         let symbol = change.entity.id;
         if dimension(change).is_some() {

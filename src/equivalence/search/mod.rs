@@ -130,7 +130,7 @@ impl<'p> Search<'p> {
         let other = goal.counterpart?;
         let header = (self.runner.variant.unit_at(side, site)?, site.statement);
         let other_header = (self.runner.variant.unit_at(side.other(), other)?, other.statement);
-        (!is_plain_reversal(self.runner.program(side), [header, other_header])).then_some(site)
+        (!is_plain_reversal([header, other_header])).then_some(site)
     }
 
     /// Like [`Search::run`], with the few runs that show whether an unchanged procedure differs from itself.

@@ -24,7 +24,7 @@ use self::directives::{ParallelCode, removed_safeguard};
 use self::objects::{changed_dispatch, changed_object};
 use super::cause::Cause;
 use super::changes::files::FilePair;
-use super::changes::liveness::Liveness;
+
 use super::changes::signature::Fate;
 use super::changes::statements::{called_names, callees_at, running_units};
 use super::changes::variant::Variant;
@@ -212,7 +212,7 @@ fn unassigned_result(variant: &Variant<'_>) -> Option<Obstacle> {
     let mut results =
         pairs.filter(|&(old, new)| is_out(new) && !is_out(old)).filter_map(|(_, new)| unit.declared(new.name()));
 
-    let liveness = LazyCell::new(|| Liveness::new(&variant.pair.programs[New], unit));
+    let liveness = LazyCell::new(|| unit.liveness());
     let result = results.find(|dummy| dummy.symbol().shape.is_none() && liveness.may_stay_unassigned(dummy.id))?;
     let obstacle = Obstacle::new(
         Cause::UnassignedArgument,

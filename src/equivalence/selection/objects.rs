@@ -10,8 +10,8 @@ use camfort_syntax::StatementId;
 use camfort_syntax::visit::walk_references;
 
 use crate::cause::Cause;
+use crate::changes::callees::Callee;
 use crate::changes::meaning::Meanings;
-use crate::changes::resolution::Dispatch;
 use crate::changes::statements::{called_names, running_units};
 use crate::changes::variant::Variant;
 use crate::obstacle::Obstacle;
@@ -59,22 +59,22 @@ pub(super) fn changed_dispatch(variant: &Variant<'_>) -> Option<Obstacle> {
         if calls.is_empty() {
             return None;
         }
-        let others = all_dispatches(variant, side.other());
-        let (id, _) = calls.into_iter().find(|(_, dispatch)| !others.contains(dispatch))?;
+        let others = polymorphic_callees(variant, side.other());
+        let (id, _) = calls.into_iter().find(|(_, callee)| !others.contains(callee))?;
         let reason = "a binding may call another procedure than before for an extended type, which no run has";
         Some(Obstacle::new(Cause::ChangedBinding, reason).at(side, unit.file.site(id)))
     })
 }
 
 /// Returns the polymorphic calls in one version of a procedure, and in its callees, to which they may have moved.
-fn all_dispatches(variant: &Variant<'_>, side: Side) -> BTreeSet<Dispatch> {
+fn polymorphic_callees(variant: &Variant<'_>, side: Side) -> BTreeSet<Callee> {
     let unit = variant.units[side];
     let callees = called_names(unit)
         .into_iter()
         .filter_map(|name| variant.pair.programs[side].procedure(unit.file, unit.scope(), name));
     let units = running_units(unit).into_iter().chain(callees);
     let calls = units.flat_map(|unit| polymorphic_calls(variant, side, unit, unit.statements().iter().copied()));
-    calls.map(|(_, dispatch)| dispatch).collect()
+    calls.map(|(_, callee)| callee).collect()
 }
 
 fn polymorphic_calls(
@@ -82,14 +82,14 @@ fn polymorphic_calls(
     side: Side,
     unit: ProgramUnit<'_>,
     ids: impl Iterator<Item = StatementId>,
-) -> Vec<(StatementId, Dispatch)> {
+) -> Vec<(StatementId, Callee)> {
     let meanings = Meanings::new(unit, side, variant.pair);
     let tree = &unit.file.tree;
     let mut calls = Vec::new();
     for id in ids {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, _| {
-            let dispatches = meanings.normaliser(id).bindings(reference).into_iter();
-            calls.extend(dispatches.filter(|dispatch| !dispatch.overriders.is_empty()).map(|dispatch| (id, dispatch)));
+            let callees = meanings.normaliser(id).callees(reference).into_iter();
+            calls.extend(callees.filter(|callee| !callee.overriders.is_empty()).map(|callee| (id, callee)));
         });
     }
     calls

@@ -10,7 +10,7 @@ mod definitions;
 mod footprints;
 mod lexical_mentions;
 pub(crate) mod outline;
-mod specifics;
+
 pub(crate) mod spelling;
 mod units;
 mod written;

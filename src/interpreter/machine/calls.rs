@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use camfort_project::program::effects::EffectSummary;
 use camfort_semantics::names::{ProcedureInterface, SymbolKind};
 use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::*;
@@ -10,7 +11,7 @@ use rustc_hash::FxHashMap;
 use super::memory::{Slot, SlotId, Storage, UNKNOWN_LENGTH, View};
 use super::references::Referent;
 use super::{Arguments, Frame, Machine, Result, World};
-use crate::program::{Effects, Entity, File, ProgramUnit};
+use crate::program::{Entity, File, ProgramUnit};
 use crate::value::{Operand, Type};
 
 /// A procedure, as far as it is known.
@@ -46,15 +47,15 @@ pub(crate) struct Dummy<'p> {
 
 impl<'p> Dummy<'p> {
     /// Describes a dummy argument of a procedure with a body. Without `effects`, only its declaration limits its use.
-    fn from_entity(entity: Entity<'p>, effects: Option<&Effects>) -> Self {
+    fn from_entity(entity: Entity<'p>, effects: Option<&EffectSummary>) -> Self {
         let symbol = entity.symbol();
-        let is_changed = effects.is_none_or(|effects| effects.changed_locals.contains(&entity.id));
+        let is_changed = effects.is_none_or(|effects| effects.may_change(&entity.storage()));
         let is_definable = !symbol.is_value && symbol.intent != Some(Intent::In);
         Dummy {
             name: entity.name(),
             intent: symbol.intent,
             is_array: symbol.shape.is_some(),
-            is_used: effects.is_none_or(|effects| effects.is_incomplete || effects.used_locals.contains(&entity.id)),
+            is_used: effects.is_none_or(|effects| effects.is_incomplete || effects.used.contains(&entity.id)),
             may_change: is_definable && (is_changed || symbol.intent == Some(Intent::Out)),
             may_be_allocated: symbol.is_allocatable || symbol.is_pointer,
         }
@@ -103,7 +104,7 @@ impl<'p> Callee<'p> {
         self.is_pure || self.interface.is_some_and(|(_, interface)| interface.is_pure)
     }
 
-    pub(crate) fn dummies(&self, effects: Option<&Effects>) -> Vec<Dummy<'p>> {
+    pub(crate) fn dummies(&self, effects: Option<&EffectSummary>) -> Vec<Dummy<'p>> {
         let from_body = |entity| Dummy::from_entity(entity, effects);
         if let Some(dummies) =
             self.body.and_then(|body| body.dummies().into_iter().map(|dummy| dummy.map(from_body)).collect())

@@ -1,5 +1,7 @@
-//! Chooses the specific procedure of a generic name, a defined operation or a type-bound call.
+//! Chooses the specific procedure of a generic name, a defined operation or a type-bound call by the dynamic types of
+//! the arguments. The other rules of the choice are those of [`calls::fit`].
 
+use camfort_project::program::calls::{self, ActualArgument, ArgumentFit};
 use camfort_semantics::names::{BaseType, InterfaceDummy, OperatorName, ProcedureInterface, SpecificName, SymbolKind};
 use camfort_syntax::*;
 
@@ -100,21 +102,19 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let file = self.file;
         let scope = self.scope();
         let specifics = file.names.specifics(&file.tree, scope, generic).procedures;
-        let accepts = |machine: &mut Self, interface: Option<&'p ProcedureInterface>, elementally: bool| {
-            interface.is_some_and(|interface| machine.accepts(file, interface, actuals, elementally))
-        };
+        let fits = Vec::from_iter(specifics.iter().map(|specific| {
+            specific.interface.map_or(ArgumentFit::No, |interface| self.fit(file, interface, actuals))
+        }));
         // CUDA Fortran also tells `real, device :: a(:)` from `real :: a(:)`, but values here have no kind of memory.
         let mut dummies =
             specifics.iter().filter_map(|specific| specific.interface).flat_map(|interface| &interface.dummies);
-        if dummies.any(|dummy| dummy.attributes.cuda)
-            && specifics.iter().filter(|specific| accepts(self, specific.interface, false)).count() > 1
+        if dummies.any(|dummy| dummy.attributes.cuda) && fits.iter().filter(|&&fit| fit == ArgumentFit::Yes).count() > 1
         {
             return None;
         }
-        // A procedure with the right ranks takes precedence over an elemental one.
-        let chosen = [false, true]
-            .into_iter()
-            .find_map(|elementally| specifics.iter().find(|specific| accepts(self, specific.interface, elementally)))?;
+        let best_fit = fits.iter().max().filter(|&&fit| fit != ArgumentFit::No)?;
+        let chosen = specifics[fits.iter().position(|fit| fit == best_fit)?];
+
         let callee = match chosen.name {
             SpecificName::Symbol(id) => {
                 self.callee_in_scope(file, file.names.symbol(id).scope, Entity { file, id }.name())
@@ -160,37 +160,18 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
     }
 
-    /// Returns whether arguments match an interface. With `elementally`, an elemental procedure accepts any rank.
-    fn accepts(
-        &mut self,
-        file: &'p File,
-        interface: &ProcedureInterface,
-        actuals: &[Actual<'p>],
-        elementally: bool,
-    ) -> bool {
-        let mut is_given = vec![false; interface.dummies.len()];
-        for (index, actual) in actuals.iter().enumerate() {
-            let position = dummy_index(actual.keyword, index, interface.dummies.iter().map(|dummy| &*dummy.name));
-            let Some((position, dummy)) =
-                position.and_then(|position| Some((position, interface.dummies.get(position)?)))
-            else {
-                return false;
-            };
-            is_given[position] = true;
-            let Some((type_, rank)) = self.describe(&actual.referent) else {
-                if dummy.is_procedure { continue } else { return false }
-            };
-            // A shape of rank 0 is the assumed rank in `a(..)`, which accepts any argument.
-            let has_rank =
-                dummy.shape.as_ref().map_or(rank == 0, |shape| shape.rank == 0 || usize::from(shape.rank) == rank);
-            if dummy.is_procedure
-                || !(has_rank || elementally && interface.is_elemental)
-                || !self.has_type(file, dummy, type_)
-            {
-                return false;
-            }
-        }
-        interface.dummies.iter().zip(is_given).all(|(dummy, is_given)| is_given || dummy.attributes.optional)
+    /// Returns how well arguments match an interface of a file.
+    fn fit(&mut self, file: &'p File, interface: &ProcedureInterface, actuals: &[Actual<'p>]) -> ArgumentFit {
+        let values = Vec::from_iter(actuals.iter().map(|actual| self.describe(&actual.referent)));
+        let arguments = actuals.iter().zip(&values).enumerate().map(|(index, (actual, value))| ActualArgument {
+            position: dummy_index(actual.keyword, index, interface.dummies.iter().map(|dummy| &*dummy.name)),
+            rank: value.map(|(_, rank)| rank as u8),
+            is_procedure: Some(value.is_none()),
+            is_object: false,
+        });
+        calls::fit(interface, &Vec::from_iter(arguments), |index, dummy| {
+            Some(self.has_type(file, dummy, values[index]?.0))
+        })
     }
 
     fn has_type(&mut self, file: &'p File, dummy: &InterfaceDummy, actual: Type) -> bool {
@@ -260,7 +241,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     fn is_accepted(&mut self, callee: &Callee<'p>, actuals: &[Actual<'p>]) -> bool {
-        callee.interface.is_some_and(|(file, interface)| self.accepts(file, interface, actuals, true))
+        callee.interface.is_some_and(|(file, interface)| self.fit(file, interface, actuals) != ArgumentFit::No)
     }
 
     /// Calls a type-bound procedure or a procedure component.

@@ -29,7 +29,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             self.static_slot(self.program.home(entity))?
         } else {
             // An internal procedure may be the first to use a variable of its host, whose frame must then hold it.
-            let owner = self.file.unit_of_scope(entity.symbol().scope);
+            let owner = self.file.names.unit_of_scope(entity.symbol().scope);
             let mut frames = std::iter::successors(Some(self.frame), |&frame| self.frames[frame].host);
             let Some(frame) = frames.find(|&frame| self.frames[frame].unit == owner) else {
                 return self.not_modelled(format!("the use of '{}' outside its procedure", entity.name()));

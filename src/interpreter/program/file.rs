@@ -3,8 +3,8 @@
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 
-use camfort_semantics::flow::{ImplicitEffect, own_statements};
-use camfort_semantics::names::{Resolved, ScopeId, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::flow::{ImplicitEffect, is_executable, own_statements};
+use camfort_semantics::names::{Resolved, ScopeId, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
@@ -161,15 +161,7 @@ impl File {
 
     /// Returns whether a statement does something when control reaches it. A statement that was not parsed may.
     pub fn is_executable(&self, id: StatementId) -> bool {
-        match &self.tree.statements[id].kind {
-            declarative!() | StatementKind::End { .. } | StatementKind::Continue => false,
-            StatementKind::Assignment { target, .. } => {
-                let symbol =
-                    self.names.symbol_at(id, target.parts[0].name.name).map(|symbol| self.names.symbol(symbol));
-                !symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::StatementFunction { .. }))
-            }
-            _ => true,
-        }
+        is_executable(&self.tree, &self.names, id)
     }
 
     /// Returns a statement, followed by the rest of the construct if the statement opens one.
@@ -279,14 +271,6 @@ impl File {
     /// Returns a scope and the scopes around it, the innermost first.
     pub fn scopes(&self, scope: ScopeId) -> impl Iterator<Item = ScopeId> {
         std::iter::successors(Some(scope), |&scope| self.names.parent_scope(scope))
-    }
-
-    /// Returns the innermost unit that is or contains a scope.
-    pub fn unit_of_scope(&self, scope: ScopeId) -> Option<UnitId> {
-        self.scopes(scope).find_map(|scope| match self.names.scope_kind(scope) {
-            ScopeKind::Unit(unit) => Some(unit),
-            _ => None,
-        })
     }
 }
 

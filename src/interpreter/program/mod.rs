@@ -1,23 +1,26 @@
 //! The code that a run executes: the files of a project in one preprocessor configuration, parsed on first use.
 
+mod callees;
 mod derived;
-mod effects;
 mod file;
 
 use std::ops::Range;
 use std::path::Path;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 use camfort_project::program::definitions::{Definitions, Place};
+use camfort_project::program::effects::{CodeEffects, EffectSummary};
 use camfort_project::workspace::Project;
 use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
+use camfort_semantics::values::accesses::Liveness;
 use camfort_source::Configuration;
 use camfort_syntax::*;
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
 
+use self::callees::PerProcedure;
+pub(crate) use self::callees::{always_aborts, storage_key};
 pub use self::derived::{Component, DerivedType, TypeKey};
-pub(crate) use self::effects::{Effects, always_aborts};
 pub use self::file::{Declaration, File};
 
 /// The maximum number of files that are parsed to find an external procedure.
@@ -88,6 +91,11 @@ impl<'p> ProgramUnit<'p> {
         self.statements().iter().copied().find(|&id| self.file.is_executable(id) || is_continue(id)).unwrap_or(end)..end
     }
 
+    /// Analyses the liveness of the unit's variables.
+    pub fn liveness(self) -> Liveness<'p> {
+        Liveness::new(&self.file.tree, &self.file.names, self.id)
+    }
+
     /// Returns the unit's host, if that is a procedure or a main program.
     pub fn host_procedure(self) -> Option<ProgramUnit<'p>> {
         let units = &self.file.tree.units;
@@ -150,16 +158,12 @@ impl<'p> Entity<'p> {
 
     /// Returns the unit that owns the symbol.
     pub fn owner(self) -> Option<ProgramUnit<'p>> {
-        Some(ProgramUnit { file: self.file, id: self.file.unit_of_scope(self.symbol().scope)? })
+        Some(ProgramUnit { file: self.file, id: self.file.names.unit_of_scope(self.symbol().scope)? })
     }
 
     /// Returns the name of the variable's COMMON block, which is empty for blank COMMON.
     pub fn common_block(self) -> Option<&'p str> {
-        if !self.symbol().in_common {
-            return None;
-        }
-        let (_, group) = self.declaration().common?;
-        Some(group.name.map_or("", |name| self.file.text(name.name)))
+        Some(self.symbol().common_block?.text(&self.file.tree.names))
     }
 
     /// Returns the name with its owner: `module::name`, `module::procedure::name` or `/block/name`.
@@ -188,9 +192,10 @@ pub struct Program<'p> {
     files: IndexVec<FileId, OnceLock<Option<File>>>,
     /// The index of the project, which all its configurations share.
     pub(crate) definitions: Arc<Definitions>,
-    effects: Mutex<FxHashMap<UnitKey, Arc<Effects>>>,
-    /// A cache of whether each function may change its arguments.
-    changes_arguments: Mutex<FxHashMap<UnitKey, bool>>,
+    own_effects: PerProcedure<CodeEffects>,
+    summaries: PerProcedure<EffectSummary>,
+    /// Whether each procedure ends the program on every path.
+    stops: PerProcedure<bool>,
 }
 
 impl<'p> Program<'p> {
@@ -204,8 +209,9 @@ impl<'p> Program<'p> {
             files: paths.iter().map(|_| OnceLock::new()).collect(),
             paths,
             definitions: Arc::default(),
-            effects: Mutex::default(),
-            changes_arguments: Mutex::default(),
+            own_effects: PerProcedure::default(),
+            summaries: PerProcedure::default(),
+            stops: PerProcedure::default(),
         }
     }
 

@@ -20,6 +20,7 @@ use crate::machine::calls::Callee;
 use crate::machine::memory::{Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use crate::machine::records::RecordType;
 use crate::machine::variables::DeclaredBounds;
+use crate::program::storage_key;
 use crate::program::{Component, Declaration, Entity, ProgramUnit, TypeKey};
 use crate::trace::{Sample, Step, Trace};
 use crate::value::{Data, Integer, Number, RecordId, Type, Value};
@@ -86,7 +87,7 @@ impl<'p> Machine<'p> {
         // A variable such as `real :: g = 9.81` keeps its initial value if nothing can change it.
         let is_constant = declaration.is_initialised()
             && match entity.owner() {
-                Some(owner) if is_local => !self.program.effects(owner).changed_locals.contains(&entity.id),
+                Some(owner) if is_local => !self.program.may_change(owner, entity),
                 _ if moved.is_some() => false,
                 _ => self.keeps_initial_value(entity),
             };
@@ -123,8 +124,11 @@ impl<'p> Machine<'p> {
         let is_in_header = declaration
             .common
             .is_some_and(|(id, _)| !self.file.tree.source.texts.is_in_root(self.file.tree.statements[id].span));
-        let key =
-            if is_in_header { hash_text(entity.qualified_name()) } else { mix(entity.storage_key(), offset as u64) };
+        let key = if is_in_header {
+            hash_text(entity.qualified_name())
+        } else {
+            mix(storage_key(&entity.storage()), offset as u64)
+        };
         let unshared = (!self.world.environment.shares_variable(entity)).then_some(key);
         self.invent_root(entity, declaration, Source { unshared, ..Source::new(entity.name(), key) })
     }
@@ -137,7 +141,7 @@ impl<'p> Machine<'p> {
 
     /// Invents a module, COMMON or saved variable, and registers it as an output.
     fn invent_root(&mut self, entity: Entity<'p>, declaration: &Declaration<'p>, mut source: Source) -> Result<SlotId> {
-        let storage = self.world.environment.shared_storage(entity.storage_key());
+        let storage = self.world.environment.shared_storage(storage_key(&entity.storage()));
         source.origin = Origin::Shared;
         source.layout = self.layout_of(entity);
         self.follow_move(entity, &mut source);

@@ -15,7 +15,7 @@ use crate::value::{Data, RecordId, Type, Value};
 pub(super) struct Root {
     pub(super) source: Source,
     pub(super) slot: SlotId,
-    /// The [storage key](crate::program::Entity::storage_key) of a variable that is not an argument.
+    /// The [storage key](crate::program::storage_key) of a variable that is not an argument.
     pub(super) storage: Option<u64>,
     /// Whether the variable is in a module or in COMMON, and so is not a saved local variable.
     pub(super) is_global: bool,

@@ -7,6 +7,8 @@
 
 use std::rc::Rc;
 
+use camfort_project::program::effects::EffectSummary;
+use camfort_semantics::names;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
 use camfort_syntax::{Intent, dummy_index};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -20,7 +22,7 @@ use crate::inputs::Stress;
 use crate::machine::calls::{Actual, Callee, Dummy};
 use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
-use crate::program::{Effects, Entity, always_aborts};
+use crate::program::{Entity, always_aborts, storage_key};
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, Integer, RecordId, Type};
 
@@ -166,7 +168,7 @@ impl<'p> Machine<'p> {
             _ if callee.is_pure() && result.is_some() => SideEffects::None,
             Some(effects) if effects.is_impure || effects.is_incomplete => SideEffects::Ordered,
             None if !callee.is_pure() => SideEffects::Ordered,
-            Some(effects) if !effects.changed.is_empty() => SideEffects::Known,
+            Some(effects) if effects.changes_globals() => SideEffects::Known,
             // A subroutine that changes no argument has no result by which a missing call would show.
             _ if result.is_none() && targets.is_empty() => SideEffects::Known,
             _ => SideEffects::None,
@@ -180,7 +182,7 @@ impl<'p> Machine<'p> {
         let name = callee.body.map_or_else(|| callee.name.to_string(), |body| self.world.environment.shared_name(body));
         let call = self.record_call((&name, kind), observation.outputs, context, side_effects);
         // The call is recorded first, so that the message of `call fatal(text)` is compared too.
-        if effects.as_ref().map_or_else(|| always_aborts(&callee.name), |effects| effects.never_returns) {
+        if callee.body.map_or_else(|| always_aborts(&callee.name), |body| self.program.never_returns(body)) {
             return Err(self.halt(HaltKind::Stop(1)));
         }
 
@@ -199,7 +201,7 @@ impl<'p> Machine<'p> {
     fn observe_actuals(
         &mut self,
         callee: &Callee<'p>,
-        effects: Option<&Effects>,
+        effects: Option<&EffectSummary>,
         actuals: &[Actual<'p>],
         is_function: bool,
         observation: &mut Observation,
@@ -273,14 +275,15 @@ impl<'p> Machine<'p> {
         Ok(layout.shared_part(&view).map_or_else(|| actual.clone(), |part| Referent::Part(Rc::new(part))))
     }
 
-    fn shared_storages(&self, storages: Option<&FxHashSet<u64>>) -> FxHashSet<u64> {
-        storages.into_iter().flatten().map(|&storage| self.world.environment.shared_storage(storage)).collect()
+    fn shared_storages(&self, storages: Option<&FxHashSet<names::Storage>>) -> FxHashSet<u64> {
+        let globals = storages.into_iter().flatten().filter(|storage| storage.is_global());
+        globals.map(|storage| self.world.environment.shared_storage(storage_key(storage))).collect()
     }
 
     /// Changes the variables that a callee may change. Unless `is_known`, one kind of run changes all the others too.
     pub(super) fn change_variables(
         &mut self,
-        effects: Option<&Effects>,
+        effects: Option<&EffectSummary>,
         is_known: bool,
         call: &CallResults,
     ) -> Result<()> {
@@ -352,7 +355,7 @@ impl<'p> Machine<'p> {
     /// Adds the changed variables that a callee mentions. Unless `is_known`, returns all other changed ones.
     pub(super) fn observe_variables(
         &mut self,
-        effects: Option<&Effects>,
+        effects: Option<&EffectSummary>,
         is_known: bool,
         observation: &mut Observation,
     ) -> Result<Context> {

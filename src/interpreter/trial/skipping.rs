@@ -174,7 +174,7 @@ impl<'p> Machine<'p> {
         // Both versions name the call after the position of the statement in the old version.
         let old = self.world.environment.old_site(self.site());
         let code = mix(old.file.index() as u64, old.statement.index() as u64);
-        let effects = self.program.statement_effects(unit, statements);
+        let effects = self.program.statement_effects(unit.file, statements);
         let is_known = !effects.is_incomplete && !has_hidden_state;
         let context = self.observe_variables(Some(&effects), is_known, &mut observation)?;
         // The variables that are not modelled have changed with each earlier statement that was skipped for them.

@@ -3,8 +3,10 @@
 use std::cell::RefCell;
 use std::path::PathBuf;
 
+use camfort_project::program::calls::call_site;
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::{SpecificName, SymbolKind};
+use camfort_semantics::names::ExpressionContext;
+use camfort_semantics::names::SpecificName;
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::limits;
 use camfort_syntax::visit::{Access, walk_references};
@@ -92,21 +94,10 @@ fn mentions_lock(view: &FileView<'_>) -> bool {
 }
 
 /// Returns the known procedures that a reference may call: by name, through a generic name, or through a binding.
-fn callees<'a>(procedures: &'a FileProcedures<'a>, id: StatementId, call: &Reference) -> Vec<ProcedureLocation<'a>> {
-    let (tree, resolved) = (procedures.tree, procedures.resolved);
-    let Some((last, object)) = call.parts.split_last() else { return Vec::new() };
-    let name = tree.names.text(last.name.name);
-    let specifics = if object.is_empty() {
-        let Some(symbol) = resolved.symbol_at(id, last.name.name) else { return Vec::new() };
-        if !matches!(resolved.symbol(symbol).kind, SymbolKind::Generic { .. }) {
-            return procedures.location(symbol).into_iter().collect();
-        }
-        resolved.specifics(tree, resolved.scope_of(id), name).procedures
-    } else {
-        let type_ = resolved.type_of(tree, id, &Reference { parts: object.into() });
-        let bindings = type_.into_iter().flat_map(|type_| resolved.specific_bindings(type_, name));
-        bindings.flat_map(|binding| binding.procedures).flatten().collect()
-    };
+fn callees<'a>(procedures: &'a FileProcedures<'a>, id: StatementId, call: &'a Reference) -> Vec<ProcedureLocation<'a>> {
+    let context = ExpressionContext { tree: procedures.tree, resolved: procedures.resolved, statement: id };
+    let specifics = call_site(context, call).map_or(Vec::new(), |site| site.specifics());
+
     let locations = specifics.into_iter().filter_map(|specific| match specific.name {
         SpecificName::Symbol(symbol) => procedures.location(symbol),
         SpecificName::InModule(origin) => {

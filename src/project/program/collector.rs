@@ -28,7 +28,17 @@ pub struct Collector<'p, 'c> {
 #[derive(Debug)]
 pub struct CollectedFiles<T>(Vec<(PathBuf, T)>);
 
+impl<T> Default for CollectedFiles<T> {
+    fn default() -> Self {
+        CollectedFiles(Vec::new())
+    }
+}
+
 impl<T> CollectedFiles<T> {
+    pub(super) fn append(&mut self, other: CollectedFiles<T>) {
+        self.0.extend(other.0);
+    }
+
     /// Applies `select` to the data of each file, and returns the results with the files' paths.
     pub fn parts<'s, P>(&'s self, select: impl Fn(&'s T) -> &'s P) -> Vec<(&'s Path, &'s P)> {
         self.0.iter().map(|(path, data)| (path.as_path(), select(data))).collect()
@@ -51,6 +61,11 @@ impl<'p, 'c> Collector<'p, 'c> {
         Collector { driver: Some(driver), progress: Some(progress), ..Collector::new(project) }
     }
 
+    /// Creates a collector that works on the threads of a driver, if there is one, and shows no progress.
+    pub(super) fn on_threads(project: &'p Project, driver: Option<&'c Driver>) -> Self {
+        Collector { driver, ..Collector::new(project) }
+    }
+
     pub fn project(&self) -> &'p Project {
         self.project
     }
@@ -62,10 +77,19 @@ impl<'p, 'c> Collector<'p, 'c> {
         &mut self,
         collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
     ) -> CollectedFiles<T> {
+        let replaced_path = self.replacement.map(FileView::path);
+        let paths: Vec<&Path> = self.project.all_paths().filter(|&path| Some(path) != replaced_path).collect();
+        self.collect_files(&paths, collect)
+    }
+
+    /// Like [`Collector::collect`], but for only some files and the replacement.
+    pub(super) fn collect_files<T: Send + Serialize + DeserializeOwned>(
+        &mut self,
+        paths: &[&Path],
+        collect: &(dyn Fn(&FileView<'_>) -> T + Sync),
+    ) -> CollectedFiles<T> {
         // Only a command has a driver. The editor's project lasts longer than one run.
         let (project, is_single_run) = (self.project, self.driver.is_some());
-        let replaced_path = self.replacement.map(FileView::path);
-        let paths: Vec<&Path> = project.all_paths().filter(|&path| Some(path) != replaced_path).collect();
         let _phase = tracing::info_span!("collect", files = paths.len()).entered();
         let collect_file = |view: &FileView<'_>| -> Vec<(PathBuf, T)> {
             view.configurations().iter().map(|view| (view.path().to_path_buf(), collect(view))).collect()
@@ -89,7 +113,7 @@ impl<'p, 'c> Collector<'p, 'c> {
         };
         match self.driver {
             Some(driver) => {
-                driver.for_each(&paths, visit, |file| {
+                driver.for_each(paths, visit, |file| {
                     consume(file);
                     ControlFlow::<()>::Continue(())
                 });

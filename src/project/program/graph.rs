@@ -13,7 +13,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
-use super::scan::{CalleeForm, CalleeId, CalleeName, FileScan};
+use super::scan::{CalleeForm, CalleeId, CalleeKind, CalleeName, FileScan};
 
 /// The contribution of one file to the [`CallGraph`].
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -55,6 +55,17 @@ impl FileGraph {
         }
         FileGraph { callees: text.callees.clone(), procedures, aliases: text.aliases.clone() }
     }
+
+    /// Returns the names that the procedures call. The code that may run at any time is left out.
+    pub(super) fn callees(&self) -> impl Iterator<Item = &CalleeName> {
+        let procedures = self.procedures.iter().filter(|procedure| !procedure.path.is_empty());
+        procedures.flat_map(|procedure| &procedure.callees).map(|id| &self.callees[id.index()])
+    }
+
+    /// Returns whether the file has a procedure with a qualified name.
+    pub(super) fn defines(&self, path: &str) -> bool {
+        self.procedures.iter().any(|procedure| procedure.path == path)
+    }
 }
 
 /// The procedures that a call may invoke.
@@ -67,6 +78,8 @@ pub(super) struct CallTargets {
     pub procedures: Vec<usize>,
     /// The specific names of the possible callees that the project does not define.
     pub missing_names: Vec<String>,
+    /// Whether the call may reach variables other than through `procedures` and its arguments.
+    pub is_incomplete: bool,
 }
 
 impl CallTargets {
@@ -92,6 +105,8 @@ struct ProcedureNode {
     file: usize,
     /// Whether the procedure may directly call code outside the project.
     leaves_project: bool,
+    /// Whether one of its calls [is incomplete](CallTargets::is_incomplete).
+    has_incomplete_call: bool,
 }
 
 /// The call graph. Procedures are identified by their indices, which follow the order of the files and of the
@@ -132,6 +147,7 @@ impl CallGraph {
             for callee in &procedure.callees {
                 let targets = &graph.targets[graph.callees[node.file][callee.index()]];
                 node.leaves_project |= targets.leaves_project();
+                node.has_incomplete_call |= targets.is_incomplete;
                 for &target in &targets.procedures {
                     graph.edges.add_edge(NodeIndex::new(caller), NodeIndex::new(target), ());
                 }
@@ -148,7 +164,12 @@ impl CallGraph {
             let node = self.edges.add_node(()).index();
             self.by_name.entry(name.to_owned()).or_default().push(node);
             self.by_path.entry(path.clone()).or_default().push(node);
-            self.nodes.push(ProcedureNode { name: name.to_owned(), file: index, leaves_project: false });
+            self.nodes.push(ProcedureNode {
+                name: name.to_owned(),
+                file: index,
+                leaves_project: false,
+                has_incomplete_call: false,
+            });
         }
         for (alias, target) in &file.aliases {
             self.aliases.entry(alias.clone()).or_default().push(target.clone());
@@ -159,7 +180,8 @@ impl CallGraph {
     /// been passed or assigned somewhere, so the graph already treats them as callable at any time.
     pub(super) fn find_targets(&self, callee: &CalleeName) -> CallTargets {
         let (name, form) = (callee.name.clone(), callee.form);
-        let mut targets = CallTargets { name, form, procedures: Vec::new(), missing_names: Vec::new() };
+        let mut targets =
+            CallTargets { name, form, procedures: Vec::new(), missing_names: Vec::new(), is_incomplete: false };
         // A separate module procedure is not found by its qualified name, because its host is a submodule.
         callee.resolved.iter().for_each(|path| procedure_key(simple_name(path)).record());
         if !callee.resolved.is_empty() && callee.resolved.iter().all(|path| self.by_path.contains_key(path)) {
@@ -174,6 +196,9 @@ impl CallGraph {
                 }
             }
         }
+        // The names of an unresolved binding are only a guess at its procedures.
+        let is_guess = form == CalleeForm::Bound && callee.resolved.is_empty();
+        targets.is_incomplete = callee.kind == CalleeKind::Procedure && (is_guess || targets.leaves_project());
         targets
     }
 
@@ -240,6 +265,11 @@ impl CallGraph {
         self.nodes[procedure].leaves_project
     }
 
+    /// Returns whether one of a procedure's own calls [is incomplete](CallTargets::is_incomplete).
+    pub(super) fn has_incomplete_call(&self, procedure: usize) -> bool {
+        self.nodes[procedure].has_incomplete_call
+    }
+
     /// Returns the called procedures that neither the project nor a known library defines in the file of a
     /// procedure.
     pub(super) fn missing_callees(&self, procedure: usize) -> impl Iterator<Item = &String> {
@@ -281,7 +311,7 @@ pub(super) fn transitive_closure(
 }
 
 /// Returns the name of a procedure without its module and hosts.
-fn simple_name(path: &str) -> &str {
+pub(super) fn simple_name(path: &str) -> &str {
     path.rsplit(':').next().unwrap_or_default()
 }
 

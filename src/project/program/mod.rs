@@ -4,8 +4,11 @@
 //! combines the data of all files ([`ProgramModel`]). An analysis then reports on each file with the result.
 //! [`Collector`] runs the first phase, for this model and for any analysis that has facts of its own.
 //!
+//! [`ProgramModel::for_files`] collects only some files and their callees. The first question whose answer may depend
+//! on other files, such as the value of a module variable, collects the rest.
+//!
 //! Each part builds on those before it: the resolution of [`calls`], one `scan` of each file for writes and calls, the
-//! call `graph`, the side effects of procedures ([`ProgramEffects`]), the facts about [`data`], and `reachability`.
+//! call `graph`, the side [`effects`] of procedures, the facts about [`data`], and `reachability`.
 //! [`definitions`] answers questions about single variables from the same scan, without the whole model.
 
 pub mod calls;
@@ -13,7 +16,7 @@ mod collector;
 pub mod data;
 mod declared_arrays;
 pub mod definitions;
-mod effects;
+pub mod effects;
 mod failures;
 mod graph;
 mod initial_values;
@@ -23,7 +26,7 @@ mod scan;
 
 pub use collector::{CollectedFiles, Collector};
 pub use declared_arrays::DeclaredArrays;
-pub use effects::{CallChanges, ProgramEffects};
+
 pub use failures::{
     FailureOptions, FatalArgument, FatalProcedure, FatalValue, Termination, is_named_like_abort, is_named_like_stop,
 };

@@ -1,20 +1,22 @@
 //! The facts that are collected from each file, and the whole-program model that combines them.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use camfort_diagnostics::Harmless;
 use camfort_syntax::UnitId;
+use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
 use super::calls::{DesignatedCalls, FileCalls, FileLinkage, ProgramCalls};
-use super::collector::Collector;
+use super::collector::{CollectedFiles, Collector};
 use super::data::{self, DataFacts, FileData};
+use super::definitions::WordIndex;
 use super::effects::{FileEffects, ProgramEffects};
-use super::graph::{CallGraph, FileGraph};
+use super::graph::{CallGraph, FileGraph, simple_name};
 use super::reachability::{FileEntries, Reachability};
 use super::scan::{FileScan, ScannedText};
-use crate::workspace::{FileView, Project, ResultCache};
+use crate::workspace::{Driver, FileView, Project, ResultCache};
 
 /// The contribution of one file to the [`ProgramModel`].
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -35,7 +37,7 @@ impl FileModel {
         FileModel {
             calls: FileLinkage::collect(&calls),
             graph: FileGraph::collect(&scan),
-            effects: FileEffects::collect(&scan),
+            effects: FileEffects::collect(&scan, &calls.procedures),
             data: data::collect(&scan, view.configuration().is_primary()),
             entries: FileEntries::collect(&scan),
         }
@@ -66,15 +68,26 @@ impl ProgramModel {
         ProgramModel::solve(&files.parts(|model| model), collector.project())
     }
 
+    /// Creates a model that answers questions about some files and their callees. It reads these files now, and the
+    /// others only when a question depends on them.
+    pub fn for_files(project: &Arc<Project>, driver: &Driver, paths: &[&Path]) -> Self {
+        let files = collect_with_callees(project, driver, paths);
+        let mut parts = files.parts(|model| model);
+        sort_files(&mut parts, project);
+        let (mut calls, mut effects) = solve_calls(&parts, project);
+
+        let whole = Arc::new(WholeProgram { project: Arc::clone(project), files, model: OnceLock::new() });
+        calls.whole = Some(Arc::clone(&whole));
+        effects.whole = Some(Arc::clone(&whole));
+        ProgramModel { calls, effects, data: DataFacts::deferred_to(whole), ..ProgramModel::default() }
+    }
+
     /// Combines the facts of all files of a project.
     pub fn solve(files: &[(&Path, &FileModel)], project: &Project) -> Self {
-        let calls: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
+        let (calls, effects) = solve_calls(files, project);
         let data: Vec<_> = files.iter().map(|&(path, model)| (path, &model.data)).collect();
-        let graphs: Vec<_> = files.iter().map(|(_, model)| &model.graph).collect();
-        let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
-        let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects);
         let data = data::solve(&data, &effects);
-        let calls = ProgramCalls::solve(&calls, project);
+
         let entries: Vec<_> = files.iter().map(|&(path, model)| (path, &model.entries)).collect();
         let reachability = Reachability::solve(&effects.graph, &entries, project);
         let cache = project.cache().map(|cache| {
@@ -97,4 +110,63 @@ impl ProgramModel {
         let find = || CalleeFiles(FileCalls::new(view, &self.calls).dependencies());
         self.cache.as_ref().map_or_else(find, |cache| cache.get_or_compute(view, &find)).0
     }
+}
+
+/// Links the calls of some files, and adds up the side effects along them.
+fn solve_calls(files: &[(&Path, &FileModel)], project: &Project) -> (ProgramCalls, ProgramEffects) {
+    let linkages: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
+    let graphs: Vec<_> = files.iter().map(|(_, model)| &model.graph).collect();
+    let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
+    (ProgramCalls::solve(&linkages, project), ProgramEffects::solve(CallGraph::new(&graphs), &effects))
+}
+
+/// Collects some files, and the files with the procedures that they may call, directly or through others.
+fn collect_with_callees(project: &Project, driver: &Driver, paths: &[&Path]) -> CollectedFiles<FileModel> {
+    let words = WordIndex::new(project);
+    let mut files = CollectedFiles::default();
+    let mut seen_paths = FxHashSet::from_iter(paths.iter().copied());
+    let mut pending = paths.to_vec();
+    while !pending.is_empty() {
+        let new_files = Collector::on_threads(project, Some(driver)).collect_files(&pending, &FileModel::collect);
+        let callees = new_files.parts(|model| &model.graph).into_iter().flat_map(|(_, graph)| graph.callees());
+        let names =
+            callees.flat_map(|callee| callee.resolved.iter().map(|path| simple_name(path)).chain([&*callee.name]));
+        let defining_files = names.flat_map(|name| words.defining_files(name));
+        pending = defining_files.filter(|&path| seen_paths.insert(path)).collect();
+        files.append(new_files);
+    }
+
+    files
+}
+
+/// The model of all files, which is built when a model of some files is asked a question that depends on the others.
+#[derive(Debug)]
+pub(super) struct WholeProgram {
+    project: Arc<Project>,
+    /// The files that have been collected already.
+    files: CollectedFiles<FileModel>,
+    model: OnceLock<ProgramModel>,
+}
+
+impl WholeProgram {
+    pub(super) fn model(&self) -> &ProgramModel {
+        self.model.get_or_init(|| {
+            let mut files = self.files.parts(|model| model);
+            let known_paths = FxHashSet::from_iter(files.iter().map(|&(path, _)| path));
+            let other_paths = Vec::from_iter(self.project.all_paths().filter(|path| !known_paths.contains(path)));
+            // The question comes from a thread of a driver, whose other threads may be waiting for the answer.
+            let other_files = Driver::with_new_threads(|driver| {
+                Collector::on_threads(&self.project, driver).collect_files(&other_paths, &FileModel::collect)
+            });
+            files.extend(other_files.parts(|model| model));
+            sort_files(&mut files, &self.project);
+            ProgramModel::solve(&files, &self.project)
+        })
+    }
+}
+
+/// Sorts the data of files into the order of their project. The configurations of each file keep their order.
+fn sort_files(files: &mut [(&Path, &FileModel)], project: &Project) {
+    let positions = FxHashMap::from_iter(project.all_paths().zip(0_usize..));
+    files.sort_by_key(|(path, _)| positions.get(path));
 }

@@ -2,8 +2,9 @@
 
 use std::collections::HashSet;
 use std::ops::ControlFlow;
-use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::{Path, PathBuf};
+use std::thread;
 
 use anyhow::anyhow;
 use camfort_semantics::names::ModuleSummary;
@@ -70,12 +71,23 @@ impl Driver {
 
     /// Returns a thread count that keeps all cores busy while some threads wait for the summaries of other files.
     pub fn thread_count_with_spare() -> Option<u16> {
-        u16::try_from(std::thread::available_parallelism().ok()?.get() + 1).ok()
+        u16::try_from(thread::available_parallelism().ok()?.get() + 1).ok()
     }
 
     /// Runs work on one of the threads, which have large stacks.
     pub fn install<R: Send>(&self, work: impl FnOnce() -> R + Send) -> R {
         self.threads.install(work)
+    }
+
+    /// Runs work with a second driver, for code on a driver's thread that has a parallel task of its own. The work gets
+    /// no driver if the system cannot start the threads.
+    pub(crate) fn with_new_threads<R: Send>(work: impl Fn(Option<&Driver>) -> R + Sync) -> R {
+        let Ok(driver) = Driver::new(u16::try_from(rayon_core::current_num_threads()).ok()) else { return work(None) };
+        // A thread that waits in one pool takes on the tasks of that pool, so a plain thread has to do the waiting.
+        thread::scope(|scope| match thread::Builder::new().spawn_scoped(scope, || work(Some(&driver))) {
+            Ok(thread) => thread.join().unwrap_or_else(|panic| resume_unwind(panic)),
+            Err(_) => work(None),
+        })
     }
 
     /// Processes all items in parallel, and passes the results to `consume` in item order on the calling thread, which

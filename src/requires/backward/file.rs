@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use camfort_project::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, PublicProcedures};
-use camfort_project::program::{DeclaredArrays, FailureOptions, InitialValues, ProgramEffects, ProgramModel};
+use camfort_project::program::effects::ProgramEffects;
+use camfort_project::program::{DeclaredArrays, FailureOptions, InitialValues, ProgramModel};
 use camfort_project::workspace::{FileView, StoredSummary, SummaryLookup};
 use camfort_semantics::flow::{FlowPosition, unit_flow};
 use camfort_semantics::names::SymbolId;

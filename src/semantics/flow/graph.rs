@@ -49,6 +49,14 @@ impl ControlFlow {
         self.graph.neighbors(NodeIndex::new(block.index())).map(|node| BlockId::new(node.index()))
     }
 
+    /// Returns the statements to which control can pass directly from the one at a position.
+    pub fn next_positions(&self, position: FlowPosition) -> impl Iterator<Item = FlowPosition> + '_ {
+        let block = self.block_of[position];
+        let is_last = position == self.blocks[block].last;
+        let next_blocks = is_last.then(|| self.successors(block)).into_iter().flatten();
+        next_blocks.map(|next| self.blocks[next].first).chain((!is_last).then_some(position + 1))
+    }
+
     /// Returns the blocks from which control can pass directly to `block`.
     pub fn predecessors(&self, block: BlockId) -> impl Iterator<Item = BlockId> + '_ {
         let nodes = self.graph.neighbors_directed(NodeIndex::new(block.index()), petgraph::Direction::Incoming);

@@ -19,6 +19,7 @@ mod forest;
 mod graph;
 mod grouped;
 mod jumps;
+mod liveness;
 mod loops;
 mod position;
 mod reaching;
@@ -34,13 +35,14 @@ pub use forest::{LoopForest, NaturalLoops};
 pub use graph::{Block, BlockId, ControlFlow};
 pub use grouped::Grouped;
 pub use jumps::{Jump, Jumps, may_jump};
+pub use liveness::{FirstAccess, first_access, live_variables};
 pub use loops::{InductionVariable, Loop, LoopId, LoopNest};
 pub use position::FlowPosition;
 pub use reaching::ReachingDefinition;
 pub use scalar::{
     associated_element, canonical_symbol, may_be_scalar, scalar_variable, scalar_variable_with_symbol, selector_of,
 };
-pub use statement::{assignment_of, ends_program, is_statement_function, names_in_text};
+pub use statement::{assignment_of, ends_program, is_executable, is_statement_function, names_in_text};
 pub use values::{SsaValue, SsaValues};
 
 use camfort_syntax::{StatementId, Tree, UnitId};

@@ -1,7 +1,7 @@
 //! The local properties of one statement: the assignment that it performs, and the names in its text.
 
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
-use camfort_syntax::{Expression, Name, Reference, Statement, StatementId, StatementKind, Tree};
+use camfort_syntax::{Expression, Name, Reference, Statement, StatementId, StatementKind, Tree, declarative};
 
 use crate::names::{Resolved, SymbolKind};
 
@@ -38,4 +38,14 @@ pub fn names_in_text<'t>(tree: &'t Tree, statement: &Statement) -> impl Iterator
         .map(|word| String::from_utf8_lossy(word).into_owned())
         .collect();
     words.into_iter().filter_map(|word| tree.names.get(&word))
+}
+
+/// Returns whether a statement does something when control reaches it. A statement that was not parsed may.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other statement is executed")]
+pub fn is_executable(tree: &Tree, resolved: &Resolved, id: StatementId) -> bool {
+    match &tree.statements[id].kind {
+        declarative!() | StatementKind::End { .. } | StatementKind::Continue => false,
+        StatementKind::Assignment { target, .. } => !is_statement_function(resolved, id, target),
+        _ => true,
+    }
 }

@@ -19,6 +19,8 @@ pub struct SpecificBinding<'a> {
     /// The procedures that a call may invoke: the declared type's procedure, unless it is deferred, and the overriding
     /// procedures if the object is polymorphic. `None` stands for a procedure that was not found.
     pub procedures: Vec<Option<SpecificProcedure<'a>>>,
+    /// Whether the declared type has no procedure of its own for the binding.
+    pub is_deferred: bool,
 }
 
 impl Resolved {
@@ -38,7 +40,11 @@ impl Resolved {
             if matches!(object.base, BaseType::Class(_)) {
                 self.add_overriders(type_, name, &mut procedures);
             }
-            Some(SpecificBinding { passed_object: &binding.passed_object, procedures })
+            Some(SpecificBinding {
+                passed_object: &binding.passed_object,
+                procedures,
+                is_deferred: binding.target.is_none(),
+            })
         };
         names.into_iter().filter_map(specific).collect()
     }

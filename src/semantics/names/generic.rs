@@ -21,6 +21,17 @@ pub enum SpecificName<'a> {
     External(&'a str),
 }
 
+impl<'a> SpecificName<'a> {
+    /// Returns the lower-case name, without its module. `tree` and `resolved` are those of the file with the symbol.
+    pub fn text(self, tree: &'a Tree, resolved: &Resolved) -> &'a str {
+        match self {
+            SpecificName::Symbol(symbol) => tree.names.text(resolved.symbol(symbol).name),
+            SpecificName::InModule(origin) => origin.name,
+            SpecificName::External(name) => name,
+        }
+    }
+}
+
 /// A specific procedure of a generic interface or binding, with its own interface.
 #[derive(Clone, Copy, Debug)]
 pub struct SpecificProcedure<'a> {

@@ -15,7 +15,8 @@
 //! The steps have one file each: `scopes`, `declare` (declarations), `summary`, `index` and `namesakes` (modules),
 //! `resolve` and `evidence` (symbols), `components` (undeclared types), `classify` (references), `doubt` (dependence on
 //! missing declarations), `generic` and `dispatch` (the procedures of generic names and of bindings), `operators`
-//! (defined operations and assignments), `typing` (the types and ranks of expressions).
+//! (defined operations and assignments), `typing` (the types and ranks of expressions), `storage` (the identities of
+//! variables across files).
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -47,6 +48,7 @@ mod resolve;
 mod resolved;
 mod scope_view;
 mod scopes;
+mod storage;
 mod summary;
 pub mod symbol;
 mod typing;
@@ -69,6 +71,7 @@ pub use operators::OperatorName;
 pub use resolve::missing_modules;
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
+pub use storage::Storage;
 pub use summary::{fingerprint, module_identifier};
 pub use symbol::*;
 pub use typing::{ExpressionType, ReferenceTypes, TypeCategory, TypeKind};

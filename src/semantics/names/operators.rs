@@ -2,8 +2,9 @@
 //! and 10.8 are intrinsic.
 
 use camfort_syntax::forms::unparenthesised;
+use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, Name, NameTable, Operations, Reference, UnaryOperator,
+    BinaryOperator, Expression, ExpressionKind, Name, NameTable, Operations, Reference, StatementKind, UnaryOperator,
 };
 
 use super::expression::ExpressionContext;
@@ -38,6 +39,15 @@ impl ExpressionContext<'_> {
             (Some(family), None) | (None, Some(family)) => family == TypeFamily::Derived,
             (None, None) => false,
         }
+    }
+
+    /// Returns whether the statement certainly has a defined operation, or is a defined assignment.
+    pub fn calls_defined_operation(&self) -> bool {
+        let kind = &self.tree.statements[self.statement].kind;
+        let mut is_defined = matches!(kind.executed_statement(),
+            StatementKind::Assignment { target, value } if self.is_defined_assignment(target, value));
+        walk_expressions(&self.tree.names, kind, &mut |expression| is_defined |= self.is_defined_operation(expression));
+        is_defined
     }
 
     /// Returns whether an expression certainly applies a defined operation to its direct operands.

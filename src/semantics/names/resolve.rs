@@ -261,6 +261,7 @@ impl Resolution<'_> {
             is_result: attributes.result,
             intent: attributes.intent,
             in_common: attributes.in_common,
+            common_block: None,
             use_associated: in_module,
             is_pointer: attributes.pointer,
             is_allocatable: attributes.allocatable,

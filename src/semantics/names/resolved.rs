@@ -356,6 +356,12 @@ impl Resolved {
         Scopes::for_unit(unit)
     }
 
+    /// Returns the innermost unit that has or contains a scope.
+    pub fn unit_of_scope(&self, scope: ScopeId) -> Option<UnitId> {
+        let mut scopes = std::iter::successors(Some(scope), |&scope| self.parent_scope(scope));
+        scopes.find_map(|scope| if let ScopeKind::Unit(unit) = self.scope_kind(scope) { Some(unit) } else { None })
+    }
+
     /// Returns the origin of a name that the USE statements of one scope import. The name need not have a symbol.
     pub fn import_in_scope<'a>(&'a self, tree: &'a Tree, scope: ScopeId, name: Name) -> Option<ImportOrigin<'a>> {
         let LookupResult::Symbol(id, export) = self.find_in_used_modules(scope, name, &tree.names) else { return None };

@@ -57,6 +57,8 @@ pub struct Symbol {
     pub intent: Option<Intent>,
     /// Whether the variable is in a COMMON block.
     pub in_common: bool,
+    /// The variable's COMMON block, unless the variable is imported from a module.
+    pub common_block: Option<CommonBlock>,
     /// Whether the symbol comes from a module through USE, or is owned by the specification part of a module or
     /// submodule.
     pub use_associated: bool,
@@ -112,6 +114,22 @@ impl Symbol {
     /// Returns whether the upper bound of a dimension, counted from 0, stands for `*` and so is not a limit.
     pub fn is_placeholder_bound(&self, dimension: usize) -> bool {
         self.shape.as_ref().is_some_and(|shape| shape.has_placeholder_bound && dimension + 1 == usize::from(shape.rank))
+    }
+}
+
+/// The name of a COMMON block.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CommonBlock {
+    /// Blank COMMON.
+    Blank,
+    /// A block with a name.
+    Named(Name),
+}
+
+impl CommonBlock {
+    /// Returns the lower-case name, which is empty for blank COMMON.
+    pub fn text(self, names: &NameTable) -> &str {
+        if let CommonBlock::Named(name) = self { names.text(name) } else { "" }
     }
 }
 

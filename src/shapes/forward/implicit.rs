@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_semantics::flow::ImplicitEffect;
-use camfort_semantics::names::SymbolId;
+use camfort_semantics::names::{Storage, SymbolId};
 use camfort_semantics::values::ArrayKey;
 
 use super::state::SymbolicState;
@@ -22,12 +22,14 @@ impl SymbolicUnit<'_> {
         let code = self.code;
         let effects = code.flow.effects.implicit_in(execution.position..=execution.position);
         for effect in effects.filter(|&effect| applied_effects.insert(effect)) {
-            let may_change = |name: &str| code.callees.may_change_implicitly(name);
+            let may_change = |storage: &Storage| {
+                if let Storage::Module(name) = storage { code.callees.may_change_implicitly(name) } else { true }
+            };
             let mut symbols: Vec<SymbolId> = match effect.variable() {
                 Some(symbol) => vec![symbol],
                 None => {
                     let variables = code.shared_variables().iter();
-                    let variables = variables.filter(|variable| variable.name.as_deref().is_none_or(may_change));
+                    let variables = variables.filter(|variable| may_change(&variable.storage));
                     variables.map(|variable| variable.symbol).collect()
                 }
             };

@@ -85,6 +85,6 @@ pub use store::{
     boolean_variables, condition_variables, term_variables, unclamped,
 };
 pub use summarise::{AssumptionOptions, summarise};
-pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, ReturnCondition, SharedChanges};
+pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, ReturnCondition};
 pub use unit::SymbolicUnit;
 pub use walk::PointVisitor;

@@ -1,12 +1,11 @@
 //! The summary of a procedure for its callers: plain data, without spans or trees.
 
-use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, any_variable};
-use camfort_project::program::CallChanges;
 use camfort_project::program::calls::CallSite;
+use camfort_project::program::effects::CallChanges;
 use camfort_semantics::names::SymbolType;
 use camfort_source::limits;
 use camfort_syntax::StatementId;
@@ -23,8 +22,7 @@ pub struct ProcedureSummary {
     pub file: PathBuf,
     /// The procedure's dummy arguments in order.
     pub dummies: Vec<DummySummary>,
-    /// The non-local variables that the procedure may change other than through its arguments.
-    pub shared_changes: SharedChanges,
+
     /// Whether the procedure may end the program.
     pub may_stop: bool,
     /// Whether the procedure has a STOP, or calls a procedure that has one.
@@ -81,75 +79,6 @@ impl ProcedureSummary {
         };
         let dimensions = self.dummies.iter().flat_map(|dummy| dummy.dimensions.iter().flatten());
         dimensions.filter_map(|dimension| dimension.upper.as_ref()).any(|upper| any_variable(upper, &mut is_dummy))
-    }
-}
-
-/// The variables of modules, COMMON blocks and hosts that a procedure may change.
-#[derive(Clone, Default, Debug, Serialize, Deserialize)]
-pub struct SharedChanges {
-    /// Whether every non-local variable may change.
-    includes_all: bool,
-    /// Whether variables in COMMON blocks may change, under any name.
-    includes_common: bool,
-    /// Whether variables of the host may change.
-    pub includes_host: bool,
-    /// The module variables, named as in [`EntryVariable::Global`].
-    module_variables: BTreeSet<Arc<str>>,
-}
-
-/// The maximum number of changed module variables that are listed individually.
-const MAX_SHARED: usize = 512;
-
-impl SharedChanges {
-    /// Returns the changes of an unknown procedure.
-    pub fn everything() -> Self {
-        SharedChanges { includes_all: true, ..SharedChanges::default() }
-    }
-
-    pub fn add(&mut self, root: EntryVariable, is_in_common: bool) {
-        match root {
-            _ if is_in_common => self.includes_common = true,
-            EntryVariable::Global(name) => {
-                self.module_variables.insert(name.into());
-            }
-            EntryVariable::Dummy(_) | EntryVariable::Local => self.includes_all = true,
-        }
-        self.limit();
-    }
-
-    /// Adds the changes of another procedure.
-    pub fn add_all(&mut self, changes: &SharedChanges) {
-        self.includes_all |= changes.includes_all;
-        self.includes_host |= changes.includes_host;
-        self.includes_common |= changes.includes_common;
-        if !self.includes_all {
-            self.module_variables.extend(changes.module_variables.iter().cloned());
-        }
-        self.limit();
-    }
-
-    fn limit(&mut self) {
-        self.includes_all |= limits::exceeds!(self.module_variables.len(), MAX_SHARED);
-        if self.includes_all {
-            self.module_variables.clear();
-        }
-    }
-
-    /// Returns whether no variable may change.
-    pub fn is_empty(&self) -> bool {
-        !self.includes_all && !self.includes_host && !self.includes_common && self.module_variables.is_empty()
-    }
-
-    /// Returns whether a variable may change. `root` is the variable's program-wide identity.
-    pub fn may_change(&self, is_in_common: bool, root: &EntryVariable) -> bool {
-        if self.includes_all || is_in_common {
-            return self.includes_all || self.includes_common;
-        }
-        match root {
-            EntryVariable::Global(name) => self.module_variables.contains(name.as_str()),
-            // Its name in other units is unknown.
-            EntryVariable::Dummy(_) | EntryVariable::Local => !self.is_empty(),
-        }
     }
 }
 

@@ -87,7 +87,7 @@ impl<'p> Collector<'_, 'p> {
                 Aspect::Visibility,
                 name,
                 first,
-                (is_public, origin, self.normaliser(first).specifics(name, &[])),
+                (is_public, origin, self.normaliser(first).generic_callees(name, 0)),
             )
             .key += " exported";
         }

@@ -99,8 +99,7 @@ impl<'p> Collector<'_, 'p> {
             return;
         }
         let name = self.file.text(generic.identifier().name);
-        // Enough arguments of unknown types bring in the kinds and ranks of all dummy arguments.
-        let specifics = self.normaliser(id).specifics(name, &[None; u8::MAX as usize]);
+        let specifics = self.normaliser(id).generic_callees(name, usize::MAX);
         let fact = self.add(Aspect::Declaration, name, id, specifics);
         fact.subject.word = matches!(generic, GenericSpec::Name(_)).then(|| name.to_owned());
     }

@@ -141,20 +141,19 @@ impl<'p> Collector<'_, 'p> {
                     continue;
                 }
 
-                let dispatches = normaliser.dispatches(SymbolType::plain(BaseType::Derived(id)), name);
+                let callees = normaliser.bound_callees(SymbolType::plain(BaseType::Derived(id)), name);
                 // `a + b` and `a = b` do not name their bindings, so no word would lead to their uses.
                 if !name.bytes().all(is_name_byte) {
-                    implicit_calls.insert(format!("{name} {dispatches:?}"));
+                    implicit_calls.insert(format!("{name} {callees:?}"));
                     continue;
                 }
                 // A procedure from a missing module is known only by its name.
-                let target =
-                    if dispatches.iter().any(|dispatch| dispatch.is_resolved()) { &None } else { &binding.target };
+                let target = if callees.iter().any(|callee| callee.is_resolved()) { &None } else { &binding.target };
                 let statement =
                     type_.statements().map(|(id, _)| id).find(|&id| statement_words(file, [id]).contains(name));
                 let aspect = if binding.specifics.is_empty() { Aspect::Binding } else { Aspect::Declaration };
                 let path = format!("{}%{name}", type_.name());
-                self.add(aspect, &path, statement.unwrap_or(type_.header()), (dispatches, target)).subject.word =
+                self.add(aspect, &path, statement.unwrap_or(type_.header()), (callees, target)).subject.word =
                     Some(name.clone());
             }
         }

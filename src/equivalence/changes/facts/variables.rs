@@ -18,7 +18,7 @@ impl<'p> Collector<'_, 'p> {
         for (index, symbol) in file.names.symbols().enumerate() {
             let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
             let is_component = matches!(file.names.scope_kind(symbol.scope), ScopeKind::Type(_));
-            if !is_imported && !is_component && file.unit_of_scope(symbol.scope) == Some(self.unit.id) {
+            if !is_imported && !is_component && file.names.unit_of_scope(symbol.scope) == Some(self.unit.id) {
                 self.add_entity(Entity { file, id: SymbolId::from_usize(index) });
             }
         }

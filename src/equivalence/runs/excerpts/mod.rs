@@ -20,7 +20,7 @@ use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Intent, Reference, 
 use rustc_hash::FxHashSet;
 
 use self::split::{Ranges, Splitter};
-use crate::changes::liveness::Liveness;
+
 use crate::changes::meaning::Meanings;
 use crate::changes::mentions::{Mention, variable_mentions};
 use crate::changes::statements::{running_units, statement_words};
@@ -52,7 +52,7 @@ pub(crate) fn find_excerpts(variant: &Variant<'_>) -> Option<Vec<[Excerpt; 2]>> 
             if is_whole || has_side_entry(old, &ranges[Old]) || has_side_entry(new, &ranges[New]) {
                 return None;
             }
-            let dead_variables = dead_variables(variant, units, &ranges);
+            let dead_variables = dead_variables(units, &ranges);
             excerpts.push([Old, New].map(|side| Excerpt {
                 unit: units[side].id,
                 statements: ranges[side].clone(),
@@ -139,11 +139,11 @@ fn has_side_entry(unit: ProgramUnit<'_>, range: &Range<StatementId>) -> bool {
 }
 
 /// See [`Excerpt::dead_variables`].
-fn dead_variables(variant: &Variant<'_>, units: [ProgramUnit<'_>; 2], ranges: &Ranges) -> FxHashSet<String> {
+fn dead_variables(units: [ProgramUnit<'_>; 2], ranges: &Ranges) -> FxHashSet<String> {
     let mut dead = FxHashSet::default();
     let mut live = FxHashSet::default();
     for (side, unit) in Side::enumerate(units) {
-        let liveness = Liveness::new(&variant.pair.programs[side], unit);
+        let liveness = unit.liveness();
         let symbols =
             FxHashSet::from_iter(variable_mentions(unit, &ranges[side]).iter().map(|mention| mention.entity.id));
         for id in symbols {

@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use camfort_project::program::calls::call_site;
 use camfort_semantics::names::{PartClass, ProcedureInterface, SymbolId, SymbolKind, TypeCategory};
 use camfort_syntax::intrinsics::{self, Intrinsic, ResultShape};
 use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
 
 use super::{UseCollector, last_list};
-use crate::record::specifics::{SpecificCall, specific_calls};
+
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{TextualSum, sum_of};
 use crate::snapshot::atom::Atom;
@@ -76,25 +77,22 @@ impl<'t> UseCollector<'_, 't> {
 
         let file = self.recorder;
         let mut arguments = size_arguments(file, self.id, last);
-        let specifics = if is_indirect { specific_calls(file, self.id, call) } else { Vec::new() };
-        let specific = if let [specific] = &specifics[..] { Some(specific) } else { None };
-        if let Some(specific) = specific {
-            arguments.iter_mut().for_each(|(position, _)| use_keyword(file, specific, position));
-            if let Some(dummy) = specific.object {
+        let specific = if is_indirect { only_specific(file, self.id, call) } else { None };
+        if let Some(specific) = &specific {
+            arguments.iter_mut().for_each(|(position, _)| specific.use_keyword(position));
+            if let Some(dummy) = &specific.object {
                 let object = Vec::from_iter(parents.iter().map(|part| file.text(part.name.name))).join("%");
-                arguments.push((
-                    ArgumentPosition::Keyword(file.texts.intern(&*dummy.name)),
-                    TextualSum::atom(Atom::from_text(&object)),
-                ));
+                arguments
+                    .push((ArgumentPosition::Keyword(Arc::clone(dummy)), TextualSum::atom(Atom::from_text(&object))));
             }
         }
 
         let arguments = Arc::from(arguments);
         for array_use in arrays {
             array_use.call_arguments = Some(Arc::clone(&arguments));
-            if let (Some(specific), UseKind::Argument(procedure, Some(position))) = (specific, &mut array_use.role) {
-                *procedure = file.texts.intern(specific.procedure);
-                use_keyword(file, specific, position);
+            if let (Some(specific), UseKind::Argument(procedure, Some(position))) = (&specific, &mut array_use.role) {
+                *procedure = Arc::clone(&specific.name);
+                specific.use_keyword(position);
             }
         }
     }
@@ -204,13 +202,34 @@ fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<
     values
 }
 
-/// Replaces the index of an argument by its keyword, because the passed object takes a place among the dummy arguments.
-fn use_keyword(file: &FileRecorder<'_>, call: &SpecificCall<'_>, position: &mut ArgumentPosition) {
-    if let ArgumentPosition::Index(index) = *position
-        && let Some((dummy, _)) = call.associations.get(index)
-    {
-        *position = ArgumentPosition::Keyword(file.texts.intern(&*dummy.name));
+/// The procedure that a call through a generic name or a binding invokes.
+struct Specific {
+    name: Arc<str>,
+    /// The name of the dummy argument for each argument in the list of the call.
+    dummies: Vec<Arc<str>>,
+    /// The name of the dummy argument that gets `grid` in `call grid%create(n)`.
+    object: Option<Arc<str>>,
+}
+
+impl Specific {
+    /// Replaces the index of an argument by its keyword, because the object takes a place among the dummy arguments.
+    fn use_keyword(&self, position: &mut ArgumentPosition) {
+        if let ArgumentPosition::Index(index) = *position
+            && let Some(dummy) = self.dummies.get(index)
+        {
+            *position = ArgumentPosition::Keyword(Arc::clone(dummy));
+        }
     }
+}
+
+/// Returns the procedure of a call, if only one may accept its arguments.
+fn only_specific(file: &FileRecorder<'_>, id: StatementId, call: &Reference) -> Option<Specific> {
+    let site = call_site(file.context(id), call)?;
+    let [specific] = site.specifics()[..] else { return None };
+    let associations = site.associations(specific.interface?)?;
+    let mut dummies = Vec::from_iter(associations.iter().map(|(_, dummy)| file.texts.intern(&*dummy.name)));
+    let object = site.object().and_then(|_| dummies.pop());
+    Some(Specific { name: file.texts.intern(specific.name.text(file.tree, file.resolved)), dummies, object })
 }
 
 /// Returns the name of the procedure that a reference may call, unless it is intrinsic. A type-bound procedure, whose

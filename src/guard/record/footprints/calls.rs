@@ -1,23 +1,25 @@
 //! Records the arguments from which a callee may compute the bounds of an array.
 
+use camfort_project::program::calls::call_site;
 use camfort_semantics::flow::FlowPosition;
 use camfort_syntax::Reference;
 use camfort_syntax::forms::as_reference;
 
 use super::values::UnitValues;
-use crate::record::specifics::{SpecificCall, specific_calls};
+
 use crate::snapshot::footprints::ResolvedCall;
 
-/// Records a reference to a procedure. For a generic name, the callee is the first specific procedure whose dummy
-/// arguments have the ranks of the arguments.
+/// Records a reference to a procedure. For a generic name, the callee is the first specific procedure that may
+/// accept the arguments.
 pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, call: &Reference) -> Option<ResolvedCall> {
     let file = values.file;
-    let SpecificCall { procedure, associations, .. } =
-        specific_calls(file, values.flow.statements[position], call).into_iter().next()?;
+    let site = call_site(file.context(values.flow.statements[position]), call)?;
+    let specific = *site.specifics().first()?;
 
     let mut integers = Vec::new();
     let mut arrays = Vec::new();
-    for (dummy, value) in associations {
+    for (argument, dummy) in site.associations(specific.interface?)? {
+        let value = argument.expression()?;
         let is_whole =
             as_reference(value).and_then(|variable| variable.parts.last()).is_some_and(|last| last.lists.is_empty());
         if (dummy.attributes.allocatable || dummy.attributes.pointer) && dummy.shape.is_some() && is_whole {
@@ -27,5 +29,6 @@ pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, cal
         }
     }
     let location = file.provenance(call.span());
-    Some(ResolvedCall { procedure: procedure.to_owned(), integers: integers.into_iter().collect(), arrays, location })
+    let procedure = specific.name.text(file.tree, file.resolved).to_owned();
+    Some(ResolvedCall { procedure, integers: integers.into_iter().collect(), arrays, location })
 }

@@ -1,9 +1,12 @@
 //! The call sites of a file, resolved only as far as the declarations in scope allow.
 
+use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
-use camfort_syntax::{Reference, StatementId};
+use camfort_syntax::{Reference, StatementId, Tree};
 
-use super::designation::{DesignatedSite, Designation, SiteFinder};
+use super::designation::{DesignatedSite, Designation, designate, designate_site};
+use super::finder::SiteFinder;
+use super::site::CallSite;
 use crate::workspace::FileView;
 
 /// The call sites of a file, with the procedures that they name according to the declarations in scope.
@@ -17,10 +20,19 @@ pub(crate) struct DesignatedCalls<'t> {
 impl<'t> DesignatedCalls<'t> {
     /// Finds the call sites of a file.
     pub(crate) fn new(view: &'t FileView<'_>) -> Self {
-        let procedures = FileProcedures::new(view.tree(), view.names());
-        let mut finder = SiteFinder::new(&procedures);
-        let sites = view.tree().statements.indices().flat_map(|statement| finder.sites(statement)).collect();
-        DesignatedCalls { procedures, sites }
+        DesignatedCalls::of_statements(view.tree(), view.names(), view.tree().statements.indices())
+    }
+
+    /// Finds the call sites of some statements, which must be in order.
+    pub(crate) fn of_statements(
+        tree: &'t Tree,
+        resolved: &'t Resolved,
+        statements: impl Iterator<Item = StatementId>,
+    ) -> Self {
+        let procedures = FileProcedures::new(tree, resolved);
+        let mut finder = SiteFinder::default();
+        let sites = statements.flat_map(|statement| finder.sites(ExpressionContext { tree, resolved, statement }));
+        DesignatedCalls { sites: sites.map(|site| designate_site(&procedures, site)).collect(), procedures }
     }
 
     pub(super) fn sites(&self, statement: StatementId) -> &[DesignatedSite<'t>] {
@@ -28,16 +40,29 @@ impl<'t> DesignatedCalls<'t> {
         &rest[..rest.iter().take_while(|(site, _)| site.statement == statement).count()]
     }
 
-    /// Returns the [qualified names](qualified_name) of the procedures that a reference may call, or `None` if the
-    /// declarations do not determine all of them.
-    pub(crate) fn callees(&self, statement: StatementId, reference: &Reference) -> Option<Vec<String>> {
-        let (_, designations) = self.sites(statement).iter().find(|(site, _)| site.is_made_by(reference))?;
-        let name = |designation: &Designation<'_>| match *designation {
+    /// Returns the call that a reference makes, with the [qualified names](qualified_name) of the procedures that it
+    /// may invoke. The list is empty unless the declarations determine all of them.
+    pub(crate) fn callees(
+        &self,
+        statement: StatementId,
+        reference: &Reference,
+    ) -> Option<(&CallSite<'t>, Vec<String>)> {
+        let (site, designations) = self.sites(statement).iter().find(|(site, _)| site.is_made_by(reference))?;
+        let names: Option<_> = designations.iter().map(|&designation| self.name_of(designation)).collect();
+        Some((site, names.unwrap_or_default()))
+    }
+
+    /// Returns the qualified name of the procedure that a symbol denotes, if the declarations determine it.
+    pub(crate) fn named_procedure(&self, symbol: SymbolId) -> Option<String> {
+        self.name_of(designate(&self.procedures, symbol))
+    }
+
+    fn name_of(&self, designation: Designation<'_>) -> Option<String> {
+        match designation {
             Designation::Defined(location) => Some(qualified_name(&self.procedures, location)),
             Designation::External(name) => Some(name.to_owned()),
             Designation::Doubtful(_) | Designation::Variable(_) | Designation::Unknown => None,
-        };
-        designations.iter().map(name).collect()
+        }
     }
 }
 

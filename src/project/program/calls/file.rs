@@ -208,9 +208,7 @@ impl<'t> FileCalls<'t> {
         let is_named = matches!(site.form, CallForm::Direct | CallForm::Undeclared);
         let library_entry =
             library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
-        let is_in_c = matches!(site.form, CallForm::Direct | CallForm::Generic)
-            && site.interface.is_some_and(ProcedureInterface::changes_arguments_only);
-        library_entry.or(is_in_c.then_some(LibraryProcedure::ChangesAnyArgument))
+        library_entry.or(site.is_confined_to_c().then_some(LibraryProcedure::ChangesAnyArgument))
     }
 
     /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands
@@ -249,7 +247,7 @@ impl<'t> FileCalls<'t> {
         symbol: SymbolId,
     ) -> (Vec<Option<ProcedureLocation<'t>>>, Option<&'t ProcedureInterface>) {
         let targets = procedure_variable(&self.procedures, symbol)
-            .and_then(|variable| self.program.indirect_targets.get(&variable));
+            .and_then(|variable| self.program.indirect_targets().get(&variable));
         let Some(targets) = targets else { return (vec![None], None) };
         let location = |target: &'t ProcedureId| match target {
             // The name was resolved in the file that passed it, where another namesake may be nearest.

@@ -1,6 +1,7 @@
 //! The information about calls that can be computed only from the whole program.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use camfort_source::dependencies::FactDigests;
 use rustc_hash::FxHashSet;
@@ -11,6 +12,7 @@ use super::external::{ExternalDefinition, ExternalProcedures, definitions};
 use super::indirect::{IndirectTargets, ProcedureFlows};
 use super::separate::{SeparateBody, SeparateProcedures, separate_bodies};
 use crate::program::collector::Collector;
+use crate::program::model::WholeProgram;
 use crate::workspace::Project;
 
 /// The contribution of one file to [`ProgramCalls`].
@@ -38,7 +40,9 @@ impl FileLinkage {
 pub struct ProgramCalls {
     pub externals: ExternalProcedures,
     pub(super) separate_procedures: SeparateProcedures,
-    pub(super) indirect_targets: IndirectTargets,
+    indirect_targets: IndirectTargets,
+    /// The rest of the program, if only some files and their callees were linked.
+    pub(in crate::program) whole: Option<Arc<WholeProgram>>,
 }
 
 impl ProgramCalls {
@@ -71,6 +75,11 @@ impl ProgramCalls {
         let externals =
             ExternalProcedures::new(definitions, project.options().headers.layout(), |path| named_files.contains(path));
         let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
-        ProgramCalls { externals, separate_procedures, indirect_targets: IndirectTargets::solve(&flows) }
+        ProgramCalls { externals, separate_procedures, indirect_targets: IndirectTargets::solve(&flows), whole: None }
+    }
+
+    /// Returns the targets of procedure variables, to which any file may add.
+    pub(super) fn indirect_targets(&self) -> &IndirectTargets {
+        &self.whole.as_ref().map_or(self, |whole| &whole.model().calls).indirect_targets
     }
 }

@@ -2,11 +2,13 @@
 
 use std::borrow::Cow;
 
-use camfort_semantics::names::{ProcedureInterface, SymbolId};
+use camfort_semantics::names::{InterfaceDummy, ProcedureInterface, SpecificName, SpecificProcedure, SymbolId};
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_source::Span;
 use camfort_syntax::intrinsics::LibraryProcedure;
-use camfort_syntax::{Expression, ExpressionKind, Reference, StatementId, dummy_index};
+use camfort_syntax::{Expression, ExpressionKind, Intent, Reference, StatementId, dummy_index};
+
+use super::overload::{ArgumentFit, Overload};
 
 /// The way in which a call names its procedure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -81,6 +83,11 @@ pub struct CallSite<'t> {
     pub span: Span,
     /// The arguments in source order, followed by the passed object.
     pub arguments: Vec<SiteArgument<'t>>,
+    /// The overloads of a generic name, a binding or an operator that the call may select. If none of them matches the
+    /// arguments, all are listed.
+    pub overloads: Vec<Overload<'t>>,
+    /// Whether the call must select one of `overloads`, and not an intrinsic procedure or one of a missing module.
+    pub(super) has_all_overloads: bool,
     /// The explicit interface, if all possible procedures share it.
     pub interface: Option<&'t ProcedureInterface>,
     /// The name by which the procedure is linked, if it is or may be an external procedure.
@@ -101,9 +108,50 @@ impl<'t> CallSite<'t> {
         self.associate(self.interface.iter().flat_map(|interface| &interface.dummies).map(|dummy| dummy.name.as_str()))
     }
 
+    /// Returns each argument with its dummy argument in an interface, or `None` if one has no dummy argument.
+    pub fn associations<'i>(
+        &self,
+        interface: &'i ProcedureInterface,
+    ) -> Option<Vec<(&SiteArgument<'t>, &'i InterfaceDummy)>> {
+        let positions = self.associate(interface.dummies.iter().map(|dummy| dummy.name.as_str()));
+        let pairs = self.arguments.iter().zip(positions);
+        pairs.map(|(argument, position)| Some((argument, interface.dummies.get(position?)?))).collect()
+    }
+
+    /// Returns the procedure that the call names, or else those of the overloads that may match its arguments. For each
+    /// binding, the procedure of the declared type comes first.
+    pub fn specifics(&self) -> Vec<SpecificProcedure<'t>> {
+        if let (CallForm::Direct, Some(symbol)) = (self.form, self.symbol) {
+            return vec![SpecificProcedure { name: SpecificName::Symbol(symbol), interface: self.interface }];
+        }
+        if !self.has_known_positions() {
+            return Vec::new();
+        }
+        let matching = self.overloads.iter().filter(|overload| overload.fit != ArgumentFit::No);
+        matching.flat_map(|overload| &overload.procedures).flatten().copied().collect()
+    }
+
+    /// Returns false if the overloads of a binding take the object in different places, as with PASS and NOPASS.
+    pub(super) fn has_known_positions(&self) -> bool {
+        self.form != CallForm::Bound
+            || self.overloads.windows(2).all(|neighbours| neighbours[0].passed_object == neighbours[1].passed_object)
+    }
+
     /// Returns the passed object of a type-bound call: `a` in `call a%f(x)`.
     pub fn object(&self) -> Option<&Reference> {
         self.arguments.last().filter(|argument| argument.is_object)?.reference()
+    }
+
+    /// Returns whether a type-bound call may change its object, as far as the interface shows.
+    pub(in crate::program) fn may_change_object(&self) -> bool {
+        let dummy = self.interface.and_then(|interface| self.associations(interface)?.pop());
+        self.object().is_some() && dummy.is_none_or(|(_, dummy)| dummy.attributes.intent != Some(Intent::In))
+    }
+
+    /// Returns whether the call invokes a C function that can change only its arguments.
+    pub(in crate::program) fn is_confined_to_c(&self) -> bool {
+        matches!(self.form, CallForm::Direct | CallForm::Generic)
+            && self.interface.is_some_and(ProcedureInterface::changes_arguments_only)
     }
 
     /// Returns whether the association of arguments depends on the names of the dummy arguments.

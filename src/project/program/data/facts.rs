@@ -2,12 +2,14 @@
 
 use std::fmt;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::record::DataLine;
 use super::size::{SizeSum, bounds_distance};
+use crate::program::model::WholeProgram;
 
 /// The statement from which a fact was derived. It is displayed as `path:line`.
 #[derive(Clone, PartialEq, Eq, Debug, Hash)]
@@ -71,9 +73,20 @@ pub struct DataFacts {
     pub(super) caller_facts: FxHashMap<String, Vec<CallerFact>>,
     /// The data names to which nothing in the project can give storage.
     pub(super) never_allocated: FxHashSet<String>,
+    /// The program whose facts these are, if they have not been derived yet.
+    whole: Option<Arc<WholeProgram>>,
 }
 
 impl DataFacts {
+    /// Creates facts that are derived when the first one is looked up.
+    pub(in crate::program) fn deferred_to(whole: Arc<WholeProgram>) -> Self {
+        DataFacts { whole: Some(whole), ..DataFacts::default() }
+    }
+
+    fn derived(&self) -> &DataFacts {
+        self.whole.as_ref().map_or(self, |whole| &whole.model().data)
+    }
+
     /// Adds a hash of each fact and its origin.
     pub(in crate::program) fn add_digests(&self, digests: &mut FactDigests) {
         self.facts.iter().for_each(|(name, fact)| digests.add(FactKey::new(FactKind::Data, name), fact));
@@ -83,13 +96,13 @@ impl DataFacts {
     /// Returns whether nothing in the project can allocate or associate the deferred array with a data name. The answer
     /// has no digest, so a cached result must not depend on it.
     pub fn is_never_allocated(&self, array: &str) -> bool {
-        self.never_allocated.contains(array)
+        self.derived().never_allocated.contains(array)
     }
 
     /// Returns the fact about the variable or component with a data name such as `grid::nx`.
     pub fn fact(&self, name: &str) -> Option<&DataFact> {
         FactKey::new(FactKind::Data, name).record();
-        self.facts.get(name)
+        self.derived().facts.get(name)
     }
 
     /// Returns the extent of an ALLOCATABLE or POINTER array in a dimension, if both bounds of that dimension are
@@ -102,6 +115,6 @@ impl DataFacts {
     /// Returns the extents that the assumed-shape dummy arguments of a procedure have in every call.
     pub fn caller_facts(&self, procedure: &str) -> &[CallerFact] {
         FactKey::new(FactKind::Data, procedure).record();
-        self.caller_facts.get(procedure).map_or(&[], Vec::as_slice)
+        self.derived().caller_facts.get(procedure).map_or(&[], Vec::as_slice)
     }
 }

@@ -39,7 +39,8 @@ pub use record::Place;
 use search::{Found, Search};
 pub use value::{Relation, RelationKind};
 pub use variable::Variable;
-use words::{Mention, WordIndex};
+use words::Mention;
+pub(super) use words::WordIndex;
 
 use crate::workspace::{PerFile, Project};
 

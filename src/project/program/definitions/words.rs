@@ -15,7 +15,7 @@ pub(super) enum Mention {
     Any = 1,
     /// At the start.
     First = 2,
-    /// After SUBROUTINE, FUNCTION or PROCEDURE.
+    /// After SUBROUTINE, FUNCTION, PROCEDURE or ENTRY.
     Defined = 4,
     /// Before `=`, perhaps with subscripts.
     Assigned = 8,
@@ -33,14 +33,14 @@ pub(super) struct Text {
 
 /// For each word, the files that have it.
 #[derive(Debug, Default)]
-pub(super) struct WordIndex {
+pub(crate) struct WordIndex {
     texts: Vec<Text>,
     /// By the hash of the word: the position of each text, and the set of the word's mentions there.
     mentions: FxHashMap<u64, Vec<(u32, u8)>>,
 }
 
 impl WordIndex {
-    pub(super) fn new(project: &Project) -> Self {
+    pub(crate) fn new(project: &Project) -> Self {
         let (mut index, search) = (WordIndex::default(), ModuleSearch::new(project.options()));
         let read = |path: &Path| project.options().files.read(path).unwrap_or_default();
         let mut headers: BTreeMap<PathBuf, Vec<PathBuf>> = BTreeMap::new();
@@ -77,7 +77,7 @@ impl WordIndex {
                 let mentions = [
                     (Mention::Any, true),
                     (Mention::First, previous.is_empty()),
-                    (Mention::Defined, matches!(previous, b"subroutine" | b"function" | b"procedure")),
+                    (Mention::Defined, matches!(previous, b"subroutine" | b"function" | b"procedure" | b"entry")),
                     (Mention::Assigned, next.starts_with(b"=") && !matches!(next.get(1), Some(b'=' | b'>'))),
                     (Mention::Whole, is_allocation || !rest.starts_with(b"(") || next.starts_with(b"=>")),
                 ];
@@ -103,6 +103,13 @@ impl WordIndex {
     /// Like [`WordIndex::texts`], but without included files.
     pub(super) fn sources<'w>(&'w self, word: &str, mention: Mention) -> impl Iterator<Item = &'w Path> + use<'w> {
         self.texts(word, mention).filter(|text| text.includers.is_empty()).map(|text| &*text.path)
+    }
+
+    /// Returns the source files that may define a procedure with a lower-case name, perhaps in an included file.
+    pub(crate) fn defining_files<'w>(&'w self, name: &str) -> impl Iterator<Item = &'w Path> + use<'w> {
+        let texts = self.texts(name, Mention::Defined);
+        let files = texts.flat_map(|text| text.includers.iter().chain(text.includers.is_empty().then_some(&text.path)));
+        files.map(PathBuf::as_path)
     }
 }
 

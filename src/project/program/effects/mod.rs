@@ -1,19 +1,22 @@
-//! The side effects of every procedure of the program, with those of its callees: its *mod summary*.
+//! The side effects of procedures, with those of their callees: their *mod/ref summaries*.
 //!
-//! A summary lists the dummy arguments (`arguments`) and the module variables (`summary`) that a procedure may change.
-//! It ignores the order of statements, and it exists for all procedures, whatever the form of their calls. The engines
-//! use it where they have no more precise description of a callee, or where that description allows any change.
+//! A summary lists the dummy arguments (`arguments`) and the [storages](camfort_semantics::names::Storage) that a
+//! procedure may change: module variables with their components, COMMON blocks, and the variables of hosts. It ignores
+//! the order of statements, and it exists for all procedures, whatever the form of their calls.
+//!
+//! `record` lists the changes of each procedure's own statements. `summary` adds them up for all procedures of many
+//! files at once. `code` adds them up for one piece of code in one configuration, and lists its reads too.
 //!
 //! Code outside the project may change every public variable. It can change a PRIVATE or PROTECTED variable only
 //! through a procedure of that variable's module, and it is assumed to know only the procedures that the project passes
 //! or assigns somewhere.
-//!
-//! Entry points: [`FileEffects::collect`] and [`ProgramEffects::solve`].
 
 mod arguments;
+mod code;
 mod record;
 mod summary;
 
 pub(super) use arguments::LinkedArgument;
+pub use code::{CodeEffects, EffectSummary, summarise};
 pub(super) use record::{DummyEffect, FileEffects, dummy_effects, receiving_dummies};
 pub use summary::{CallChanges, ProgramEffects};

@@ -2,8 +2,10 @@
 
 use std::ops::RangeInclusive;
 
-use camfort_semantics::names::{BaseType, ScopeKind, Symbol, SymbolId, SymbolKind};
-use camfort_syntax::{Attribute, DummyArgument, Intent, StatementKind, UnitId, dummy_index};
+use camfort_semantics::flow::ImplicitEffect;
+use camfort_semantics::names::{BaseType, ScopeKind, Storage, Symbol, SymbolId, SymbolKind};
+use camfort_semantics::procedures::{FileProcedures, namelist_symbols, transferred_namelist};
+use camfort_syntax::{Attribute, DummyArgument, Intent, StatementId, StatementKind, UnitId, dummy_index};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -46,13 +48,14 @@ pub(super) struct DirectEffects {
     /// The effects on the dummy arguments; `None` for a separate module procedure, which does not repeat its interface.
     pub(super) dummies: Option<Vec<DummyEffect>>,
     pub(super) changes: Vec<VariableChange>,
+    /// Whether the procedure may change further variables, in an implicit call or in a statement that was not parsed.
+    pub(super) is_incomplete: bool,
 }
 
-/// A possible change of a module variable.
+/// A possible change of a variable or of one of its components.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct VariableChange {
-    /// `module::name`, or only the name if its declaration is not known.
-    pub(super) variable: String,
+    pub(super) variable: Storage,
     /// The call argument in which the variable is passed. If set, the variable changes only if the callee changes that
     /// argument.
     pub(super) passed_as: Option<PassedArgument>,
@@ -87,40 +90,105 @@ pub(crate) fn receiving_dummies<'d>(
 }
 
 impl FileEffects {
-    /// Lists the module variables of a file, and the effects of its procedures.
-    pub(crate) fn collect(scan: &FileScan<'_>) -> Self {
-        let initial_effects =
-            |&unit: &UnitId| DirectEffects { dummies: dummy_effects(scan, unit), changes: Vec::new() };
-        let mut procedures: Vec<DirectEffects> =
-            scan.units.iter().map(initial_effects).chain([DirectEffects::default()]).collect();
-        let untimed_index = scan.units.len();
-        let mut unresolved_writes: Vec<UnresolvedWrite> = Vec::new();
-        let mut seen_changes = FxHashSet::default();
-        for write in &scan.text.writes {
-            let (statement, reference) = scan.selector(write.statement, &write.reference);
-            let Some(symbol) =
-                scan.symbol(statement, reference).filter(|&symbol| is_declared(scan.resolved.symbol(symbol)))
-            else {
-                unresolved_writes.extend(UnresolvedWrite::new(scan.tree, reference, &write.kind));
-                continue;
-            };
-            let variable = scan.resolved.symbol(symbol);
-            let is_timed = !matches!(write.kind, WriteKind::Aliased);
-            let procedure = scan.procedure_index(write.statement).filter(|_| is_timed).unwrap_or(untimed_index);
-            let argument = tracked_argument(variable, write);
-            if variable.use_associated
-                && !is_structure(variable)
-                && seen_changes.insert((procedure, symbol, argument))
-                && let Some(variable) = variable_name(scan.tree, scan.resolved, symbol)
-            {
-                procedures[procedure].changes.push(VariableChange { variable, passed_as: argument.cloned() });
-            }
-        }
+    /// Lists the module variables of a file, and the effects of its procedures on the variables of other units.
+    pub(crate) fn collect(scan: &FileScan<'_>, procedures: &FileProcedures<'_>) -> Self {
+        let implicit_effects =
+            procedures.implicit_effects(StatementId::new(0)..=StatementId::new(scan.tree.statements.len()));
+        let is_shared = |change: &DirectChange<'_>| {
+            let variable = scan.resolved.symbol(change.symbol);
+            let is_local = scan.tree.unit_of[change.statement].is_some_and(|unit| procedures.is_local(unit, variable));
+            !is_local || variable.in_common || matches!(variable.kind, SymbolKind::Unknown)
+        };
+        let mut effects = direct_effects(scan, scan.tree.statements.indices(), implicit_effects, is_shared);
+
+        let is_undeclared = |write: &&VariableWrite<'_>| {
+            scan.written_symbol(write).is_none_or(|symbol| !is_declared(scan.resolved.symbol(symbol)))
+        };
+        let undeclared_writes = Vec::from_iter(scan.text.writes.iter().filter(is_undeclared).filter_map(|write| {
+            UnresolvedWrite::new(scan.tree, scan.selector(write.statement, &write.reference).1, &write.kind)
+        }));
         let mut seen_writes = FxHashSet::default();
         let unresolved_writes =
-            scan.text.hidden.writes.iter().chain(&unresolved_writes).filter(|&write| seen_writes.insert(write));
-        procedures[untimed_index].changes.extend(unresolved_writes.filter_map(unresolved_change));
-        FileEffects { variables: module_variables(scan), procedures }
+            scan.text.hidden.writes.iter().chain(&undeclared_writes).filter(|&write| seen_writes.insert(write));
+        effects[scan.units.len()].changes.extend(unresolved_writes.filter_map(unresolved_change));
+        FileEffects { variables: module_variables(scan), procedures: effects }
+    }
+}
+
+/// A possible change of a variable by a statement.
+#[derive(Clone, Copy)]
+pub(super) struct DirectChange<'w> {
+    statement: StatementId,
+    symbol: SymbolId,
+    pub(super) passed_as: Option<&'w PassedArgument>,
+}
+
+/// Returns the effects of the scanned `statements` for each of their procedures, and then for the untimed procedure.
+/// Only the changes that `is_wanted` accepts are listed.
+pub(super) fn direct_effects(
+    scan: &FileScan<'_>,
+    statements: impl Iterator<Item = StatementId>,
+    implicit_effects: &[(StatementId, ImplicitEffect)],
+    is_wanted: impl Fn(&DirectChange<'_>) -> bool,
+) -> Vec<DirectEffects> {
+    let (tree, resolved) = (scan.tree, scan.resolved);
+    let untimed = scan.units.len();
+    let procedure_of = |statement| scan.procedure_index(statement).unwrap_or(untimed);
+    let dummies = scan.units.iter().map(|&unit| dummy_effects(scan, unit)).chain([None]);
+    let mut effects = Vec::from_iter(dummies.map(|dummies| DirectEffects { dummies, ..DirectEffects::default() }));
+
+    let mut changes = Vec::new();
+    for write in &scan.text.writes {
+        let Some(symbol) = scan.written_symbol(write) else { continue };
+        let change = DirectChange { statement: write.statement, symbol, passed_as: passed_argument(write) };
+        // After `p => x` or `equivalence (p, x)`, an assignment to `p` changes `x`, in this procedure or at any time.
+        let is_alias = matches!(write.kind, WriteKind::Aliased);
+        changes.extend(is_alias.then_some((untimed, change)));
+        let kind = &tree.statements[write.statement].kind;
+        if !matches!(kind, StatementKind::Data(_) | StatementKind::Namelist(_)) {
+            changes.push((procedure_of(write.statement), change));
+        }
+    }
+
+    let mut other_changes = Vec::from_iter(scan.changed_objects());
+    for &(statement, effect) in implicit_effects {
+        other_changes.extend(effect.variable().map(|symbol| (statement, symbol)));
+        effects[procedure_of(statement)].is_incomplete |= effect == ImplicitEffect::Call;
+    }
+    for statement in statements {
+        match unnamed_changes(scan, statement) {
+            Some(symbols) => other_changes.extend(symbols.into_iter().map(|symbol| (statement, symbol))),
+            None => effects[procedure_of(statement)].is_incomplete = true,
+        }
+    }
+    for (statement, symbol) in other_changes {
+        changes.push((procedure_of(statement), DirectChange { statement, symbol, passed_as: None }));
+    }
+
+    let mut seen_changes = FxHashSet::default();
+    for (procedure, change @ DirectChange { symbol, passed_as, .. }) in changes {
+        let is_variable = matches!(resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::Unknown);
+        if is_variable && is_wanted(&change) && seen_changes.insert((procedure, symbol, passed_as)) {
+            let variable = resolved.storage(tree, symbol);
+            effects[procedure].changes.push(VariableChange { variable, passed_as: passed_as.cloned() });
+        }
+    }
+    effects
+}
+
+/// Returns the variables that a statement changes without naming them, or `None` if they are not known.
+#[expect(clippy::wildcard_enum_match_arm, reason = "the scan has the changes of all other statements")]
+fn unnamed_changes(scan: &FileScan<'_>, id: StatementId) -> Option<Vec<SymbolId>> {
+    match scan.tree.statements[id].kind.executed_statement() {
+        StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => None,
+        StatementKind::InputOutput(transfer)
+            if transfer.operation.is_input()
+                && let Some(group) = transferred_namelist(scan.tree, scan.resolved, id, transfer) =>
+        {
+            // The members of an imported group are not known here.
+            Some(namelist_symbols(scan.tree, scan.resolved, id, group)).filter(|members| !members.is_empty())
+        }
+        _ => Some(Vec::new()),
     }
 }
 
@@ -132,22 +200,13 @@ fn is_declared(variable: &Symbol) -> bool {
 /// write to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
     let passed_as = if let UnresolvedChange::Passed(argument) = &write.change { Some(argument.clone()) } else { None };
-    (!write.name.starts_with('%')).then(|| VariableChange { variable: write.name.clone(), passed_as })
+    (!write.name.starts_with('%'))
+        .then(|| VariableChange { variable: Storage::Undeclared(write.name.clone()), passed_as })
 }
 
-/// If a write passes a variable to a procedure, returns that argument, so that the callee's effects can decide whether
-/// the variable changes. Returns `None` for CHARACTER, REAL and COMPLEX arrays, which always count as changed: they
-/// make up most of a program's arguments, and few conditions depend on them.
-fn tracked_argument<'w>(variable: &Symbol, write: &'w VariableWrite<'_>) -> Option<&'w PassedArgument> {
-    let WriteKind::Passed(argument, _) = &write.kind else { return None };
-    (variable.shape.is_none() || variable.type_.is_none_or(|type_| !type_.base.is_character_or_floating()))
-        .then_some(argument)
-}
-
-/// Returns whether a variable has a derived type. Such a variable may also change through its type-bound procedures and
-/// its pointer components, which are not tracked.
-fn is_structure(variable: &Symbol) -> bool {
-    variable.type_.is_some_and(|type_| type_.derived().is_some())
+/// Returns the argument, if a write passes a variable to a procedure. The callee then decides whether it changes.
+fn passed_argument<'w>(write: &'w VariableWrite<'_>) -> Option<&'w PassedArgument> {
+    if let WriteKind::Passed(argument, _) = &write.kind { Some(argument) } else { None }
 }
 
 /// Returns the effects of a procedure on its dummy arguments, unless it does not repeat its interface.
@@ -175,12 +234,11 @@ fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
     if variable.is_value || variable.intent == Some(Intent::In) && !variable.is_pointer {
         return dummy;
     }
-    let is_tracked = variable.intent != Some(Intent::Out) && !is_structure(variable);
-    let Some(writes) = scan.writes_of(symbol).filter(|_| is_tracked) else {
+    let Some(writes) = scan.writes_of(symbol).filter(|_| variable.intent != Some(Intent::Out)) else {
         return DummyEffect { is_changed: true, ..dummy };
     };
     for write in writes {
-        match tracked_argument(variable, write) {
+        match passed_argument(write) {
             Some(argument) if dummy.passed_as.contains(argument) => {}
             Some(argument) => dummy.passed_as.push(argument.clone()),
             None => return DummyEffect { is_changed: true, passed_as: Vec::new(), ..dummy },
@@ -203,7 +261,9 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
         let is_bound = declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Bind(_)));
         for symbol in declaration.entities.iter().filter_map(|entity| resolved.symbol_at(id, entity.name.name)) {
             let variable = resolved.symbol(symbol);
-            let is_tracked = matches!(variable.kind, SymbolKind::Variable) && !is_structure(variable);
+            // Unknown code may reach a structure through its pointer components.
+            let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
+            let is_tracked = matches!(variable.kind, SymbolKind::Variable) && !is_structure;
             let Some(name) = variable_name(tree, resolved, symbol).filter(|_| is_tracked) else { continue };
             let exposure = if is_incomplete || is_bound || has_aliases(variable) {
                 VariableExposure::Aliased

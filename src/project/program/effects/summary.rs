@@ -1,5 +1,9 @@
-//! The *solve* phase: the module variables that each procedure may change.
+//! The *solve* phase: the variables that each procedure may change.
 
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+use camfort_semantics::names::Storage;
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use fixedbitset::FixedBitSet;
@@ -8,14 +12,15 @@ use rustc_hash::FxHashMap;
 use super::arguments::{DummyEffects, LinkedArgument};
 use super::record::{DirectEffects, FileEffects, VariableExposure};
 use crate::program::calls::{CallForm, CallResolution, CallSite, qualified_name};
-use crate::program::graph::{CallGraph, CallTargets};
-use crate::program::scan::{CalleeForm, CalleeName};
+use crate::program::graph::{CallGraph, CallTargets, simple_name};
+use crate::program::model::WholeProgram;
+use crate::program::scan::{CalleeForm, CalleeKind, CalleeName};
 use crate::workspace::digest;
 
-/// A module variable whose changes are tracked. Variables of the same name in modules of the same name count as one.
+/// A module variable of intrinsic type. Variables of the same name in modules of the same name count as one.
 #[derive(Clone, Copy, Debug)]
-struct TrackedModuleVariable {
-    /// The variable's index in the bit sets of variables.
+struct DeclaredVariable {
+    /// The variable's index in the bit sets of storages.
     index: usize,
     exposure: VariableExposure,
     is_integer: bool,
@@ -25,7 +30,9 @@ struct TrackedModuleVariable {
 /// callees.
 #[derive(Debug, Default)]
 struct ComponentChanges {
-    variables: FixedBitSet,
+    storages: FixedBitSet,
+    /// Whether the procedures may change variables that `storages` lacks.
+    is_incomplete: bool,
     /// Whether the procedures may call code outside the project.
     leaves_project: bool,
 }
@@ -35,32 +42,44 @@ struct ComponentChanges {
 pub struct ProgramEffects {
     pub(in crate::program) graph: CallGraph,
     pub(in crate::program) dummies: DummyEffects,
-    variables: FxHashMap<String, TrackedModuleVariable>,
+    /// The index of each storage in the bit sets.
+    indices: FxHashMap<Storage, usize>,
+    /// The indices of all COMMON blocks.
+    common_blocks: FixedBitSet,
+    /// The module variables, as `module::name`.
+    variables: FxHashMap<String, DeclaredVariable>,
     components: Vec<ComponentChanges>,
     /// The index in `components` of each procedure.
     component_of: Vec<usize>,
-    /// The variables that may change at any time.
-    untimed_variables: FixedBitSet,
+    /// The storages that may change at any time.
+    untimed_storages: FixedBitSet,
+    /// The rest of the program, if only some of its files were solved.
+    pub(in crate::program) whole: Option<Arc<WholeProgram>>,
 }
 
 impl ProgramEffects {
-    /// Combines the effects of all files, which must be in the same order as in the graph.
+    /// Combines the effects of some files, which must be in the same order as in the graph.
     pub(in crate::program) fn solve(graph: CallGraph, files: &[&FileEffects]) -> Self {
         let direct_effects: Vec<&DirectEffects> = files.iter().flat_map(|file| &file.procedures).collect();
         let dummies = DummyEffects::solve(&graph, &direct_effects);
         let mut effects =
             ProgramEffects { graph, dummies, component_of: vec![0; direct_effects.len()], ..Self::default() };
+
         let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         for declaration in files.iter().flat_map(|file| &file.variables) {
-            let (index, exposure, is_integer) = (effects.variables.len(), declaration.exposure, declaration.is_integer);
-            let variable = effects.variables.entry(declaration.name.clone()).or_insert_with_key(|name| {
-                let start = name.rfind(':').map_or(0, |position| position + 1);
-                by_name.entry(&declaration.name[start..]).or_default().push(&declaration.name);
-                TrackedModuleVariable { index, exposure, is_integer }
+            let index = effects.add_storage(&Storage::Module(declaration.name.clone()));
+            let (exposure, is_integer) = (declaration.exposure, declaration.is_integer);
+            let variable = effects.variables.entry(declaration.name.clone()).or_insert_with(|| {
+                by_name.entry(simple_name(&declaration.name)).or_default().push(&declaration.name);
+                DeclaredVariable { index, exposure, is_integer }
             });
             variable.exposure = variable.exposure.max(exposure);
             variable.is_integer &= is_integer;
         }
+        for change in direct_effects.iter().flat_map(|procedure| &procedure.changes) {
+            effects.add_storage(&change.variable);
+        }
+
         for (index, members) in effects.graph.components().iter().enumerate() {
             members.iter().for_each(|&node| effects.component_of[node] = index);
             let mut changes = ComponentChanges::default();
@@ -69,16 +88,30 @@ impl ProgramEffects {
                 // The component itself is not in the list yet.
                 let components = effects.graph.callees(node).map(|callee| effects.component_of[callee]);
                 for callee in components.filter_map(|component| effects.components.get(component)) {
-                    changes.variables.union_with(&callee.variables);
+                    changes.storages.union_with(&callee.storages);
+                    changes.is_incomplete |= callee.is_incomplete;
                     changes.leaves_project |= callee.leaves_project;
                 }
             }
             effects.components.push(changes);
         }
         for &node in effects.graph.untimed_procedures() {
-            effects.untimed_variables.union_with(&effects.components[effects.component_of[node]].variables);
+            effects.untimed_storages.union_with(&effects.components[effects.component_of[node]].storages);
         }
         effects
+    }
+
+    /// Returns the index of a storage, after giving it one if it is new.
+    fn add_storage(&mut self, storage: &Storage) -> usize {
+        if let Some(&index) = self.indices.get(storage) {
+            return index;
+        }
+        let index = self.indices.len();
+        self.indices.insert(storage.clone(), index);
+        if let Storage::Common(_) = storage {
+            self.common_blocks.grow_and_insert(index);
+        }
+        index
     }
 
     /// Adds the changes that a procedure makes directly. `by_name` maps each unqualified name to the module variables
@@ -91,75 +124,110 @@ impl ProgramEffects {
         changes: &mut ComponentChanges,
     ) {
         changes.leaves_project |= self.graph.leaves_project(node);
+        changes.is_incomplete |= direct_effects.is_incomplete || self.graph.has_incomplete_call(node);
         for change in &direct_effects.changes {
             let argument = change.passed_as.as_ref().map(|argument| LinkedArgument::new(&self.graph, node, argument));
-            let names = self.graph.resolve_aliases(&change.variable).into_iter();
-            let candidates = names.filter_map(|name| by_name.get(name)).flatten().copied();
-            for variable in candidates.chain([change.variable.as_str()]).filter_map(|name| self.variables.get(name)) {
-                if argument.is_none_or(|argument| self.dummies.may_change(argument, variable.is_integer)) {
-                    changes.variables.grow_and_insert(variable.index);
-                }
+            let is_changed = |is_integer| argument.is_none_or(|argument| self.dummies.may_change(argument, is_integer));
+            if let Storage::Undeclared(name) = &change.variable {
+                // The name may be that of any module variable, or of a variable in any COMMON block.
+                changes.is_incomplete = changes.is_incomplete || is_changed(false);
+                let namesakes = self.graph.resolve_aliases(name).into_iter().filter_map(|name| by_name.get(name));
+                let variables = namesakes.flatten().map(|&name| self.variables[name]);
+                changes.storages.extend(
+                    variables.filter(|variable| is_changed(variable.is_integer)).map(|variable| variable.index),
+                );
+            } else if is_changed(self.declaration(&change.variable).is_some_and(|variable| variable.is_integer)) {
+                changes.storages.grow_and_insert(self.indices[&change.variable]);
             }
         }
+    }
+
+    fn declaration(&self, storage: &Storage) -> Option<&DeclaredVariable> {
+        if let Storage::Module(name) = storage { self.variables.get(name) } else { None }
     }
 
     /// Adds a hash of the effects of each procedure, and of the ways in which each variable may change without a call.
     pub(in crate::program) fn add_digests(&self, digests: &mut FactDigests) {
         let is_open = self.graph.untimed_procedures().iter().any(|&node| self.leaves_project(node));
-        let mut names = vec![0; self.variables.len()];
-        for (name, &TrackedModuleVariable { index, exposure, .. }) in &self.variables {
-            names[index] = digest(name);
-            let fact = (exposure, self.untimed_variables.contains(index), is_open);
+        for (name, &DeclaredVariable { index, exposure, .. }) in &self.variables {
+            let fact = (exposure, self.untimed_storages.contains(index), is_open);
             digests.add(FactKey::new(FactKind::Variable, name), &fact);
         }
-        let digest_changes = |changes: &ComponentChanges| {
-            changes.variables.difference(&self.untimed_variables).map(|index| names[index]).fold(0, u128::wrapping_add)
-        };
-        let change_digests: Vec<u128> = self.components.iter().map(digest_changes).collect();
-        let digest_effects = |node: usize| {
-            digest(&(change_digests[self.component_of[node]], self.leaves_project(node), self.dummies.digest(node)))
-        };
+
+        let mut storage_digests = vec![0; self.indices.len()];
+        self.indices.iter().for_each(|(storage, &index)| storage_digests[index] = digest(storage));
+        let component_digests = Vec::from_iter(self.components.iter().map(|changes| {
+            let storages = changes.storages.ones().map(|index| storage_digests[index]).fold(0, u128::wrapping_add);
+            (storages, changes.is_incomplete, changes.leaves_project)
+        }));
+        let digest_effects =
+            |node: usize| digest(&(component_digests[self.component_of[node]], self.dummies.digest(node)));
         self.graph.add_digests(digests, &digest_effects);
+    }
+
+    fn changes_of(&self, procedure: usize) -> &ComponentChanges {
+        &self.components[self.component_of[procedure]]
     }
 
     /// Returns whether a procedure or one of its callees may call code outside the project.
     pub(in crate::program) fn leaves_project(&self, procedure: usize) -> bool {
-        self.components[self.component_of[procedure]].leaves_project
+        self.changes_of(procedure).leaves_project
     }
 
-    /// Returns whether any of `procedures` may change a variable. If `is_open` is set, procedures outside the project
-    /// count too.
-    fn may_change(&self, variable: &str, procedures: &[usize], is_open: bool) -> bool {
+    /// Returns whether a statement of a procedure or of its known callees may change a storage.
+    fn has_change(&self, procedure: usize, storage: &Storage) -> bool {
+        let changed = &self.changes_of(procedure).storages;
+        let contains = |storage: &Storage| self.indices.get(storage).is_some_and(|&index| changed.contains(index));
+        match storage {
+            Storage::Module(_) | Storage::Equivalenced(_) | Storage::Local(_) => contains(storage),
+            Storage::Common(Some(_)) => contains(storage) || contains(&Storage::Common(None)),
+            Storage::Common(None) => !changed.is_disjoint(&self.common_blocks),
+            Storage::Undeclared(_) => !changed.is_clear(),
+        }
+    }
+
+    /// Returns the effects of all files, which are needed to tell what unknown code can change.
+    fn of_all_files(&self) -> &ProgramEffects {
+        self.whole.as_ref().map_or(self, |whole| &whole.model().effects)
+    }
+
+    /// Returns whether a module variable may change during a call of any of `procedures`, even by code that may run at
+    /// any time. If `is_open` is set, procedures outside the project count too.
+    fn may_change_during(&self, variable: &str, procedures: &[usize], is_open: bool) -> bool {
+        debug_assert!(self.whole.is_none());
         FactKey::new(FactKind::Variable, variable).record();
-        let Some(&TrackedModuleVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
+        let Some(&DeclaredVariable { index, exposure, .. }) = self.variables.get(variable) else { return true };
         let is_exposed = match exposure {
             VariableExposure::Module => false,
             VariableExposure::Public => is_open || procedures.iter().any(|&node| self.leaves_project(node)),
             VariableExposure::Aliased => true,
         };
         is_exposed
-            || self.untimed_variables.contains(index)
-            || procedures.iter().any(|&node| self.components[self.component_of[node]].variables.contains(index))
+            || self.untimed_storages.contains(index)
+            || procedures.iter().any(|&node| self.changes_of(node).storages.contains(index))
     }
 
     /// Returns whether the variable `module::name` keeps its value during every call of every procedure named
     /// `procedure`.
     pub fn is_fixed_in(&self, variable: &str, procedure: &str) -> bool {
-        let procedures = self.graph.procedures_named(procedure);
-        !procedures.is_empty() && !self.may_change(variable, procedures, false)
+        let effects = self.of_all_files();
+        let procedures = effects.graph.procedures_named(procedure);
+        !procedures.is_empty() && !effects.may_change_during(variable, procedures, false)
     }
 
     /// Returns whether an implicit call, such as that of a final procedure, may change the variable `module::name`.
-    /// Returns `true` if `variable` is not a tracked module variable.
+    /// Returns `true` if `variable` is not a module variable of intrinsic type.
     pub fn may_change_implicitly(&self, variable: &str) -> bool {
-        self.may_change(variable, self.graph.untimed_procedures(), false)
+        let effects = self.of_all_files();
+        effects.may_change_during(variable, effects.graph.untimed_procedures(), false)
     }
 
     /// Returns the side effects of a call. `procedures` are the procedures of the file that contains the call.
     pub fn call_changes(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
         let names = site.candidates().into_iter().map(|location| Some(qualified_name(procedures, location?)));
         let resolved: Option<Vec<String>> = names.collect();
-        let is_complete = resolved.is_some() || matches!(site.resolution, CallResolution::Library(_));
+        let is_confined = matches!(site.resolution, CallResolution::Library(_) | CallResolution::Intrinsic);
+        let is_known = resolved.is_some() || matches!(site.resolution, CallResolution::Library(_));
         let form = match site.form {
             CallForm::Bound => CalleeForm::Bound,
             CallForm::Indirect if resolved.is_none() => CalleeForm::Indirect,
@@ -170,9 +238,14 @@ impl ProgramEffects {
             | CallForm::Assignment
             | CallForm::Undeclared => CalleeForm::Direct,
         };
-        let callee = CalleeName { name: site.name.to_owned(), form, resolved: resolved.unwrap_or_default() };
+        let kind = if is_confined { CalleeKind::Confined } else { CalleeKind::Procedure };
+        let callee = CalleeName { name: site.name.to_owned(), form, resolved: resolved.unwrap_or_default(), kind };
+
         let targets = self.graph.find_targets(&callee);
-        CallChanges { effects: self, may_leave_project: !is_complete || targets.leaves_project(), targets }
+        let is_incomplete = !is_known && !is_confined
+            || targets.is_incomplete
+            || targets.procedures.iter().any(|&node| self.changes_of(node).is_incomplete);
+        CallChanges { effects: self, callee, targets, is_known, is_incomplete, in_all_files: OnceCell::new() }
     }
 }
 
@@ -180,16 +253,26 @@ impl ProgramEffects {
 #[derive(Debug)]
 pub struct CallChanges<'p> {
     effects: &'p ProgramEffects,
+    callee: CalleeName,
     targets: CallTargets,
-    /// Whether the call may invoke a procedure outside the project.
-    may_leave_project: bool,
+    /// Whether the project or a known library has each procedure that the call may invoke.
+    is_known: bool,
+    /// Whether the call may run code whose changes are not known.
+    is_incomplete: bool,
+    /// The targets of the call among the procedures of all files.
+    in_all_files: OnceCell<CallTargets>,
 }
 
 impl CallChanges<'_> {
-    /// Returns whether the call may change the variable `module::name`, other than as an argument. Returns `true` if
-    /// `variable` is not a tracked module variable.
-    pub fn may_change(&self, variable: &str) -> bool {
-        self.effects.may_change(variable, &self.targets.procedures, self.may_leave_project)
+    /// Returns whether the call may change a variable, other than as an argument or through a pointer.
+    pub fn may_change(&self, storage: &Storage) -> bool {
+        if self.targets.procedures.iter().any(|&node| self.effects.has_change(node, storage)) {
+            return true;
+        }
+        let (true, Storage::Module(variable)) = (self.is_incomplete, storage) else { return self.is_incomplete };
+        let effects = self.effects.of_all_files();
+        let targets = self.in_all_files.get_or_init(|| effects.graph.find_targets(&self.callee));
+        effects.may_change_during(variable, &targets.procedures, !self.is_known || targets.leaves_project())
     }
 
     /// Returns whether the call may change one of its arguments, which is given by its index in `site`.
@@ -198,6 +281,7 @@ impl CallChanges<'_> {
         let argument_count = site.arguments.iter().filter(|argument| !argument.is_object).count();
         let linked_argument =
             LinkedArgument { targets: &self.targets, position, keyword: argument.keyword, argument_count };
-        self.may_leave_project || argument.is_object || self.effects.dummies.may_change(linked_argument, false)
+        let may_leave_project = !self.is_known || self.targets.leaves_project();
+        may_leave_project || argument.is_object || self.effects.dummies.may_change(linked_argument, false)
     }
 }

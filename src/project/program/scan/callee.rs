@@ -25,12 +25,29 @@ pub(crate) struct CalleeName {
     pub form: CalleeForm,
     /// The qualified names of the procedures that the call may invoke. It is empty if the call is not resolved.
     pub resolved: Vec<String>,
+    pub kind: CalleeKind,
+}
+
+/// What a reference can do if the project has no procedure for it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
+pub(crate) enum CalleeKind {
+    /// It may run any code.
+    Procedure,
+    /// It can reach only its arguments, as a C function that gets no procedure or object does.
+    Confined,
+    /// It is taken to run no code: a structure constructor, or `x(i)` if `x` is not declared.
+    Data,
 }
 
 impl CalleeName {
     /// Creates the callee for a name that may or may not be a procedure.
     pub(crate) fn unresolved(name: &str) -> Self {
-        CalleeName { name: name.to_owned(), form: CalleeForm::ArrayOrFunction, resolved: Vec::new() }
+        CalleeName {
+            name: name.to_owned(),
+            form: CalleeForm::ArrayOrFunction,
+            resolved: Vec::new(),
+            kind: CalleeKind::Data,
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! The parts of declarations that matter to the whole program: global names, initial values and aliases.
 
-use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, module_identifier};
+use camfort_semantics::names::{Resolved, SymbolId};
 use camfort_syntax::{
     Construct, DataSet, Expression, ExpressionKind, GenericSpec, Identifier, Name, StatementId, StatementKind, Tree,
     UnitKind,
@@ -8,13 +8,7 @@ use camfort_syntax::{
 
 /// Returns `module::name` for an entity of a module, and `None` for any other symbol.
 pub fn variable_name(tree: &Tree, resolved: &Resolved, symbol: SymbolId) -> Option<String> {
-    if let Some(origin) = resolved.origin(tree, symbol) {
-        return Some(format!("{}::{}", origin.module, origin.name));
-    }
-    let variable = resolved.symbol(symbol);
-    let ScopeKind::Unit(unit) = resolved.scope_kind(variable.scope) else { return None };
-    let module = module_identifier(tree, unit).unwrap_or_default();
-    variable.use_associated.then(|| format!("{module}::{}", tree.names.text(variable.name)))
+    resolved.module_entity(tree, symbol).map(|(module, name)| format!("{module}::{name}"))
 }
 
 /// Returns whether an expression is a reference to NULL.

@@ -1,5 +1,8 @@
 //! The writes and the calls of a file, by procedure and by variable.
 
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+
 use camfort_semantics::names::{self, DerivedTypeTable, ModuleSummary, Resolved, SymbolId, SymbolKind, TypeId};
 use camfort_source::Span;
 use camfort_syntax::{
@@ -17,6 +20,8 @@ use crate::program::calls::DesignatedCalls;
 pub(crate) struct ScannedText<'t> {
     tree: &'t Tree,
     resolved: &'t Resolved,
+    /// The procedures and main programs that were scanned, in source order.
+    units: Vec<UnitId>,
     pub callees: Vec<CalleeName>,
     pub writes: Vec<VariableWrite<'t>>,
     pub mentions: Vec<ProcedureMention<'t>>,
@@ -41,11 +46,13 @@ impl<'t> ScannedText<'t> {
         [tree].into_iter().chain(inactive_tree).for_each(|tree| aliases.add(tree));
         let hidden_accesses = HiddenAccesses::new(tree, inactive_tree, aliases.implicitly_called, &mut callees);
         let is_hidden = |name: &str| inactive_tree.is_some_and(|tree| tree.names.get(name).is_some());
-        let FileWrites { writes, mentions, .. } = FileWrites::new(tree, Some(calls), &mut callees, &is_hidden);
+        let FileWrites { writes, mentions, .. } =
+            FileWrites::new(tree, tree.statements.indices(), Some(calls), &mut callees, &is_hidden);
         let (aliases, self_aliased) = (aliases.pairs, aliases.self_aliased);
         ScannedText {
             tree,
             resolved,
+            units: procedures_among(tree, tree.units.indices()),
             callees: callees.names,
             writes,
             mentions,
@@ -55,9 +62,29 @@ impl<'t> ScannedText<'t> {
         }
     }
 
+    /// Scans only some statements of a file, in one configuration. `calls` holds their call sites.
+    pub(crate) fn of_statements(calls: &DesignatedCalls<'t>, statements: &[StatementId]) -> Self {
+        let (tree, resolved) = (calls.procedures.tree, calls.procedures.resolved);
+        let mut callees = CalleeTable::default();
+        let FileWrites { writes, mentions, .. } =
+            FileWrites::new(tree, statements.iter().copied(), Some(calls), &mut callees, &|_| false);
+        let units = BTreeSet::from_iter(statements.iter().filter_map(|&id| tree.unit_of[id]));
+        let units = procedures_among(tree, units.into_iter());
+        let (hidden, aliases, self_aliased) = Default::default();
+        ScannedText { tree, resolved, units, callees: callees.names, writes, mentions, hidden, aliases, self_aliased }
+    }
+
     pub(crate) fn callee(&self, id: CalleeId) -> &CalleeName {
         &self.callees[id.index()]
     }
+}
+
+/// Returns the units that are procedures or main programs.
+fn procedures_among(tree: &Tree, units: impl Iterator<Item = UnitId>) -> Vec<UnitId> {
+    use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
+    units
+        .filter(|&unit| matches!(tree.units[unit].kind, MainProgram | Subroutine | Function | ModuleProcedure))
+        .collect()
 }
 
 /// A scanned file, with its writes indexed for lookup.
@@ -68,9 +95,11 @@ pub(crate) struct FileScan<'t> {
     /// The procedures and main programs in source order. The untimed procedure (a placeholder for code that may run at
     /// any time) has the index after the last one.
     pub units: Vec<UnitId>,
-    modules: Vec<ModuleSummary>,
+    modules: OnceCell<Vec<ModuleSummary>>,
     /// The writes of each variable that does not belong to a module.
     local_writes: FxHashMap<SymbolId, Vec<&'t VariableWrite<'t>>>,
+    /// The variables that are among the [changed objects](FileScan::changed_objects).
+    objects: FxHashSet<SymbolId>,
     /// The names that hidden text (inactive `#if` branches, `!$` lines and unparsed statements) may change.
     hidden_names: FxHashSet<&'t str>,
 }
@@ -78,10 +107,7 @@ pub(crate) struct FileScan<'t> {
 impl<'t> FileScan<'t> {
     /// Indexes a scanned file.
     pub(crate) fn new(text: &'t ScannedText<'t>) -> Self {
-        use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
         let ScannedText { tree, resolved, .. } = *text;
-        let is_procedure =
-            |&unit: &UnitId| matches!(tree.units[unit].kind, MainProgram | Subroutine | Function | ModuleProcedure);
         let is_change = |write: &&UnresolvedWrite| match &write.change {
             UnresolvedChange::Any | UnresolvedChange::Value => true,
             UnresolvedChange::Passed(argument) => text.callee(argument.callee).form != CalleeForm::ArrayOrFunction,
@@ -91,11 +117,13 @@ impl<'t> FileScan<'t> {
             tree,
             resolved,
             text,
-            units: tree.units.indices().filter(is_procedure).collect(),
-            modules: names::summarise(tree),
+            units: text.units.clone(),
+            modules: OnceCell::new(),
             local_writes: FxHashMap::default(),
+            objects: FxHashSet::default(),
             hidden_names: text.hidden.writes.iter().filter(is_change).map(|write| write.name.as_str()).collect(),
         };
+        scan.objects = scan.changed_objects().map(|(_, symbol)| symbol).collect();
         for write in &text.writes {
             if let Some(symbol) = scan.written_symbol(write).filter(|&symbol| !resolved.symbol(symbol).use_associated) {
                 scan.local_writes.entry(symbol).or_default().push(write);
@@ -110,7 +138,8 @@ impl<'t> FileScan<'t> {
     }
 
     pub(crate) fn is_private(&self, module: Name, name: Name) -> bool {
-        let module = self.modules.iter().find(|summary| summary.name == self.tree.names.text(module));
+        let modules = self.modules.get_or_init(|| names::summarise(self.tree));
+        let module = modules.iter().find(|summary| summary.name == self.tree.names.text(module));
         module.is_some_and(|module| !module.access.is_public(self.tree.names.text(name)))
     }
 
@@ -161,6 +190,14 @@ impl<'t> FileScan<'t> {
         self.symbol(statement, reference)
     }
 
+    /// Returns the variables that type-bound calls may change as their objects, each with the statement of the call.
+    pub(crate) fn changed_objects(&self) -> impl Iterator<Item = (StatementId, SymbolId)> {
+        self.text.mentions.iter().filter(|call| call.may_change_object).filter_map(|call| {
+            let (statement, object) = self.selector(call.statement, call.reference);
+            Some((call.statement, self.symbol(statement, object)?))
+        })
+    }
+
     /// Returns the designator that an associate name stands for, with the statement that contains that designator. Any
     /// other reference is returned unchanged.
     pub(crate) fn selector<'r>(&self, statement: StatementId, reference: &'r Reference) -> (StatementId, &'r Reference)
@@ -187,8 +224,10 @@ impl<'t> FileScan<'t> {
             return Some(&[]);
         }
         let is_shared = variable.in_common || variable.is_equivalenced || variable.is_volatile || variable.is_doubtful;
-        let is_known =
-            !is_shared && !variable.use_associated && !self.hidden_names.contains(self.tree.names.text(variable.name));
+        let is_known = !is_shared
+            && !variable.use_associated
+            && !self.objects.contains(&symbol)
+            && !self.hidden_names.contains(self.tree.names.text(variable.name));
         is_known.then(|| self.local_writes.get(&symbol).map_or(&[][..], Vec::as_slice))
     }
 }

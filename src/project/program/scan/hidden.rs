@@ -72,7 +72,8 @@ impl HiddenAccesses {
     ) -> Self {
         let mut accesses = HiddenAccesses::default();
         if let Some(inactive_tree) = inactive_tree {
-            let FileWrites { writes, mentions, .. } = FileWrites::new(inactive_tree, None, table, &|_| true);
+            let FileWrites { writes, mentions, .. } =
+                FileWrites::new(inactive_tree, inactive_tree.statements.indices(), None, table, &|_| true);
             let unresolved_writes =
                 writes.iter().map(|write| UnresolvedWrite::new(inactive_tree, &write.reference, &write.kind));
             accesses.writes.extend(unresolved_writes.flatten());

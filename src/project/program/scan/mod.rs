@@ -12,7 +12,7 @@ mod file;
 mod hidden;
 mod writes;
 
-pub(super) use callee::{CalleeForm, CalleeId, CalleeName, PassedArgument, library_may_change};
+pub(super) use callee::{CalleeForm, CalleeId, CalleeKind, CalleeName, PassedArgument, library_may_change};
 pub(super) use declarations::is_null;
 pub use declarations::{data_values, variable_name};
 pub(super) use file::{FileScan, ScannedText};

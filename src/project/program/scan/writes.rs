@@ -10,9 +10,9 @@ use camfort_syntax::{
     construct_part, declarative, intrinsics, jump,
 };
 
-use super::callee::{CalleeForm, CalleeId, CalleeName, CalleeTable, PassedArgument};
+use super::callee::{CalleeForm, CalleeId, CalleeKind, CalleeName, CalleeTable, PassedArgument};
 use super::declarations::{data_values, is_null};
-use crate::program::calls::DesignatedCalls;
+use crate::program::calls::{CallForm, CallSite, DesignatedCalls};
 
 /// A designator that a statement may change.
 pub(crate) struct VariableWrite<'t> {
@@ -46,6 +46,8 @@ pub(crate) struct ProcedureMention<'t> {
     pub callee: CalleeId,
     /// Whether the procedure is called, rather than passed as an actual argument or used as a pointer target.
     pub is_called: bool,
+    /// Whether the procedure may change the object through which it is called, as `a` in `call a%f()`.
+    pub may_change_object: bool,
 }
 
 /// The writes and the procedure references of a tree, in the order of its statements.
@@ -59,15 +61,17 @@ pub(super) struct FileWrites<'s, 't> {
 }
 
 impl<'s, 't> FileWrites<'s, 't> {
-    /// Scans a tree. `is_hidden` tests whether a name occurs in text that is not part of the tree.
+    /// Scans some statements of a tree. `is_hidden` tests whether a name occurs in text that is not part of the tree.
     pub(super) fn new(
         tree: &'t Tree,
+        statements: impl Iterator<Item = StatementId>,
         calls: Option<&'s DesignatedCalls<'t>>,
         callees: &'s mut CalleeTable,
         is_hidden: &dyn Fn(&str) -> bool,
     ) -> Self {
         let mut collector = FileWrites { tree, calls, callees, writes: Vec::new(), mentions: Vec::new() };
-        for (id, statement) in tree.statements.iter_enumerated() {
+        for id in statements {
+            let statement = &tree.statements[id];
             let kind = statement.kind.executed_statement();
             walk_references(&tree.names, &statement.kind, &mut |reference, access| {
                 collector.record_reference(id, kind, reference, access);
@@ -185,7 +189,8 @@ impl<'s, 't> FileWrites<'s, 't> {
         if !is_call && last.lists.is_empty() {
             if reference.parts.len() == 1 && symbol.is_none_or(may_be_procedure) {
                 let callee = self.callees.intern(CalleeName::unresolved(name));
-                self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: false });
+                let (is_called, may_change_object) = (false, false);
+                self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called, may_change_object });
             }
             return;
         }
@@ -199,9 +204,18 @@ impl<'s, 't> FileWrites<'s, 't> {
             Some(_) => return,
             None => CalleeForm::ArrayOrFunction,
         };
-        let resolved = self.calls.and_then(|calls| calls.callees(id, reference)).unwrap_or_default();
-        let callee = self.callees.intern(CalleeName { name: name.to_owned(), form, resolved });
-        self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: true });
+        let (site, resolved) = self.calls.and_then(|calls| calls.callees(id, reference)).unzip();
+        let kind = match site {
+            Some(site) if site.is_confined_to_c() => CalleeKind::Confined,
+            Some(site) if site.form != CallForm::Undeclared => CalleeKind::Procedure,
+            None if is_call => CalleeKind::Procedure,
+            Some(_) | None => CalleeKind::Data,
+        };
+        let callee = CalleeName { name: name.to_owned(), form, resolved: resolved.unwrap_or_default(), kind };
+        let callee = self.callees.intern(callee);
+        let may_change_object = site.is_some_and(CallSite::may_change_object);
+        self.mentions.push(ProcedureMention { statement: id, reference, callee, is_called: true, may_change_object });
+
         self.record_arguments(id, reference, callee, symbol);
     }
 

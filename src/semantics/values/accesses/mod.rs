@@ -5,7 +5,7 @@
 //! - *scope* of a symbolic variable: the innermost loop whose iterations may give it different values;
 //! - *section*: a rectangular set of elements with symbolic bounds, such as `is-1:ie, k` ([`AccessSection`]).
 //!
-//! Entry point: [`FileAccesses::unit`]; result: [`UnitAccesses`].
+//! Entry point: [`FileAccesses::unit`]; result: [`UnitAccesses`]. [`Liveness`] builds on it.
 //!
 //! One forward pass over a unit expresses each integer and logical scalar in terms of the values on entry and the loop
 //! counters. Any other value becomes a symbolic variable of its own, and equal expressions over unchanged variables
@@ -20,6 +20,7 @@
 mod confined;
 mod control;
 mod file;
+mod liveness;
 mod model;
 mod section;
 mod subscripts;
@@ -29,6 +30,7 @@ mod values;
 mod walk;
 
 pub use file::FileAccesses;
+pub use liveness::Liveness;
 pub use model::{
     AccessKind, AccessLoop, AccessLoopId, AccessSubscript, DataAccess, LoopCounter, StatementPoint, SymbolicRange,
     UnitAccesses, ValueInfo, ValueOrigin,

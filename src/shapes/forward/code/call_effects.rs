@@ -1,7 +1,4 @@
 //! The variables that the callees of a statement may change.
-//!
-//! A shared variable changes only if both the symbolic summary of a callee and its summary in `camfort-project` allow
-//! that. The latter alone would not do, because it does not cover COMMON.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +12,7 @@ use fixedbitset::FixedBitSet;
 
 use super::called::{ProcedureCall, StatementCalls};
 use super::unit::UnitCode;
-use crate::forward::summary::{ProcedureSummary, SharedChanges};
+use crate::forward::summary::ProcedureSummary;
 
 impl<'t> UnitCode<'t> {
     /// Collects the calls of a statement. Returns `None` if it has none.
@@ -29,12 +26,8 @@ impl<'t> UnitCode<'t> {
         let calls = sites.map(|site| ProcedureCall { site, callees: callees.summaries(site) });
         let (explicit_calls, operations): (Vec<_>, Vec<_>) = calls.partition(|call| call.site.reference.is_some());
         let (mut unchanged, mut changed_keys) = (BTreeSet::new(), BTreeSet::new());
-        let mut shared_changes = SharedChanges::default();
         for call in &explicit_calls {
-            let dummies = changed_arguments_per_callee(call, &mut shared_changes);
-            if dummies.is_none() {
-                shared_changes.add_all(&SharedChanges::everything());
-            }
+            let dummies = changed_arguments_per_callee(call);
             for (position, argument) in call.site.arguments.iter().enumerate() {
                 let key = argument.reference().and_then(|reference| self.key_of(id, reference));
                 let may_change = dummies.as_ref().is_none_or(|dummies| dummies.iter().any(|changes| changes[position]));
@@ -42,10 +35,6 @@ impl<'t> UnitCode<'t> {
             }
         }
         unchanged.retain(|key| !changed_keys.contains(key));
-        // An unparsed statement or a namelist group of a module has the effects of a call.
-        if explicit_calls.is_empty() && has_effects {
-            shared_changes = SharedChanges::everything();
-        }
         let objects = explicit_calls.iter().filter_map(|call| {
             let (_, object) = call.site.reference?.parts.split_last()?;
             let symbol = canonical_symbol(self.resolved, self.resolved.symbol_at(id, object.first()?.name.name)?);
@@ -55,32 +44,28 @@ impl<'t> UnitCode<'t> {
             objects.filter(|key| self.resolved.symbol(key.symbol).intent != Some(Intent::In)).collect();
         let mut reshaped = self.reshaped_by_calls(id, &explicit_calls, &unchanged);
         reshaped.extend(objects.iter().map(|key| key.symbol));
-        let changed_shared = self.changed_shared(&explicit_calls, &shared_changes);
+        let mut changed_shared = self.changed_shared(&explicit_calls);
+        // An unparsed statement or a namelist group of a module has the effects of an unknown call.
+        if explicit_calls.is_empty() && has_effects {
+            changed_shared.insert_range(..);
+        }
         Some(StatementCalls {
             reshaped,
             passed_objects: objects,
             all: explicit_calls,
             operations,
             unchanged_arguments: unchanged,
-            shared_changes,
             changed_shared,
         })
     }
 
-    /// Returns the shared variables that calls may change. `summary_changes` holds the changes in their callees'
-    /// summaries.
-    fn changed_shared(&self, calls: &[ProcedureCall<'_>], summary_changes: &SharedChanges) -> FixedBitSet {
-        if summary_changes.is_empty() {
-            return FixedBitSet::new();
-        }
+    /// Returns the shared variables that calls may change.
+    fn changed_shared(&self, calls: &[ProcedureCall<'_>]) -> FixedBitSet {
         let changes: Vec<_> = calls.iter().map(|call| self.callees.changes(call.site)).collect();
-        let may_reach = |name: &str| changes.is_empty() || changes.iter().any(|changes| changes.may_change(name));
         let variables = self.shared_variables();
         let mut changed_indices = FixedBitSet::with_capacity(variables.len());
         for (index, variable) in variables.iter().enumerate() {
-            let in_common = self.resolved.symbol(variable.symbol).in_common;
-            let is_reachable = || variable.name.as_deref().is_none_or(may_reach);
-            changed_indices.set(index, summary_changes.may_change(in_common, &variable.root) && is_reachable());
+            changed_indices.set(index, changes.iter().any(|changes| changes.may_change(&variable.storage)));
         }
         changed_indices
     }
@@ -136,10 +121,8 @@ impl<'t> UnitCode<'t> {
             | declarative!() => return false,
         };
         self.calls(id).all.iter().filter(|call| call.site.span.start < end).any(|call| {
-            let mut shared_changes = SharedChanges::default();
-            changed_arguments_per_callee(call, &mut shared_changes)
-                .is_none_or(|changes| changes.concat().contains(&true))
-                || !shared_changes.is_empty()
+            changed_arguments_per_callee(call).is_none_or(|changes| changes.concat().contains(&true))
+                || !self.changed_shared(std::slice::from_ref(call)).is_clear()
         })
     }
 
@@ -201,24 +184,15 @@ fn keeps_bounds(call: &ProcedureCall<'_>, argument: usize) -> bool {
         || !call.callees.is_empty() && call.callees.iter().all(|callee| callee.as_deref().is_some_and(preserves_bounds))
 }
 
-/// Returns, for each procedure that a call may invoke, which of the arguments it may change, and adds its other side
-/// effects to `shared_changes`. Returns `None` if the effects are not known.
-fn changed_arguments_per_callee(
-    call: &ProcedureCall<'_>,
-    shared_changes: &mut SharedChanges,
-) -> Option<Vec<Vec<bool>>> {
+/// Returns, for each procedure that a call may invoke, which of the arguments it may change. Returns `None` if that is
+/// not known.
+fn changed_arguments_per_callee(call: &ProcedureCall<'_>) -> Option<Vec<Vec<bool>>> {
     if let [None] = call.callees.as_slice() {
         return Some(vec![changed_by_library(call.site)?]);
     }
-    let changes_per_callee = call.callees.iter().filter_map(|callee| match callee {
-        Some(callee) => {
-            let changes = changed_arguments(callee, call.site)?;
-            shared_changes.add_all(&callee.shared_changes);
-            Some(Some(changes))
-        }
-        None => Some(None),
-    });
-    changes_per_callee.collect::<Option<Vec<_>>>().filter(|changes| !changes.is_empty())
+    let callees: Vec<&ProcedureSummary> = call.callees.iter().map(Option::as_deref).collect::<Option<_>>()?;
+    let changes = Vec::from_iter(callees.into_iter().filter_map(|callee| changed_arguments(callee, call.site)));
+    (!changes.is_empty()).then_some(changes)
 }
 
 /// Returns which arguments an intrinsic subroutine or a library procedure may change; `None` for any other procedure.

@@ -9,7 +9,7 @@ use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Argument, Expression, Reference};
 use fixedbitset::FixedBitSet;
 
-use crate::forward::summary::{ProcedureSummary, SharedChanges};
+use crate::forward::summary::ProcedureSummary;
 
 /// A call site with the summaries of its procedures.
 pub struct ProcedureCall<'t> {
@@ -35,10 +35,7 @@ pub struct StatementCalls<'t> {
     pub operations: Vec<ProcedureCall<'t>>,
     /// The arguments that the calls leave unchanged.
     pub unchanged_arguments: BTreeSet<ArrayKey>,
-    /// The non-local variables that the calls may change.
-    pub shared_changes: SharedChanges,
-    /// The [shared variables](super::UnitCode::shared_variables) that the calls may change, according to both
-    /// `shared_changes` and whole-program analysis.
+    /// The [shared variables](super::UnitCode::shared_variables) that the calls may change.
     pub changed_shared: FixedBitSet,
     /// The objects whose type-bound procedures are called.
     pub passed_objects: Vec<ArrayKey>,

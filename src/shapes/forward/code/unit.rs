@@ -3,8 +3,9 @@
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use camfort_project::program::{DeclaredArrays, InitialValues, variable_name};
+use camfort_project::program::{DeclaredArrays, InitialValues};
 use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical_symbol, ends_program, selector_of};
+use camfort_semantics::names::Storage;
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};
@@ -69,10 +70,7 @@ pub struct SharedVariable {
     pub symbol: SymbolId,
     /// The keys of the variable and of its components.
     pub parts: KeyRange,
-    /// The name `module::name`, if the variable belongs to a module.
-    pub name: Option<String>,
-    /// The identity of the variable in the summaries of procedures.
-    pub(super) root: EntryVariable,
+    pub storage: Storage,
 }
 
 impl<'t> UnitCode<'t> {
@@ -137,8 +135,7 @@ impl<'t> UnitCode<'t> {
             let variable = |symbol: SymbolId| SharedVariable {
                 symbol,
                 parts: self.mentioned.parts(&ArrayKey::new(symbol, &[])),
-                name: variable_name(self.tree, self.resolved, symbol),
-                root: self.root(symbol),
+                storage: self.resolved.storage(self.tree, symbol),
             };
             let symbols = self.mentioned.symbols().filter(|&symbol| self.is_shared(symbol));
             symbols.filter(is_variable).map(variable).collect()

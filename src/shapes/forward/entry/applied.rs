@@ -1,8 +1,8 @@
 //! Records which whole-program facts the analysis of a unit has used.
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
-use camfort_project::program::ProgramEffects;
-use camfort_project::program::data::{DataClass, DataFactKind, DataFacts, StatedFact, data_class};
+use camfort_project::program::data::{CallerFact, DataClass, DataFactKind, DataFacts, StatedFact, data_class};
+use camfort_project::program::effects::ProgramEffects;
 use camfort_semantics::names::SymbolId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -38,6 +38,8 @@ pub(crate) struct AppliedFacts<'t> {
     pub program: ProgramFacts<'t>,
     /// The name of the unit.
     pub(super) procedure: &'t str,
+    /// The extents and values that the unit's dummy arguments have in every call.
+    pub(super) caller_facts: &'t [CallerFact],
     /// The entry values of module variables, keyed by program-wide name. The variables need not be accessible in the
     /// unit.
     pub(super) variables: FxHashMap<String, SymbolicVariable>,
@@ -57,8 +59,13 @@ impl<'t> AppliedFacts<'t> {
             matches!(class, DataClass::Size(name) if program.is_fixed_in(&name, procedure))
         };
         let fixed = code.mentioned.symbols().filter(is_fixed).collect();
+        // Only a procedure with an assumed-shape argument has such facts, and finding them takes all its callers.
+        let has_assumed_shape = code.dummies.iter().flatten().any(|&dummy| {
+            code.resolved.symbol(dummy).shape.is_some() && !code.declared_arrays.has_explicit_shape(dummy)
+        });
+        let caller_facts = if has_assumed_shape { program.derived.caller_facts(procedure) } else { &[] };
         let (variables, value_sources, array_sources) = Default::default();
-        AppliedFacts { program, procedure, variables, fixed, value_sources, array_sources }
+        AppliedFacts { program, procedure, caller_facts, variables, fixed, value_sources, array_sources }
     }
 
     /// Adds a condition to the definition of an entry value. `source` is the sentence that says why it holds.

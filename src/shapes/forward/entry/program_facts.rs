@@ -118,7 +118,7 @@ impl<'t> EntryValues<'t> {
         variable: SymbolicVariable,
         dummy: &ArrayKey,
     ) -> Option<()> {
-        let facts = self.applied_facts.program.derived.caller_facts(self.applied_facts.procedure);
+        let facts = self.applied_facts.caller_facts;
         let fact = facts.iter().find(|fact| fact.dimension.is_none() && fact.dummy == self.code.name_of(dummy))?;
         let value = fact.extent.as_constant()?;
         let source = format!("every call passes {value} for '{}', as at {}", fact.dummy, fact.origin);
@@ -135,7 +135,7 @@ impl<'t> EntryValues<'t> {
         dimension: usize,
     ) -> Option<()> {
         let name = self.code.name_of(dummy);
-        let facts = self.applied_facts.program.derived.caller_facts(self.applied_facts.procedure);
+        let facts = self.applied_facts.caller_facts;
         let fact = facts.iter().find(|fact| fact.dummy == name && fact.dimension == Some(dimension))?;
         let extent = sum_term(&fact.extent, |operand| self.operand(variables, operand, None))?;
         let source = format!(

@@ -1,0 +1,191 @@
+//! Answers questions about the procedures that a run does not execute, from their summaries in `camfort-project`.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use camfort_project::program::Termination;
+use camfort_project::program::effects::{CodeEffects, EffectSummary, summarise};
+use camfort_semantics::flow::{ends_program, may_jump};
+use camfort_semantics::names::{ProcedureInterface, ScopeId, Storage, SymbolKind};
+use camfort_source::contains_word;
+use camfort_syntax::{Intent, Reference, StatementId, StatementKind};
+use rustc_hash::FxHashMap;
+
+use super::{Entity, File, Program, ProgramUnit, UnitKey};
+use crate::hash::hash_text;
+
+/// The maximum number of calls between a procedure and the statement with which it ends the program.
+const MAX_STOP_DEPTH: usize = 2;
+
+impl Entity<'_> {
+    /// Returns whether the entity belongs to a module or a COMMON block.
+    pub fn is_global(self) -> bool {
+        self.symbol().use_associated || self.symbol().in_common
+    }
+
+    pub(crate) fn storage(self) -> Storage {
+        self.file.names.storage(&self.file.tree, self.id)
+    }
+}
+
+/// Returns the hash of the name of a storage, by which a run knows it.
+pub(crate) fn storage_key(storage: &Storage) -> u64 {
+    match storage {
+        Storage::Module(name)
+        | Storage::Equivalenced(name)
+        | Storage::Common(Some(name))
+        | Storage::Local(name)
+        | Storage::Undeclared(name) => hash_text(name),
+        Storage::Common(None) => hash_text("/"),
+    }
+}
+
+/// A value for each procedure, which is computed on first use.
+#[derive(Debug)]
+pub(super) struct PerProcedure<T>(Mutex<FxHashMap<UnitKey, Arc<T>>>);
+
+impl<T> Default for PerProcedure<T> {
+    fn default() -> Self {
+        PerProcedure(Mutex::default())
+    }
+}
+
+impl<T> PerProcedure<T> {
+    /// Returns the value for a procedure. Two threads may both compute it, so that none waits for another.
+    fn get(&self, procedure: ProgramUnit<'_>, compute: impl FnOnce() -> T) -> Arc<T> {
+        let table = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(value) = table().get(&procedure.key()) {
+            return Arc::clone(value);
+        }
+        let value = Arc::new(compute());
+        Arc::clone(table().entry(procedure.key()).or_insert(value))
+    }
+}
+
+impl Program<'_> {
+    /// Returns the effects of a procedure, with those of its internal procedures and its callees.
+    pub(crate) fn effects(&self, procedure: ProgramUnit<'_>) -> Arc<EffectSummary> {
+        self.summaries.get(procedure, || self.with_callees(procedure.file, self.own_effects(procedure)))
+    }
+
+    /// Returns the effects of some statements of a file, and of their callees.
+    pub(crate) fn statement_effects(&self, file: &File, statements: &[StatementId]) -> EffectSummary {
+        self.with_callees(file, Arc::new(code_effects(file, statements)))
+    }
+
+    fn own_effects(&self, procedure: ProgramUnit<'_>) -> Arc<CodeEffects> {
+        self.own_effects.get(procedure, || {
+            let unit = &procedure.file.tree.units[procedure.id];
+            code_effects(
+                procedure.file,
+                &Vec::from_iter((unit.first.index()..=unit.last.index()).map(StatementId::new)),
+            )
+        })
+    }
+
+    fn with_callees<'a>(&'a self, file: &'a File, code: Arc<CodeEffects>) -> EffectSummary {
+        summarise((file, code), |caller, path| {
+            let callee = self.unit_at(caller, path).or_else(|| {
+                // A main program without a name cannot be looked up.
+                let id = caller.tree.executable_units().into_iter().find(|&id| caller.tree.unit_path(id) == path)?;
+                Some(ProgramUnit { file: caller, id })
+            })?;
+            callee.file.tree.subprogram(callee.id)?;
+            Some((callee.file, self.own_effects(callee)))
+        })
+    }
+
+    /// Returns whether a procedure may mention a dummy argument outside its declaration.
+    pub fn may_use(&self, procedure: ProgramUnit<'_>, dummy: Entity<'_>) -> bool {
+        let is_named = |id: StatementId| {
+            let is_letter = |byte: &&u8| byte.is_ascii_alphanumeric() || **byte == b'_';
+            // The name after a percent sign is that of a component.
+            procedure.file.source_text(id).split(|&byte| byte == b'%').enumerate().any(|(index, text)| {
+                let start = if index == 0 { 0 } else { text.iter().take_while(is_letter).count() };
+                contains_word(&text[start..], dummy.name().as_bytes())
+            })
+        };
+        let bounds = &procedure.file.tree.units[procedure.id];
+        let mut statements = (bounds.first.index() + 1..bounds.last.index()).map(StatementId::new);
+        let declarations = dummy.file.declaring_statements(dummy.symbol().scope, dummy.symbol().name);
+        self.effects(procedure).used.contains(&dummy.id)
+            || statements.any(|id| !declarations.contains(&id) && is_named(id))
+    }
+
+    /// Returns whether a procedure or one of its known callees has a statement that may change a variable.
+    pub fn may_change(&self, procedure: ProgramUnit<'_>, variable: Entity<'_>) -> bool {
+        self.effects(procedure).may_change(&variable.storage())
+    }
+
+    /// Returns whether a procedure certainly changes nothing but its result and its local variables.
+    pub fn is_pure(&self, procedure: ProgramUnit<'_>) -> bool {
+        let effects = self.effects(procedure);
+        !effects.is_impure
+            && !effects.is_incomplete
+            && !effects.changes_globals()
+            && procedure.host_procedure().is_none()
+            && !self.may_change_dummies(procedure)
+    }
+
+    /// Returns whether a function may change one of its arguments. One with neither a body nor an interface is taken to
+    /// change none, as it is when a run calls it.
+    pub(crate) fn may_change_arguments(&self, function: Entity<'_>, scope: ScopeId) -> bool {
+        let (file, symbol) = (function.file, function.symbol());
+        if let SymbolKind::Generic { .. } = symbol.kind {
+            let specifics = file.names.specifics(&file.tree, scope, function.name()).procedures;
+            return specifics.iter().filter_map(|specific| specific.interface).any(has_definable_dummy);
+        }
+        match self.procedure(file, scope, function.name()) {
+            Some(body) => self.may_change_dummies(body),
+            None => symbol.kind.interface().is_some_and(|interface| has_definable_dummy(interface)),
+        }
+    }
+
+    fn may_change_dummies(&self, procedure: ProgramUnit<'_>) -> bool {
+        procedure.dummies().into_iter().flatten().any(|dummy| {
+            let symbol = dummy.symbol();
+            // INTENT(IN) does not protect the target of a pointer.
+            let is_protected = symbol.is_value || symbol.intent == Some(Intent::In) && !symbol.is_pointer;
+            !is_protected && self.may_change(procedure, dummy)
+        })
+    }
+
+    /// Returns whether a procedure ends the program on every path.
+    pub(crate) fn never_returns(&self, procedure: ProgramUnit<'_>) -> bool {
+        *self.stops.get(procedure, || self.ends_program(procedure, 0))
+    }
+
+    /// Returns whether a statement that every call reaches ends the program. `depth` counts the callees on the way.
+    fn ends_program(&self, procedure: ProgramUnit<'_>, depth: usize) -> bool {
+        let (file, tree) = (procedure.file, &*procedure.file.tree);
+        let may_leave = |id| {
+            may_jump(tree, id) || matches!(tree.statements[id].kind.executed_statement(), StatementKind::Return(_))
+        };
+        let reached = procedure.statements().iter().copied().take_while(|&id| !may_leave(id));
+        reached.filter(|&id| tree.constructs_around(id).next().is_none()).any(|id| match &tree.statements[id].kind {
+            kind if ends_program(tree, &file.names, id, kind) => true,
+            StatementKind::Call { procedure: Reference { parts, .. }, .. }
+                if parts.len() == 1 && depth < MAX_STOP_DEPTH =>
+            {
+                let name = file.text(parts[0].name.name);
+                let callee = self.procedure(file, file.names.scope_of(id), name);
+                callee.map_or_else(|| always_aborts(name), |callee| self.ends_program(callee, depth + 1))
+            }
+            _ => false,
+        })
+    }
+}
+
+fn code_effects(file: &File, statements: &[StatementId]) -> CodeEffects {
+    let implicit_calls = statements.iter().copied().filter(|&id| file.has_implicit_call(id));
+    CodeEffects::collect(&file.tree, &file.names, statements, implicit_calls)
+}
+
+fn has_definable_dummy(function: &ProcedureInterface) -> bool {
+    let mut attributes = function.dummies.iter().map(|dummy| &dummy.attributes);
+    !function.is_pure && attributes.any(|dummy| dummy.intent != Some(Intent::In) && !dummy.value)
+}
+
+/// Returns whether a library procedure with this lower-case name always ends the program.
+pub(crate) fn always_aborts(name: &str) -> bool {
+    Termination::from_name(name) == Some(Termination::LibraryAbort)
+}

@@ -1,0 +1,278 @@
+//! The liveness of a unit's variables, and the statements that cannot affect any result.
+
+use std::ops::Range;
+
+use camfort_source::contains_word;
+use camfort_syntax::directives::Directives;
+use camfort_syntax::visit::walk_references;
+use camfort_syntax::{
+    Argument, ArgumentValue, DoControl, Reference, Section, StatementId, StatementKind, Tree, UnitId,
+};
+use fixedbitset::FixedBitSet;
+use oxc_index::{IndexSlice, IndexVec, index_vec};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::file::FileAccesses;
+use super::model::{AccessKind, DataAccess};
+use super::values::OuterConstants;
+use crate::flow::{
+    ControlFlow, FirstAccess, FlowPosition, ends_program, first_access, is_executable, live_variables,
+    loops_and_control,
+};
+use crate::names::{PartClass, Resolved, SymbolId};
+
+/// The data flow of one unit's arrays and scalars.
+pub struct Liveness<'t> {
+    tree: &'t Tree,
+    resolved: &'t Resolved,
+    unit: UnitId,
+    file: FileAccesses<'t>,
+    statements: IndexVec<FlowPosition, StatementId>,
+    control: ControlFlow,
+    /// The variables whose values only the listed accesses can use, each with its index in the sets of variables.
+    locals: FxHashMap<SymbolId, usize>,
+}
+
+impl<'t> Liveness<'t> {
+    /// Analyses a unit.
+    pub fn new(tree: &'t Tree, resolved: &'t Resolved, unit: UnitId) -> Self {
+        let file = FileAccesses::new(tree, resolved, OuterConstants::Symbolic);
+        let statements = IndexVec::from_vec(file.procedures.statements(unit).to_vec());
+        let (_, control) = loops_and_control(tree, resolved, &statements);
+        let locals = local_variables(&file, unit).into_iter().zip(0..).collect();
+        Liveness { tree, resolved, unit, file, statements, control, locals }
+    }
+
+    /// Returns whether anything may use the value that a variable has when control leaves some statements.
+    pub fn is_live_after(&self, statements: &Range<StatementId>, symbol: SymbolId) -> bool {
+        if !self.locals.contains_key(&symbol) || self.resolved.symbol(symbol).is_allocatable {
+            return true;
+        }
+        let is_inside = |position: &FlowPosition| statements.contains(&self.statements[*position]);
+        let inside = self.statements.indices().filter(is_inside);
+        let exits = inside.flat_map(|position| self.control.next_positions(position)).filter(|next| !is_inside(next));
+        let access = |position| {
+            if self.accesses_at(position).iter().any(|access| access.variable.symbol == symbol && self.is_use(access)) {
+                FirstAccess::Read
+            } else if self.overwritten_variable(position) == Some(symbol) {
+                FirstAccess::Overwrite
+            } else {
+                FirstAccess::None
+            }
+        };
+        first_access(exits, |position| self.control.next_positions(position), access) == FirstAccess::Read
+    }
+
+    /// Returns whether the procedure may return without having assigned a variable, or passed it on to be assigned.
+    pub fn may_stay_unassigned(&self, symbol: SymbolId) -> bool {
+        let assigns = |access: &DataAccess| access.variable.symbol == symbol && access.kind.may_write();
+        let first = self.first_access_from_entry(|id| {
+            let is_assigned = self.file.unit(self.unit).accesses_in(id..=id).iter().any(assigns);
+            if is_assigned { FirstAccess::Overwrite } else { FirstAccess::None }
+        });
+        first == FirstAccess::None
+    }
+
+    /// Returns the first access to some variable in a call of the unit, given the access of each statement.
+    pub fn first_access_from_entry(&self, mut access: impl FnMut(StatementId) -> FirstAccess) -> FirstAccess {
+        let mut may_return = false;
+        let successors = |position| self.control.next_positions(position);
+        let first = first_access([FlowPosition::new(0)], successors, |position| {
+            let id = self.statements[position];
+            let kind = &self.tree.statements[id].kind;
+            // In `if (c) x = 0` and `if (c) stop`, one path goes on without the action.
+            let is_certain = kind.action().is_none() && !self.tree.is_masked(id);
+            match access(id) {
+                FirstAccess::Read => FirstAccess::Read,
+                FirstAccess::Overwrite if is_certain => FirstAccess::Overwrite,
+                _ if is_certain && ends_program(self.tree, self.resolved, id, kind) => FirstAccess::Overwrite,
+                FirstAccess::Overwrite | FirstAccess::None => {
+                    may_return |= matches!(kind.executed_statement(), StatementKind::Return(_));
+                    FirstAccess::None
+                }
+            }
+        });
+        if first == FirstAccess::Overwrite && may_return { FirstAccess::None } else { first }
+    }
+
+    /// Returns whether a statement assigns a local variable that is undefined until then.
+    pub fn is_first_definition(&self, id: StatementId) -> bool {
+        let Some(position) = self.position(id) else { return false };
+        let Some(store) = self.accesses_at(position).last() else { return false };
+        let symbol = store.variable.symbol;
+        let block = self.control.block_of[position];
+        let earlier_blocks = self.control.blocks_reaching(block);
+        // In a loop, a later assignment in the same block comes before this one in the next iteration.
+        let is_in_cycle = self.control.successors(block).any(|next| earlier_blocks.contains(next.index()));
+        let may_precede = |other: FlowPosition| match self.control.block_of[other] {
+            other_block if other_block == block => other < position || other > position && is_in_cycle,
+            other_block => earlier_blocks.contains(other_block.index()),
+        };
+
+        let accesses = self.file.unit(self.unit).accesses.iter();
+        let writes = accesses.filter(|access| access.variable.symbol == symbol && access.kind.may_write());
+        self.locals.contains_key(&symbol) && !writes.filter_map(|write| self.position(write.statement)).any(may_precede)
+    }
+
+    /// Returns the statements that share no path with a statement, as when a GO TO chooses between them.
+    pub fn exclusive_statements(&self, id: StatementId) -> FxHashSet<StatementId> {
+        let Some(block) = self.position(id).map(|position| self.control.block_of[position]) else {
+            return FxHashSet::default();
+        };
+        let connected = &self.control.reachable_from(&[block]) | &self.control.blocks_reaching(block);
+        let positions = self.statements.indices();
+        let exclusive = positions.filter(|&position| !connected.contains(self.control.block_of[position].index()));
+        exclusive.map(|position| self.statements[position]).collect()
+    }
+
+    /// Returns the statements that, with the constructs that they head, only change local variables whose values reach
+    /// nothing but other such statements.
+    ///
+    /// `is_pure` tells whether a reference to a function has no side effects. It may have to read other files, so it is
+    /// asked only about the statements that are dead in all other respects.
+    pub fn dead_statements(&self, is_pure: impl Fn(StatementId, &Reference) -> bool) -> FxHashSet<StatementId> {
+        let mut is_needed = index_vec![false; self.statements.len()];
+        for position in self.statements.indices().filter(|&position| !self.only_changes_locals(position)) {
+            self.mark_as_needed(position, &mut is_needed);
+        }
+        self.add_needed_definitions(&mut is_needed);
+
+        let impure = self
+            .statements
+            .indices()
+            .filter(|&position| !is_needed[position] && self.has_impure_function(self.statements[position], &is_pure));
+        for position in Vec::from_iter(impure) {
+            self.mark_as_needed(position, &mut is_needed);
+        }
+        self.add_needed_definitions(&mut is_needed);
+
+        let dead = self.statements.iter_enumerated().filter(|&(position, _)| !is_needed[position]);
+        dead.map(|(_, &id)| id).collect()
+    }
+
+    /// Marks the statements that change a variable which a needed statement may then use.
+    fn add_needed_definitions(&self, is_needed: &mut IndexSlice<FlowPosition, [bool]>) {
+        let order = Vec::from_iter(self.statements.indices().rev());
+        // A statement also needs the ELSE IF after it, whose operands the solver may have passed already.
+        let mut has_grown = true;
+        while std::mem::take(&mut has_grown) {
+            let transfer = |position: FlowPosition, live: &mut FixedBitSet| {
+                live.grow(self.locals.len());
+                let accesses = self.accesses_at(position);
+                let index = |access: &DataAccess| self.locals.get(&access.variable.symbol).copied();
+                let mut changed = accesses.iter().filter(|access| access.kind.may_change()).filter_map(index);
+                if !is_needed[position] && changed.any(|variable| live.contains(variable)) {
+                    self.mark_as_needed(position, is_needed);
+                    has_grown = true;
+                }
+                if is_needed[position] {
+                    if let Some(&variable) = self.overwritten_variable(position).and_then(|id| self.locals.get(&id)) {
+                        live.remove(variable);
+                    }
+                    live.extend(accesses.iter().filter(|access| self.is_use(access)).filter_map(index));
+                }
+            };
+            live_variables(order.len(), &order, |position| self.control.next_positions(position), transfer);
+        }
+    }
+
+    /// Marks a statement as needed, with the headers of the constructs around it. Each header of a construct also
+    /// decides whether the other branches run.
+    fn mark_as_needed(&self, position: FlowPosition, is_needed: &mut IndexSlice<FlowPosition, [bool]>) {
+        is_needed[position] = true;
+        let id = self.statements[position];
+        if is_executable(self.tree, self.resolved, id) {
+            let headers = self.tree.constructs_around(id).flat_map(|construct| &construct.headers);
+            headers.filter_map(|&header| self.position(header)).for_each(|header| is_needed[header] = true);
+        }
+    }
+
+    /// Returns whether a statement only controls other statements or changes local variables, if its functions are
+    /// pure.
+    fn only_changes_locals(&self, position: FlowPosition) -> bool {
+        use StatementKind as Kind;
+        let kind = self.tree.statements[self.statements[position]].kind.executed_statement();
+        let mut changes = self.accesses_at(position).iter().filter(|access| access.kind.may_change()).peekable();
+        let stores = matches!(kind, Kind::Assignment { .. } | Kind::Allocate { .. } | Kind::Deallocate { .. })
+            && changes.peek().is_some();
+        // DO WHILE is not listed, because its condition also decides whether the loop ends.
+        let controls = matches!(
+            kind,
+            Kind::Do { control: DoControl::Counted { .. } | DoControl::Concurrent(_), .. }
+                | Kind::IfThen(_)
+                | Kind::ElseIf(..)
+                | Kind::Else(_)
+        );
+        (stores || controls) && changes.all(|change| self.locals.contains_key(&change.variable.symbol))
+    }
+
+    fn has_impure_function(&self, id: StatementId, is_pure: impl Fn(StatementId, &Reference) -> bool) -> bool {
+        let mut is_impure = false;
+        walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, _| {
+            let classes = self.resolved.classify(self.tree, id, reference);
+            let may_call = classes.iter().any(|class| matches!(class, PartClass::Function | PartClass::Unknown));
+            is_impure = is_impure || may_call && !is_pure(id, reference);
+        });
+        is_impure
+    }
+
+    /// Returns whether an access depends on the earlier state of its variable. Even an assignment to an allocatable
+    /// variable needs its allocation, or may replace that.
+    fn is_use(&self, access: &DataAccess) -> bool {
+        access.kind != AccessKind::Write || self.resolved.symbol(access.variable.symbol).is_allocatable
+    }
+
+    /// Returns the variable that a statement always assigns as a whole.
+    fn overwritten_variable(&self, position: FlowPosition) -> Option<SymbolId> {
+        let id = self.statements[position];
+        let (StatementKind::Assignment { target, .. }
+        | StatementKind::Do { control: DoControl::Counted { variable: target, .. }, .. }) =
+            &self.tree.statements[id].kind
+        else {
+            return None;
+        };
+        let is_colon = |argument: &Argument| {
+            matches!(argument.value, ArgumentValue::Section(Section { lower: None, upper: None, stride: None }))
+        };
+        let is_whole = target.parts.len() == 1 && target.arguments().all(is_colon) && !self.tree.is_masked(id);
+        // The procedure of a defined assignment may read the old value.
+        if !is_whole || !self.file.procedures.implicit_effects(id..=id).is_empty() {
+            return None;
+        }
+        self.resolved.symbol_at(id, target.parts[0].name.name)
+    }
+
+    fn accesses_at(&self, position: FlowPosition) -> &[DataAccess] {
+        let id = self.statements[position];
+        self.file.unit(self.unit).accesses_in(id..=id)
+    }
+
+    fn position(&self, id: StatementId) -> Option<FlowPosition> {
+        self.statements.binary_search(&id).ok()
+    }
+}
+
+/// Returns the variables of a unit whose values only its listed accesses can use.
+fn local_variables(file: &FileAccesses<'_>, unit: UnitId) -> Vec<SymbolId> {
+    let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
+    let directives = Directives::parse(tree);
+    let clauses = directives.all.iter().flat_map(|directive| &directive.clauses);
+    let clauses = clauses.filter(|clause| !clause.lists_variables);
+    let clause_texts = Vec::from_iter(clauses.map(|clause| tree.source.texts.bytes(clause.span).to_ascii_lowercase()));
+
+    let mut symbols = Vec::from_iter(file.unit(unit).accesses.iter().map(|access| access.variable.symbol));
+    symbols.sort_unstable();
+    symbols.dedup();
+    symbols.retain(|&symbol| {
+        let variable = resolved.symbol(symbol);
+        // `num_threads(n)` reads `n`.
+        let is_in_clause = |text: &Vec<u8>| contains_word(text, tree.names.text(variable.name).as_bytes());
+        // `len(name)` is not an access, but depends on the last assignment to an allocatable string.
+        let may_change_length = variable.is_allocatable && variable.type_.is_some_and(|type_| type_.is_character());
+        !variable.is_saved
+            && !may_change_length
+            && file.is_confined(unit, symbol)
+            && !clause_texts.iter().any(is_in_clause)
+    });
+    symbols
+}
