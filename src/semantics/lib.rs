@@ -8,7 +8,8 @@
 //! 1. [`names`] resolves each name to a symbol, and gives the type, kind and rank of each expression.
 //! 2. [`flow`] builds the control flow graph of a unit, with its loops and reaching definitions.
 //! 3. [`procedures`] computes the side effects of statements and procedures.
-//! 4. [`sums`] converts an integer expression to a linear sum.
+//! 4. [`sums`] converts an integer expression to a linear sum, and [`expression`] any expression to a tree that
+//!    depends on no file.
 //! 5. [`values`] translates expressions to symbolic terms, and lists the accesses to each variable.
 //!
 //! The example `array_reads` goes from the bytes of a file to its array reads:
@@ -32,6 +33,7 @@
 
 #![warn(missing_docs)]
 
+pub mod expression;
 pub mod flow;
 pub mod names;
 pub mod procedures;

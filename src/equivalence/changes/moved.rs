@@ -208,7 +208,7 @@ impl<'m> Normaliser<'_, 'm> {
     fn spans(&self, subscript: &Argument, dimension: &KeptDimension) -> bool {
         let ArgumentValue::Section(Section { lower, upper, stride: None }) = &subscript.value else { return false };
         let limits = [lower.as_deref(), upper.as_deref()];
-        dimension.had_bounds(limits, &self.file.tree.names)
+        dimension.had_bounds(limits, self.context())
             && limits.into_iter().flatten().all(|limit| self.context().integer_constant(limit).is_some())
     }
 

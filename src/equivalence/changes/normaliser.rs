@@ -72,7 +72,7 @@ fn has_rules(expression: &Expression) -> bool {
 
 impl<'m> Normaliser<'_, 'm> {
     pub(crate) fn context(&self) -> ExpressionContext<'m> {
-        ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.id }
+        self.file.context(self.id)
     }
 
     pub(crate) fn mark(&self, is_needed: bool) -> &'static str {

@@ -9,16 +9,16 @@ use camfort_interpreter::program::{Entity, ProgramUnit};
 use camfort_interpreter::{DummyRole, Extent};
 use camfort_math::symbolic::Affine;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_semantics::expression::ResolvedExpression;
 use camfort_semantics::names::SymbolKind;
 use camfort_semantics::sums::{integer_literal, linear_sum};
-use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{DimensionSpec, Expression};
 
 use super::unused::is_unused;
 use super::versions::ProgramPair;
 
-/// The extent of a dimension, as a sum of the lower-case operands in its bounds.
-type SymbolicExtent = Affine<String>;
+/// The extent of a dimension, as a sum of the operands in its bounds.
+type SymbolicExtent = Affine<ResolvedExpression>;
 
 /// The counterpart of a dummy argument in the other version.
 #[derive(Clone, Copy, Debug)]
@@ -120,7 +120,9 @@ impl<'p> Signature<'p> {
         let is_size = || {
             let mut extents =
                 (0..self.dummies[side.other()].len()).flat_map(|array| self.symbolic_extents(side.other(), array));
-            extents.any(|extent| extent.is_some_and(|sum| sum.atoms().any(|name| name == dummy.name())))
+            extents.any(|extent| {
+                extent.is_some_and(|sum| sum.atoms().any(|atom| atom.as_variable() == Some(dummy.name())))
+            })
         };
         let is_new = || self.dummies[Old].iter().flatten().all(|old| old.name() != dummy.name());
 
@@ -162,12 +164,13 @@ impl<'p> Signature<'p> {
     /// Returns the only dummy argument of `side` that the other version replaces by `size(array, dimension)`.
     fn size_argument(&self, side: Side, array: Entity<'_>, dimension: usize) -> Option<SymbolicExtent> {
         let dummy = self.pair.surroundings.correspondence.size_argument(side, &array.qualified_name(), dimension)?;
-        Some(Affine::atom(dummy.to_owned()))
+        Some(Affine::atom(ResolvedExpression::variable(dummy)))
     }
 
     /// Returns whether an extent consists of integer arguments of `side`, and the other version lacks one of them.
     fn is_dropped_size(&self, side: Side, extent: &SymbolicExtent) -> bool {
-        let positions: Option<Vec<usize>> = extent.atoms().map(|name| self.position(side, name)).collect();
+        let positions: Option<Vec<usize>> =
+            extent.atoms().map(|atom| self.position(side, atom.as_variable()?)).collect();
         positions.into_iter().flatten().any(|position| !matches!(self.fates[side][position], Fate::Paired(_)))
     }
 
@@ -254,8 +257,9 @@ impl<'p> Signature<'p> {
             _ => mix(hash_text(side.name()), position as u64),
         };
         let extent = |sum: SymbolicExtent| {
-            let terms =
-                sum.terms().map(|(name, factor)| Some((key(side.other(), self.position(side.other(), name)?), factor)));
+            let terms = sum.terms().map(|(atom, factor)| {
+                Some((key(side.other(), self.position(side.other(), atom.as_variable()?)?), factor))
+            });
             Some(Extent { terms: terms.collect::<Option<_>>()?, constant: sum.constant_term() })
         };
         let role = |(position, &fate): (usize, &Fate<'p>)| DummyRole {
@@ -275,7 +279,8 @@ fn declared_extent(array: Entity<'_>, dimension: usize) -> Option<SymbolicExtent
     let DimensionSpec::Explicit(lower, upper) = array.declaration().shape?.dimensions.get(dimension)? else {
         return None;
     };
-    let atom = |operand: &Expression| Affine::atom(expression_text(operand, &array.file.tree.names, Style::Fortran));
+    let context = array.file.context(array.declaration().statement?);
+    let atom = |operand: &Expression| Affine::atom(context.resolve(operand));
     let sum = |bound: &Expression| linear_sum(bound, &integer_literal, &mut |operand| Some(atom(operand)));
     match lower {
         Some(lower) => sum(upper)?.checked_add_multiple(&sum(lower)?, -1)?.checked_add_constant(1),

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::program::calls::call_site;
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::{Access, walk_references};
@@ -458,8 +457,7 @@ pub(crate) fn callees_at(file: &File, id: StatementId) -> Vec<&str> {
     let mut names = Vec::new();
     walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
         let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
-        let context = ExpressionContext { tree: &file.tree, resolved: &file.names, statement: id };
-        let overloads = call_site(context, reference).into_iter().flat_map(|site| site.overloads);
+        let overloads = call_site(file.context(id), reference).into_iter().flat_map(|site| site.overloads);
         let specifics = overloads.flat_map(|overload| overload.procedures).flatten();
         names.extend(specifics.map(|specific| specific.name.text(&file.tree, &file.names)));
         match &file.names.symbol(symbol).kind {

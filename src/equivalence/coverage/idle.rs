@@ -3,7 +3,6 @@
 //! That no run used a value is not evidence, because a rare path may use it.
 
 use camfort_interpreter::program::{Program, ProgramUnit};
-use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::values::accesses::Liveness;
 use camfort_syntax::{ConstructKind, Reference, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
@@ -32,7 +31,7 @@ impl<'p> IdleStatements<'p> {
     /// Returns whether a statement assigns a constant to a local variable that is undefined until then. Adding such a
     /// statement can only define values that were undefined.
     pub(super) fn is_initialisation(&self, id: StatementId) -> bool {
-        let context = ExpressionContext { tree: &self.unit.file.tree, resolved: &self.unit.file.names, statement: id };
+        let context = self.unit.file.context(id);
         let StatementKind::Assignment { value, .. } = &context.tree.statements[id].kind else { return false };
         is_constant(context, value) && self.liveness.is_first_definition(id)
     }

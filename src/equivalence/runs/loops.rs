@@ -1,7 +1,7 @@
 //! Recognises the kinds of loops that runs treat specially.
 
 use camfort_interpreter::program::{File, ProgramUnit};
-use camfort_syntax::print::{Style, expression_text};
+use camfort_semantics::expression::ResolvedExpression;
 use camfort_syntax::visit::{walk_indices, walk_references};
 use camfort_syntax::{Argument, DoControl, StatementId, StatementKind, forms};
 
@@ -43,8 +43,8 @@ pub(crate) fn is_plain_reversal(headers: [(ProgramUnit<'_>, StatementId); 2]) ->
     range == other_range && step == -other_step && has_independent_iterations(unit, header)
 }
 
-/// Returns the texts of the least and the greatest value of a loop's counter, and its step if that is 1 or -1.
-fn ascending_range(file: &File, header: StatementId) -> Option<([String; 2], i64)> {
+/// Returns the least and the greatest value of a loop's counter, and its step if that is 1 or -1.
+fn ascending_range(file: &File, header: StatementId) -> Option<([ResolvedExpression; 2], i64)> {
     let [(_, first, last, step)] = file.tree.statements[header].kind.loop_controls()[..] else { return None };
     let step = step.map_or(Some(1), |step| file.names.integer_constant(&file.tree, header, step))?;
     let bounds = match step {
@@ -52,7 +52,7 @@ fn ascending_range(file: &File, header: StatementId) -> Option<([String; 2], i64
         -1 => [last, first],
         _ => return None,
     };
-    Some((bounds.map(|bound| expression_text(bound, &file.tree.names, Style::Fortran)), step))
+    Some((bounds.map(|bound| file.context(header).resolve(bound)), step))
 }
 
 /// Returns whether each iteration changes only temporaries, and elements such as `a(i,k)` that no other one uses.

@@ -6,20 +6,20 @@
 
 use camfort_source::limits;
 
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_negative, is_zero, minus, written};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_negative, is_zero, minus, written};
 
 /// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
 /// order-preserving mappings and single swaps are tried.
 const MAX_PERMUTED_RANK: usize = 4;
 
 /// The number of elements that a dimension or a section gained at its lower and at its upper end.
-pub(crate) type Growth = [TextualSum; 2];
+pub(crate) type Growth = [SymbolicSum; 2];
 
 /// The change of the bounds of one dimension.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct BoundsChange {
     /// The amount by which the indices increased.
-    pub(crate) shift: TextualSum,
+    pub(crate) shift: SymbolicSum,
     pub(crate) growth: Growth,
     /// Whether the bounds do not show if the indices shifted, as from `1:n` to `first:last`. They are assumed not to.
     pub(crate) is_ambiguous: bool,
@@ -36,7 +36,7 @@ impl BoundsChange {
         }
 
         // From `1:n` to `0:n` or `0:n+1`, the old elements keep their indices.
-        let sign = |sum: &TextualSum| sum.as_constant().map(i64::signum);
+        let sign = |sum: &SymbolicSum| sum.as_constant().map(i64::signum);
         let is_halo = gained_above.as_ref().is_some_and(|above| {
             is_zero(above) || *above == gained_below || sign(above).is_some() && sign(above) == sign(&gained_below)
         });
@@ -46,7 +46,7 @@ impl BoundsChange {
             return BoundsChange { growth: [gained_below.clone(), gained_below], ..BoundsChange::default() };
         }
         BoundsChange {
-            shift: TextualSum::default(),
+            shift: SymbolicSum::default(),
             is_ambiguous: !is_zero(&gained_below) && !is_halo,
             growth: [gained_below, gained_above.unwrap_or_default()],
         }
@@ -63,15 +63,15 @@ impl BoundsChange {
 
     /// Describes the change of a dimension, counted from 1.
     pub(crate) fn description(&self, dimension: usize) -> Option<String> {
-        let amount = |sum: &TextualSum, [more, less]: [&'static str; 2]| match is_negative(sum) {
-            true => (written(&minus(&TextualSum::default(), sum)).to_string(), less),
+        let amount = |sum: &SymbolicSum, [more, less]: [&'static str; 2]| match is_negative(sum) {
+            true => (written(&minus(&SymbolicSum::default(), sum)).to_string(), less),
             false => (written(sum).to_string(), more),
         };
         if !is_zero(&self.shift) {
             let (number, direction) = amount(&self.shift, ["higher", "lower"]);
             return Some(format!("indices of dimension {dimension} are {direction} by {number}"));
         }
-        let end = |growth: &TextualSum, end: &str| {
+        let end = |growth: &SymbolicSum, end: &str| {
             let (number, comparative) = amount(growth, ["more", "fewer"]);
             format!("dimension {dimension} has {number} {comparative} at {end}")
         };
@@ -367,7 +367,7 @@ fn complete_mappings(
 }
 
 /// Returns the extent of a dimension, less 1.
-pub(crate) fn extent(bounds: &SymbolicSubscript) -> Option<TextualSum> {
+pub(crate) fn extent(bounds: &SymbolicSubscript) -> Option<SymbolicSum> {
     Some(minus(bounds.upper()?, &bounds.lower()))
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use camfort_stencil::formula::{CHOICE, NodeId, Operation};
+use camfort_stencil::formula::{Function, NodeId, Operation};
 use rustc_hash::FxHashSet;
 
 use super::pairing::{TargetFootprints, similarity};
@@ -82,7 +82,7 @@ fn in_region(original: &Footprint, region: u64, regions: &[u64]) -> Footprint {
         match remaining[..] {
             [] => {}
             [value] => node.operation = Operation::Sum([value].into_iter().collect()),
-            _ => node.operation = Operation::Opaque(CHOICE.into(), remaining),
+            _ => node.operation = Operation::Opaque(Function::Choice, remaining),
         }
     }
 

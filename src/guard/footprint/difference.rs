@@ -10,7 +10,7 @@ use super::pairing::{TargetFootprints, adjacent_union};
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
 use crate::rules::{RANGE_CHANGED, READS_CHANGED, SPECIFICATION_REMOVED};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, names_in, replace_names};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, names_in, replace_names};
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, inquiry_atom, is_shifted_origin, range_ends, swept_over_origins,
 };
@@ -83,9 +83,9 @@ fn displayed_indices(statement: &Footprint, array: &str, indices: &[SymbolicSubs
     let mut indices: Vec<_> =
         indices.iter().map(|index| swept_over_origins(index, &statement.target_subscripts)).collect();
     for (dimension, index) in indices.iter_mut().enumerate() {
-        let is_array_bound = |bound: &TextualSum, function| {
+        let is_array_bound = |bound: &SymbolicSum, function| {
             let arrays = [array, &statement.target];
-            arrays.iter().any(|array| *bound == TextualSum::atom(inquiry_atom(function, array, dimension)))
+            arrays.iter().any(|array| *bound == SymbolicSum::atom(inquiry_atom(function, array, dimension)))
         };
         if let SymbolicSubscript::Section(lower, upper, _) = index {
             lower.take_if(|lower| is_array_bound(lower, "lbound"));

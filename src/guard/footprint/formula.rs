@@ -26,7 +26,8 @@ impl FootprintFormula {
     fn label(&self, node: &Node) -> Option<String> {
         match &node.operation {
             Operation::Number => Some(number_text(node.coefficient * node.coefficient.numer().signum())),
-            Operation::Symbol(name) | Operation::Opaque(name, _) => Some(name.to_string()),
+            Operation::Symbol(symbol) => Some(symbol.to_string()),
+            Operation::Opaque(function, _) => Some(function.to_string()),
             Operation::Element(element) => Some(self.elements[*element].name.clone()),
             Operation::Sum(_) | Operation::Product(_) | Operation::Named(..) => None,
         }
@@ -75,7 +76,7 @@ impl FootprintFormula {
             });
             let next = fields.len();
             Sample {
-                array: element.name.as_str().into(),
+                array: Some(element.name.as_str().into()),
                 field: *fields.entry(field).or_insert(next),
                 offsets: element.indices.iter().map(offset).collect(),
                 ..Sample::default()

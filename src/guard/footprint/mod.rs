@@ -32,10 +32,11 @@ use crate::align::disambiguate::without_file;
 use crate::layout::ChangedArrays;
 use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::new_name;
 use crate::snapshot::affine::{
-    SymbolicSubscript, TextualSum, names_in, names_in_list, plus_scaled, renamed_text, shifted,
+    SymbolicSubscript, SymbolicSum, names_in, names_in_list, plus_scaled, renamed_text, shifted,
 };
-use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
 };
@@ -101,7 +102,7 @@ fn new_names(correspondence: &Correspondence, unit: &UnitSnapshot) -> FxHashMap<
 }
 
 fn renamed_footprints(unit: &UnitFootprints, names: &FxHashMap<String, String>) -> UnitFootprints {
-    let value = |name: &Atom| Some(TextualSum::atom(Atom::from_text(names.get(name.text())?)));
+    let value = |name: &Atom| new_name(name, names).map(SymbolicSum::atom);
     let rename = |(array, bounds): (&String, &Vec<SymbolicSubscript>)| {
         (renamed_text(array, names), bounds.iter().map(|dimension| substituted_subscript(dimension, &value)).collect())
     };
@@ -206,7 +207,7 @@ impl UnitVersions<'_, '_> {
 
     /// Returns the values of LBOUND, UBOUND and SIZE. Both versions use the same values, so that new bounds are
     /// reported at the declaration and not at every `a(:)`.
-    fn inquiry_values(&self) -> FxHashMap<Atom, TextualSum> {
+    fn inquiry_values(&self) -> FxHashMap<Atom, SymbolicSum> {
         let mut values = FxHashMap::default();
         let mut arrays: Vec<_> = self.old.bounds.iter().chain(&self.new.bounds).collect();
         // Later entries replace earlier ones, so `a(n)` prevails over `a(:)`, and otherwise the new bounds prevail.
@@ -218,10 +219,10 @@ impl UnitVersions<'_, '_> {
                     ["lbound", "ubound", "size"].map(|name| inquiry_atom(name, array, dimension));
                 let upper = upper
                     .clone()
-                    .unwrap_or_else(|| plus_scaled(&shifted(lower, -1), 1, &TextualSum::atom(size.clone())));
+                    .unwrap_or_else(|| plus_scaled(&shifted(lower, -1), 1, &SymbolicSum::atom(size.clone())));
                 let extent = plus_scaled(&shifted(&upper, 1), -1, lower);
                 if bounds.len() == 1 {
-                    values.insert(Atom::call("size", [Atom::from_text(array)]), extent.clone());
+                    values.insert(Atom::intrinsic_call("size", [Atom::variable(array)]), extent.clone());
                 }
                 values.extend([(lbound, lower.clone()), (ubound, upper), (size, extent)]);
             }
@@ -234,12 +235,12 @@ impl UnitVersions<'_, '_> {
         &self,
         version: &UnitFootprints,
         other_version: &UnitFootprints,
-        inquiries: &FxHashMap<Atom, TextualSum>,
+        inquiries: &FxHashMap<Atom, SymbolicSum>,
     ) -> Vec<Footprint> {
         let changed_value = |atom: &Atom| {
-            let name = atom.text();
+            let name = atom.as_variable()?;
             let value = version.constants.get(name)?;
-            (value != other_version.constants.get(name)?).then(|| TextualSum::constant(*value))
+            (value != other_version.constants.get(name)?).then(|| SymbolicSum::constant(*value))
         };
         let is_reshaped = |name: &str| self.reshaped_arrays.contains(name);
         let mut footprints = version.footprints.clone();
@@ -253,7 +254,7 @@ impl UnitVersions<'_, '_> {
             // The elements of a reshaped array have other subscripts now, and are identified by their order.
             let elements = footprint.formula.iter_mut().flat_map(|formula| &mut formula.elements);
             for (element, number) in elements.filter(|element| element.names().any(is_reshaped)).zip(0..) {
-                element.indices = vec![SymbolicSubscript::Index(TextualSum::constant(number))];
+                element.indices = vec![SymbolicSubscript::Index(SymbolicSum::constant(number))];
             }
             footprint.substitute(&|atom| inquiries.get(atom).cloned());
             footprint.substitute(&changed_value);
@@ -283,11 +284,11 @@ impl UnitVersions<'_, '_> {
                 || new_counts.keys().all(|name| new_counts.get(name) <= old_counts.get(name))
             {
                 let number = |atom: &Atom| {
-                    let name = atom.text();
+                    let name = atom.as_variable()?;
                     if old_counts.get(name) == new_counts.get(name) {
                         return None;
                     }
-                    value(name).map(TextualSum::constant)
+                    value(name).map(SymbolicSum::constant)
                 };
                 old.substitute(&number);
                 new.substitute(&number);

@@ -15,8 +15,8 @@ use super::calls::{Procedures, find_callee, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
 use crate::message::{message, quoted};
+use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{SymbolicSubscript, names_in_list, variable_of};
-use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, unqualified_name};
 
@@ -152,7 +152,7 @@ fn allocated_arrays(
             || callee.has_dummy(base) && !call.integers.contains_key(name)
     };
 
-    let value = |name: &Atom| call.integers.get(name.text()).cloned();
+    let value = |name: &Atom| call.integers.get(name.as_variable()?).cloned();
     let mut arrays: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for (allocation, bounds) in allocations(callee) {
         let bounds = allocation.values.as_deref().unwrap_or(bounds);

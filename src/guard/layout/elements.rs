@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use camfort_diagnostics::Location;
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_syntax::{Expression, NameTable};
+use camfort_semantics::names::ExpressionContext;
+use camfort_syntax::Expression;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::array_report::{ArrayReport, UseClass};
@@ -41,12 +42,12 @@ pub struct KeptDimension {
 
 impl KeptDimension {
     /// Returns whether the limits of a section are written like the old bounds. An omitted limit agrees with any bound.
-    pub fn had_bounds(&self, [lower, upper]: [Option<&Expression>; 2], names: &NameTable) -> bool {
+    pub fn had_bounds(&self, [lower, upper]: [Option<&Expression>; 2], context: ExpressionContext<'_>) -> bool {
         let Some(bounds) = self.old_bounds.as_ref().filter(|bounds| bounds.upper().is_some()) else {
             return lower.is_none() && upper.is_none();
         };
-        lower.is_none_or(|lower| bounds.lower() == sum_of(lower, names))
-            && upper.is_none_or(|upper| bounds.upper() == Some(&sum_of(upper, names)))
+        lower.is_none_or(|lower| bounds.lower() == sum_of(lower, context))
+            && upper.is_none_or(|upper| bounds.upper() == Some(&sum_of(upper, context)))
     }
 }
 

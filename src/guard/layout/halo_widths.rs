@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, subscripts_text};
@@ -21,7 +21,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
 
     let has_width = |written: &WrittenBounds| written.constants.iter().any(|(name, _)| widths.contains(name));
     let substitute = |bounds: &Arc<[SymbolicSubscript]>, written: &WrittenBounds| {
-        let value = |name: &Atom| written.value(widths.get(name.text())?).map(TextualSum::constant);
+        let value = |name: &Atom| written.value(widths.get(name.as_variable()?)?).map(SymbolicSum::constant);
         Arc::<[_]>::from_iter(bounds.iter().map(|dimension| substituted_subscript(dimension, &value)))
     };
     for unit in old.units.iter_mut().chain(&mut new.units) {
@@ -86,7 +86,7 @@ fn widths(unit: &UnitSnapshot) -> impl Iterator<Item = ((&str, &str), i64)> {
         written
             .constants
             .iter()
-            .filter(move |(name, _)| is_width(&Atom::name(name)))
+            .filter(move |(name, _)| is_width(&Atom::variable(name)))
             .map(move |(name, value)| ((array, name.as_str()), *value))
     })
 }

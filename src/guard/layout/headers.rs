@@ -9,15 +9,15 @@ use super::array_report::{ArrayReport, Cause, UseClass};
 use super::loops::UnitLoops;
 use super::subscripts::LoopChange;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, plus_scaled, written};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, plus_scaled, written};
 use crate::snapshot::{ArrayUse, LoopBounds};
 
 /// The subscripts that have the variable of one loop.
 struct LoopSubscripts<'s> {
     bounds: &'s SymbolicSubscript,
     /// Each use, with the amount by which its index is too low.
-    errors: Vec<(&'s ArrayUse, TextualSum)>,
+    errors: Vec<(&'s ArrayUse, SymbolicSum)>,
 }
 
 /// Gives the faulty uses in a unit the header of their loop as their cause, if another range would correct them all.
@@ -93,23 +93,23 @@ fn index_errors(
     variable: &str,
     change: &LoopChange,
     changes: &ChangedArrays<'_>,
-) -> Vec<TextualSum> {
+) -> Vec<SymbolicSum> {
     let layout = changes.layout_of_use(new);
     let mut errors = Vec::new();
     for (old_dimension, dimension) in layout.common_dimensions() {
         let Some((old_index, index)) = first_index(old, old_dimension).zip(first_index(new, dimension)) else {
             continue;
         };
-        let direction = index.coefficient(&Atom::name(variable));
+        let direction = index.coefficient(&Atom::variable(variable));
         if direction.unsigned_abs() == 1 {
             let expected = change.expected_index(old_index, &layout.bounds[dimension].shift);
-            errors.push(plus_scaled(&TextualSum::default(), direction, &minus(&expected, index)));
+            errors.push(plus_scaled(&SymbolicSum::default(), direction, &minus(&expected, index)));
         }
     }
     errors
 }
 
-fn first_index(array_use: &ArrayUse, dimension: usize) -> Option<&TextualSum> {
+fn first_index(array_use: &ArrayUse, dimension: usize) -> Option<&SymbolicSum> {
     match array_use.values.as_deref()?.get(dimension)? {
         SymbolicSubscript::Index(first) | SymbolicSubscript::Section(Some(first), ..) => Some(first),
         SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,

@@ -10,7 +10,7 @@ use super::edited_values::EditedValues;
 use super::subscripts::LoopChange;
 use crate::align::{Renamings, StatementPairs};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{TextualSum, names_in_sum};
+use crate::snapshot::affine::{SymbolicSum, names_in_sum};
 use crate::snapshot::footprints::CounterTerm;
 use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot, unqualified_name};
 
@@ -167,7 +167,9 @@ impl<'a, 's> UnitLoops<'a, 's> {
         for term in unit.counter_terms() {
             let Some(&header) = headers.get(&term.header.location()) else { continue };
             let has_variable = |shifted_loop: &&ShiftedLoop<'_>| {
-                term.sum.atoms().any(|atom| shifted_loop.change.shift.contains_key(atom.text()))
+                term.sum
+                    .atoms()
+                    .any(|atom| atom.as_variable().is_some_and(|name| shifted_loop.change.shift.contains_key(name)))
             };
             new_terms.push((term, header, Vec::from_iter(self.shifted_around(header).filter(has_variable))));
         }
@@ -211,7 +213,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
 
 /// Returns whether a new term has the value of an old one after a change of the loops.
 fn follows(old: &CounterTerm, new: &CounterTerm, change: &LoopChange) -> bool {
-    let distance = || change.expected_index(&old.sum, &TextualSum::default()).distance_from(&new.sum);
+    let distance = || change.expected_index(&old.sum, &SymbolicSum::default()).distance_from(&new.sum);
     (&old.head, old.comparison) == (&new.head, new.comparison)
         && distance().is_some_and(|distance| (distance as f64 + old.offset - new.offset).abs() < 1e-9)
 }

@@ -10,8 +10,8 @@ use super::loops::UnitLoops;
 use super::subscripts::UseVerdict;
 use crate::align::dimensions::has_same_extent;
 use crate::message::{Message, message, quoted};
+use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{SymbolicSubscript, is_offset_from};
-use crate::snapshot::atom::Atom;
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 
 /// How the old statements of a unit now index each new dimension. The keys are an array and a dimension.
@@ -133,7 +133,7 @@ fn indexed_by(array_use: &ArrayUse, around: &LoopBounds) -> Vec<usize> {
 
 /// Returns the coefficient of a loop's variable in each subscript of a use. That of a section is 0.
 fn strides(array_use: &ArrayUse, around: &LoopBounds) -> impl Iterator<Item = i64> {
-    let variable = Atom::name(&around.variable);
+    let variable = Atom::variable(&around.variable);
     array_use.values.iter().flat_map(|values| values.iter()).map(move |subscript| match subscript {
         SymbolicSubscript::Index(index) => index.coefficient(&variable),
         _ => 0,

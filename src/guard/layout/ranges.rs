@@ -1,8 +1,8 @@
 //! The indices that a subscript runs through in its loops, and their distance from the bounds.
 
 use crate::snapshot::LoopBounds;
+use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{range_ends, swept_range};
 
 /// Returns the indices that a subscript takes in some loops, which are listed outermost first.
@@ -10,7 +10,7 @@ pub(super) fn range_in_loops(index: &SymbolicSubscript, loops: &[&LoopBounds]) -
     loops
         .iter()
         .rev()
-        .fold(index.clone(), |index, around| swept_range(&index, &Atom::name(&around.variable), &around.bounds))
+        .fold(index.clone(), |index, around| swept_range(&index, &Atom::variable(&around.variable), &around.bounds))
 }
 
 /// Returns the distance from each end of a dimension to the indices that a subscript takes in some loops. A distance is

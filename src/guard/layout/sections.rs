@@ -8,8 +8,8 @@ use std::sync::Arc;
 use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UseMessage, UsePair, UseVerdict};
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
 use crate::snapshot::{ArrayUse, LoopBounds};
 
@@ -62,11 +62,11 @@ struct SectionAxis {
     old_dimension: usize,
     new_dimension: usize,
     /// The first index, which is assumed to be 1 if `has_known_start` is false.
-    first: TextualSum,
+    first: SymbolicSum,
     has_known_start: bool,
     /// The last index minus the first.
-    length: TextualSum,
-    stride: Option<TextualSum>,
+    length: SymbolicSum,
+    stride: Option<SymbolicSum>,
 }
 
 /// Returns the axes of an old use, unless one of them is a vector subscript or was removed.
@@ -83,8 +83,8 @@ fn section_axis(pair: UsePair<'_>, old_dimension: usize) -> Option<SectionAxis> 
 
     // An omitted end is the declared bound. If there is none, `a(:)` counts as `a(1:size(a,1))`.
     let bounds = pair.bounds.and_then(|[bounds, _]| bounds.get(old_dimension));
-    let lower = bounds.map_or(TextualSum::constant(1), SymbolicSubscript::lower);
-    let size = TextualSum::atom(inquiry_atom("size", &pair.new.name, new_dimension));
+    let lower = bounds.map_or(SymbolicSum::constant(1), SymbolicSubscript::lower);
+    let size = SymbolicSum::atom(inquiry_atom("size", &pair.new.name, new_dimension));
     let upper = bounds.and_then(SymbolicSubscript::upper).cloned();
     let has_known_start = first.is_some() || upper.is_some();
     let last = last.clone().or(upper).unwrap_or_else(|| plus_scaled(&shifted(&lower, -1), 1, &size));
@@ -98,9 +98,9 @@ fn loop_index<'u>(
     array_use: &'u ArrayUse,
     dimension: usize,
     loops: &'u [LoopBounds],
-) -> Option<(&'u TextualSum, &'u LoopBounds)> {
+) -> Option<(&'u SymbolicSum, &'u LoopBounds)> {
     let SymbolicSubscript::Index(index) = array_use.values.as_deref()?.get(dimension)? else { return None };
-    Some((index, loops.iter().find(|around| index.atoms().any(|atom| *atom.text() == *around.variable))?))
+    Some((index, loops.iter().find(|around| index.atoms().any(|atom| atom.as_variable() == Some(&*around.variable)))?))
 }
 
 /// Rewrites the sections of an old use as the indices that the guide's new loops give them.
@@ -141,7 +141,7 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
             let lengths = operands.iter().map(|(_, operand_axes)| &operand_axes[position].length);
             let range = swept_range(
                 &SymbolicSubscript::Index(old_index),
-                &Atom::name(&indexing_loop.variable),
+                &Atom::variable(&indexing_loop.variable),
                 &indexing_loop.bounds,
             );
             let verdict = || range_verdict(pair, axis, &range, lengths.collect());
@@ -160,7 +160,7 @@ fn range_verdict(
     pair: UsePair<'_>,
     axis: &SectionAxis,
     range: &SymbolicSubscript,
-    lengths: Vec<&TextualSum>,
+    lengths: Vec<&SymbolicSum>,
 ) -> Option<UseVerdict> {
     let SymbolicSubscript::Section(Some(first), Some(last), stride) = range else { return None };
     let is_same = *first == axis.first && *stride == axis.stride && lengths.contains(&&minus(last, first));
@@ -196,7 +196,7 @@ fn swept_dimensions<'u>(pair: UsePair<'u>, removed_loops: &'u [LoopBounds]) -> V
         if pair.new.spans(new_dimension)
             && let Some((index, LoopBounds { variable, bounds })) = loop_index(pair.old, old_dimension, removed_loops)
         {
-            let range = swept_range(&SymbolicSubscript::Index(index.clone()), &Atom::name(variable), bounds);
+            let range = swept_range(&SymbolicSubscript::Index(index.clone()), &Atom::variable(variable), bounds);
             dimensions.push(SweptDimension { old_dimension, new_dimension, loop_variable: variable, range });
         }
     }

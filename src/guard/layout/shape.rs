@@ -9,7 +9,7 @@ use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UsePair, UseVerdict};
 use crate::align::dimensions::{BoundsChange, Growth, LayoutChange};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{TextualSum, is_zero};
+use crate::snapshot::affine::{SymbolicSum, is_zero};
 use crate::snapshot::{ArrayUse, UseKind};
 
 /// The change in one dimension of an array value.
@@ -20,7 +20,7 @@ pub(super) struct AxisChange {
     /// The elements that the dimension gained, or `None` if that is unknown.
     pub growth: Option<Growth>,
     /// The increase of the lower bound of a whole array. A section always starts at 1.
-    pub shift: TextualSum,
+    pub shift: SymbolicSum,
     /// The change of the array's bounds in this dimension.
     pub bounds: BoundsChange,
 }
@@ -59,7 +59,7 @@ impl ShapeChange {
             AxisChange {
                 old_position: old_dimensions.iter().position(|&spanned| Some(spanned) == old_dimension),
                 growth,
-                shift: if is_whole { change.shift.clone() } else { TextualSum::default() },
+                shift: if is_whole { change.shift.clone() } else { SymbolicSum::default() },
                 bounds: change.clone(),
             }
         };

@@ -11,8 +11,8 @@ use super::array_report::{Cause, Doubt, UseClass};
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum};
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind};
 
@@ -82,7 +82,7 @@ pub(super) struct LoopChange {
     /// The new name of each loop variable that was renamed.
     pub renamings: FxHashMap<String, String>,
     /// The amount by which the values of each loop variable increased, keyed by the variable's current name.
-    pub shift: FxHashMap<String, TextualSum>,
+    pub shift: FxHashMap<String, SymbolicSum>,
     /// The variables of the loops that gained or lost a constant number of iterations.
     pub resized_loops: Vec<String>,
     /// The new loops that match no old one.
@@ -124,8 +124,8 @@ impl LoopChange {
 
     /// Records the shift, the change of length and the renaming of one loop.
     fn add(&mut self, old_loop: &LoopBounds, new_loop: &LoopBounds) {
-        let gain = |old: &TextualSum, new: &TextualSum| {
-            normal_form(&minus(new, &self.expected_index(old, &TextualSum::default())))
+        let gain = |old: &SymbolicSum, new: &SymbolicSum| {
+            normal_form(&minus(new, &self.expected_index(old, &SymbolicSum::default())))
         };
         if let (
             SymbolicSubscript::Section(Some(old_first), Some(old_last), old_step),
@@ -168,10 +168,11 @@ impl LoopChange {
     }
 
     /// Returns the index that should replace `old`, in an array whose indices increased by `shift`.
-    pub(super) fn expected_index(&self, old: &TextualSum, shift: &TextualSum) -> TextualSum {
+    pub(super) fn expected_index(&self, old: &SymbolicSum, shift: &SymbolicSum) -> SymbolicSum {
         let index = renamed_sum(old, &self.renamings);
-        let old_value =
-            |variable: &Atom| Some(minus(&TextualSum::atom(variable.clone()), self.shift.get(variable.text())?));
+        let old_value = |variable: &Atom| {
+            Some(minus(&SymbolicSum::atom(variable.clone()), self.shift.get(variable.as_variable()?)?))
+        };
         let index = if self.shift.is_empty() { index } else { with_values(&index, &old_value) };
         plus_scaled(&index, 1, shift)
     }
@@ -284,7 +285,7 @@ impl<'s> UsePair<'s> {
         };
         let (old_ends, new_ends) = (ends(Old, self.layout.old_dimensions[dimension]?), ends(New, dimension));
         // An omitted end is the bound of the array, so `a(:)` grows with the array.
-        let gain = |end: usize, old: &Option<TextualSum>, new: &Option<TextualSum>| {
+        let gain = |end: usize, old: &Option<SymbolicSum>, new: &Option<SymbolicSum>| {
             if old.is_none() && new.is_none() {
                 return Some(change.growth[end].clone());
             }
@@ -315,15 +316,17 @@ impl<'s> UsePair<'s> {
 
     /// Returns whether an index may be the expected one under a new name, as if `do i = 1, n` has become
     /// `do group = 1, groups`, or `allocate(a(n))` has become `allocate(a(groups,sets))`.
-    fn may_be_renamed(self, [expected, new]: [&TextualSum; 2]) -> bool {
+    fn may_be_renamed(self, [expected, new]: [&SymbolicSum; 2]) -> bool {
         let (Some((old_name, 1)), Some((new_name, 1))) = (expected.single_term(), new.single_term()) else {
             return false;
         };
+        // Any other atom is neither the variable of a loop nor an index, but may be a size.
+        let [old_name, new_name] = [old_name, new_name].map(|atom| atom.as_variable().unwrap_or_default());
         let counts = |loops: &[LoopBounds], name: &str| loops.iter().any(|around| *around.variable == *name);
-        let is_loop_replaced = counts(&self.loop_change.removed_loops, old_name.text())
-            && counts(&self.loop_change.added_loops, new_name.text());
+        let is_loop_replaced =
+            counts(&self.loop_change.removed_loops, old_name) && counts(&self.loop_change.added_loops, new_name);
         let is_size_replaced =
-            self.is_bounds() && !self.new.is_indexed_by(old_name.text()) && !self.old.is_indexed_by(new_name.text());
+            self.is_bounds() && !self.new.is_indexed_by(old_name) && !self.old.is_indexed_by(new_name);
         expected.constant_term() == new.constant_term() && (is_loop_replaced || is_size_replaced)
     }
 

@@ -12,7 +12,6 @@ use camfort_syntax::*;
 use super::collect::{argument_position, callee_name};
 use super::units::FileRecorder;
 use crate::snapshot::affine::sum_of;
-use crate::snapshot::atom::text_of;
 use crate::snapshot::{IntegerDefinition, LoopBounds, Target, plain_name};
 
 /// Returns the definitions in a statement, given its loops and the spans of its subscripts.
@@ -50,7 +49,9 @@ pub(super) fn integer_definitions(
         }
         StatementKind::Associate(associations) => {
             for Association { name, selector, .. } in associations {
-                recorder.add(Some(Target::Local(file.texts.intern(file.text(name.name)))), || text_of(selector, names));
+                recorder.add(Some(Target::Local(file.texts.intern(file.text(name.name)))), || {
+                    file.context(id).resolve(selector).to_string()
+                });
             }
         }
         StatementKind::Use { items, .. } => {
@@ -198,7 +199,7 @@ impl DefinitionRecorder<'_, '_> {
         // The subscripts in `n = m(i,j)` may change with a layout, which is no edit of the definition.
         let has_subscripts = self.masked_spans.iter().any(|&mask| value.span.encloses(mask));
         if !has_subscripts && let Some(definition) = self.definitions.get_mut(position) {
-            definition.value = Some(Box::new(sum_of(value, &file.tree.names)));
+            definition.value = Some(Box::new(sum_of(value, file.context(self.id))));
         }
     }
 

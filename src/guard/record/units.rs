@@ -21,7 +21,7 @@ use super::definitions::integer_definitions;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
 use super::written::Branches;
 use crate::snapshot::affine::{
-    SumEvaluator, SymbolicSubscript, TextualSum, names_in_list, names_in_sum, sum_of, variable_of,
+    SumEvaluator, SymbolicSubscript, SymbolicSum, names_in_list, names_in_sum, sum_of, variable_of,
 };
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
@@ -223,9 +223,9 @@ impl<'t> FileRecorder<'t> {
     }
 
     fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
-        let names = &self.tree.names;
         let name = entity.name.name;
-        let evaluate = |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, names));
+        let evaluate =
+            |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, self.context(id)));
         let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
         let provenance = self.provenance(entity.span);
         let written_bounds = self.written_bounds(id, shape.span, &bounds);
@@ -369,7 +369,7 @@ fn size_names<'s>(uses: &'s [ArrayUse], definitions: &'s [IntegerDefinition]) ->
 
 /// Returns the bounds of a dimension as `lower:upper`, if both are constant.
 fn constant_section(&Bounds { lower, upper }: &Bounds) -> Option<SymbolicSubscript> {
-    Some(SymbolicSubscript::Section(Some(TextualSum::constant(lower?)), Some(TextualSum::constant(upper?)), None))
+    Some(SymbolicSubscript::Section(Some(SymbolicSum::constant(lower?)), Some(SymbolicSum::constant(upper?)), None))
 }
 
 fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> DeclarationKind {

@@ -8,84 +8,102 @@ use std::convert::Infallible;
 use std::fmt::{Display, Formatter};
 
 use camfort_math::symbolic::Affine;
+use camfort_semantics::expression::Form;
+use camfort_semantics::expression::{Operator, ResolvedExpression};
+use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::sums::{integer_literal, linear_sum};
-use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Expression, NameTable, Section};
+use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Expression, Section};
 use rustc_hash::FxHashMap;
 
-use super::atom::{Atom, AtomKind, Precedence};
+/// An expression that a sum treats as one variable.
+pub(crate) type Atom = ResolvedExpression;
 
-/// An affine sum such as `2*i+n-1`, whose atoms are compared by their text.
-pub(crate) type TextualSum = Affine<Atom>;
+/// An affine sum such as `2*i+n-1`.
+pub(crate) type SymbolicSum = Affine<Atom>;
 
 /// Converts an expression to an affine sum. If the sum is too large, the whole expression becomes one atom.
-pub(crate) fn sum_of(expression: &Expression, names: &NameTable) -> TextualSum {
-    sum_with(expression, names, &|operand| TextualSum::atom(Atom::from_expression(operand, names)))
+pub(crate) fn sum_of(expression: &Expression, context: ExpressionContext<'_>) -> SymbolicSum {
+    sum_with(expression, context, &|operand| SymbolicSum::atom(context.resolve(operand)))
 }
 
 /// A function that converts an expression to a sum.
-pub(crate) type SumEvaluator<'e> = &'e dyn Fn(&Expression) -> TextualSum;
+pub(crate) type SumEvaluator<'e> = &'e dyn Fn(&Expression) -> SymbolicSum;
 
 /// Like [`sum_of`], but `value` converts the operands that are neither sums nor numbers.
-pub(crate) fn sum_with(expression: &Expression, names: &NameTable, value: SumEvaluator<'_>) -> TextualSum {
+pub(crate) fn sum_with(
+    expression: &Expression,
+    context: ExpressionContext<'_>,
+    value: SumEvaluator<'_>,
+) -> SymbolicSum {
     linear_sum(expression, &integer_literal, &mut |summand| Some(value(summand)))
-        .unwrap_or_else(|| TextualSum::atom(Atom::from_expression(expression, names)))
+        .unwrap_or_else(|| SymbolicSum::atom(context.resolve(expression)))
 }
 
 /// Converts a part of an atom to a sum, such as the `i+1` of `min(i+1,n)`.
-pub(crate) fn expanded(part: &Atom) -> TextualSum {
-    let unexpanded = |atom: &Atom| TextualSum::atom(atom.clone());
+pub(crate) fn expanded(part: &Atom) -> SymbolicSum {
+    let unexpanded = |atom: &Atom| SymbolicSum::atom(atom.clone());
     linear_sum(part, &Atom::as_integer, &mut |summand| Some(unexpanded(summand))).unwrap_or_else(|| unexpanded(part))
 }
 
 /// Adds a constant to a sum, saturating on overflow.
-pub(crate) fn shifted(sum: &TextualSum, offset: i64) -> TextualSum {
+pub(crate) fn shifted(sum: &SymbolicSum, offset: i64) -> SymbolicSum {
     sum.clone().with_constant(sum.constant_term().saturating_add(offset))
 }
 
 /// Returns `sum + factor * addend`, which is one atom if a number overflows.
-pub(crate) fn plus_scaled(sum: &TextualSum, factor: i64, addend: &TextualSum) -> TextualSum {
+pub(crate) fn plus_scaled(sum: &SymbolicSum, factor: i64, addend: &SymbolicSum) -> SymbolicSum {
     sum.clone().checked_add_multiple(addend, factor).unwrap_or_else(|| {
         let product = multiple(factor.unsigned_abs(), written_operand(addend));
-        TextualSum::atom(written(sum).followed_by(Precedence::Sum, vec![(sign(factor), product)]).in_parentheses())
+        SymbolicSum::atom(written(sum).followed_by([(sign(factor), product)]).in_parentheses())
     })
 }
 
 /// Returns `left - right`.
-pub(crate) fn minus(left: &TextualSum, right: &TextualSum) -> TextualSum {
+pub(crate) fn minus(left: &SymbolicSum, right: &SymbolicSum) -> SymbolicSum {
     plus_scaled(left, -1, right)
 }
 
-pub(crate) fn is_zero(sum: &TextualSum) -> bool {
+pub(crate) fn is_zero(sum: &SymbolicSum) -> bool {
     sum.as_constant() == Some(0)
 }
 
 /// Returns whether a sum is not 0 and has no positive term.
-pub(crate) fn is_negative(sum: &TextualSum) -> bool {
+pub(crate) fn is_negative(sum: &SymbolicSum) -> bool {
     !is_zero(sum) && sum.constant_term() <= 0 && sum.terms().all(|(_, coefficient)| coefficient < 0)
 }
 
 /// Like [`written`], but in parentheses unless the sum is a number or an atom.
-pub(crate) fn written_operand(sum: &TextualSum) -> Atom {
+pub(crate) fn written_operand(sum: &SymbolicSum) -> Atom {
     let is_atom = sum.constant_term() == 0 && matches!(sum.single_term(), Some((_, 1)));
     if is_atom || sum.as_constant().is_some() { written(sum) } else { written(sum).in_parentheses() }
 }
 
 /// Returns whether a sum is the given variable plus an optional constant.
-pub(crate) fn is_offset_from(sum: &TextualSum, variable: &str) -> bool {
-    sum.single_term().is_some_and(|(atom, coefficient)| atom.text() == variable && coefficient == 1)
+pub(crate) fn is_offset_from(sum: &SymbolicSum, variable: &str) -> bool {
+    sum.single_term().is_some_and(|(atom, coefficient)| atom.as_variable() == Some(variable) && coefficient == 1)
 }
 
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
-pub(crate) fn renamed_sum(sum: &TextualSum, names: &FxHashMap<String, String>) -> TextualSum {
-    replace_atoms(sum, &|atom| names.get(atom.text()).map(|name| Atom::name(name)))
+pub(crate) fn renamed_sum(sum: &SymbolicSum, names: &FxHashMap<String, String>) -> SymbolicSum {
+    replace_atoms(sum, &|atom| new_name(atom, names))
+}
+
+/// Renames the variables of an expression simultaneously.
+pub(crate) fn renamed(expression: &Atom, names: &FxHashMap<String, String>) -> Atom {
+    expression.replaced(&|part| new_name(part, names))
+}
+
+/// Returns the new name of an atom, if it is a variable that has one.
+pub(crate) fn new_name(atom: &Atom, names: &FxHashMap<String, String>) -> Option<Atom> {
+    Some(Atom::variable(names.get(atom.as_variable()?)?))
 }
 
 /// Replaces whole references in a sum simultaneously. Each replacement is an old and a new reference.
-pub(crate) fn replace_references(sum: &TextualSum, replacements: &[[Atom; 2]]) -> TextualSum {
+pub(crate) fn replace_references(sum: &SymbolicSum, replacements: &[[Atom; 2]]) -> SymbolicSum {
     replace_atoms(sum, &|atom| replacements.iter().rfind(|[old, _]| old == atom).map(|[_, new]| new.clone()))
 }
 
-fn replace_atoms(sum: &TextualSum, replacement: &dyn Fn(&Atom) -> Option<Atom>) -> TextualSum {
+fn replace_atoms(sum: &SymbolicSum, replacement: &dyn Fn(&Atom) -> Option<Atom>) -> SymbolicSum {
     let result = sum.map_atoms(|atom| Ok::<_, Infallible>(atom.replaced(replacement)));
     result.ok().flatten().unwrap_or_else(|| sum.clone())
 }
@@ -101,10 +119,25 @@ pub(crate) fn names_in(text: &str) -> impl Iterator<Item = &str> {
 }
 
 /// Returns the names in the atoms of a sum, from left to right. A name includes its components: `grid%nx`.
-pub(crate) fn names_in_sum(sum: &TextualSum) -> impl Iterator<Item = &str> {
+pub(crate) fn names_in_sum(sum: &SymbolicSum) -> impl Iterator<Item = &str> {
     let mut names = Vec::new();
-    sum.atoms().for_each(|atom| atom.add_names(&mut names));
+    sum.atoms().for_each(|atom| add_names(atom, &mut names));
     names.into_iter()
+}
+
+/// Appends the names from left to right: `grid%nx` for itself, but `tile`, `k` and `%nx` for `tile(k)%nx`.
+fn add_names<'a>(atom: &'a Atom, names: &mut Vec<&'a str>) {
+    if let Some(path) = atom.as_variable() {
+        return names.push(path);
+    }
+    atom.parts().iter().for_each(|part| add_names(part, names));
+    names.extend(component_name(atom));
+}
+
+/// Returns the `%nx` of `grid%nx`, if an atom is a component.
+pub(crate) fn component_name(atom: &Atom) -> Option<&str> {
+    let Form::Component(path) = atom.form() else { return None };
+    Some(&path[path.rfind('%')?..])
 }
 
 /// Returns the names in a list of subscripts or bounds, from left to right.
@@ -142,7 +175,7 @@ pub(crate) fn replace_names(text: &str, replacement: &dyn Fn(&str) -> Option<Str
 
 /// Writes a sum as one expression, with the constant last unless only that avoids a leading minus: `2*i+n-1`, but
 /// `1-h`.
-pub(crate) fn written(sum: &TextualSum) -> Atom {
+pub(crate) fn written(sum: &SymbolicSum) -> Atom {
     let mut terms = Vec::new();
     for (atom, coefficient) in sum.terms() {
         let term = match coefficient.unsigned_abs() {
@@ -157,38 +190,38 @@ pub(crate) fn written(sum: &TextualSum) -> Atom {
     let constant = sum.constant_term();
     if constant != 0 || terms.is_empty() {
         let comes_first = constant > 0 && terms.iter().all(|&(coefficient, _)| coefficient < 0);
-        terms.insert(if comes_first { 0 } else { terms.len() }, (constant, Atom::number(constant.unsigned_abs())));
+        terms.insert(if comes_first { 0 } else { terms.len() }, (constant, Atom::natural(constant.unsigned_abs())));
     }
 
-    let first = if terms[0].0 < 0 { Atom::omitted() } else { terms.remove(0).1 };
-    first.followed_by(Precedence::Sum, terms.into_iter().map(|(coefficient, term)| (sign(coefficient), term)).collect())
+    let first = if terms[0].0 < 0 { Atom::leaf(Form::Omitted) } else { terms.remove(0).1 };
+    first.followed_by(terms.into_iter().map(|(coefficient, term)| (sign(coefficient), term)))
 }
 
-fn sign(number: i64) -> &'static str {
-    if number < 0 { "-" } else { "+" }
+fn sign(number: i64) -> Operator {
+    if number < 0 { Operator::SUBTRACT } else { Operator::ADD }
 }
 
 fn multiple(magnitude: u64, factor: Atom) -> Atom {
-    Atom::number(magnitude).followed_by(Precedence::Product, vec![("*", factor)])
+    Atom::natural(magnitude).followed_by([(Operator::MULTIPLY, factor)])
 }
 
 /// Returns whether an atom can be written after `2*` without parentheses.
 fn is_factor(atom: &Atom) -> bool {
-    if matches!(atom.kind(), AtomKind::Choice | AtomKind::Operation(Precedence::Power, _)) {
+    if *atom.form() == Form::Choice || atom.form().operators().contains(&Operator::POWER) {
         return atom.parts().iter().all(is_factor);
     }
-    !matches!(atom.kind(), AtomKind::Operation(..))
+    !matches!(atom.form(), Form::Operation(_) | Form::Section)
 }
 
 /// One subscript, one dimension of an allocation, or one dimension of a declaration.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(crate) enum SymbolicSubscript {
     /// A single index. In a declaration or allocation, it is the upper bound.
-    Index(TextualSum),
+    Index(SymbolicSum),
     /// A section `lower:upper:stride`, in which each of the three expressions is optional.
-    Section(Option<TextualSum>, Option<TextualSum>, Option<TextualSum>),
+    Section(Option<SymbolicSum>, Option<SymbolicSum>, Option<SymbolicSum>),
     /// `*`, `lower:*`: the last dimension of an assumed-size array.
-    Star(Option<TextualSum>),
+    Star(Option<SymbolicSum>),
 }
 
 impl SymbolicSubscript {
@@ -222,17 +255,17 @@ impl SymbolicSubscript {
     }
 
     /// Returns the lower bound of a declared or allocated dimension. The default is 1.
-    pub(crate) fn lower(&self) -> TextualSum {
+    pub(crate) fn lower(&self) -> SymbolicSum {
         match self {
             SymbolicSubscript::Section(Some(lower), ..) | SymbolicSubscript::Star(Some(lower)) => lower.clone(),
             SymbolicSubscript::Index(_) | SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => {
-                TextualSum::constant(1)
+                SymbolicSum::constant(1)
             }
         }
     }
 
     /// Returns the upper bound of a declared or allocated dimension, if it has one.
-    pub(crate) fn upper(&self) -> Option<&TextualSum> {
+    pub(crate) fn upper(&self) -> Option<&SymbolicSum> {
         match self {
             SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
             SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
@@ -246,7 +279,7 @@ impl SymbolicSubscript {
 
     /// Returns the counters anywhere in the subscript.
     pub(crate) fn counters(&self) -> impl Iterator<Item = usize> {
-        self.sums().flat_map(TextualSum::atoms).flat_map(Atom::counters)
+        self.sums().flat_map(SymbolicSum::atoms).flat_map(Atom::counters)
     }
 
     /// Writes the subscript as one expression.
@@ -256,14 +289,14 @@ impl SymbolicSubscript {
             SymbolicSubscript::Section(lower, upper, stride) => {
                 Atom::section([lower, upper, stride].map(|sum| sum.as_ref().map(written)))
             }
-            SymbolicSubscript::Star(None) => Atom::opaque("*"),
+            SymbolicSubscript::Star(None) => Atom::leaf(Form::Verbatim("*".into())),
             SymbolicSubscript::Star(Some(lower)) => {
-                Atom::section([Some(written(lower)), Some(Atom::opaque("*")), None])
+                Atom::section([Some(written(lower)), Some(Atom::leaf(Form::Verbatim("*".into()))), None])
             }
         }
     }
 
-    fn sums(&self) -> impl Iterator<Item = &TextualSum> {
+    fn sums(&self) -> impl Iterator<Item = &SymbolicSum> {
         let sums = match self {
             SymbolicSubscript::Index(index) => [Some(index), None, None],
             SymbolicSubscript::Section(lower, upper, stride) => [lower.as_ref(), upper.as_ref(), stride.as_ref()],
@@ -274,7 +307,7 @@ impl SymbolicSubscript {
 
     /// Applies a function to the index or the bounds of the subscript. The stride stays as it is.
     #[must_use]
-    pub(crate) fn map(&self, change: &dyn Fn(&TextualSum) -> TextualSum) -> Self {
+    pub(crate) fn map(&self, change: &dyn Fn(&SymbolicSum) -> SymbolicSum) -> Self {
         match self {
             SymbolicSubscript::Index(index) => SymbolicSubscript::Index(change(index)),
             SymbolicSubscript::Section(lower, upper, stride) => {
@@ -294,17 +327,19 @@ impl Display for SymbolicSubscript {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use camfort_semantics::names::{ModuleIndex, resolve};
     use camfort_source::PrescanOptions;
     use camfort_source::prescan::prescan;
-    use camfort_syntax::{StatementKind, nesting};
+    use camfort_syntax::{StatementId, StatementKind, nesting};
 
     /// Parses a Fortran expression, and returns its sum and the text of that sum.
-    fn sum(text: &str) -> (TextualSum, String) {
+    fn sum(text: &str) -> (SymbolicSum, String) {
         let source = prescan("a.f90", format!("x = {text}\nend\n").into_bytes(), &PrescanOptions::default());
         let tree = nesting::parse(source);
         let mut kinds = tree.statements.iter().map(|statement| &statement.kind);
         let Some(StatementKind::Assignment { value, .. }) = kinds.next() else { panic!("{text}") };
-        let sum = sum_of(value, &tree.names);
+        let resolved = &resolve(&tree, &ModuleIndex::default());
+        let sum = sum_of(value, ExpressionContext { tree: &tree, resolved, statement: StatementId::new(0) });
         let text = written(&sum).to_string();
         (sum, text)
     }
@@ -334,7 +369,6 @@ mod tests {
             let (sum, text) = sum(source);
             assert_eq!(text, expected, "{source}");
             assert_eq!(expanded(&written(&sum)), sum, "{source}");
-            assert_eq!(expanded(&Atom::from_text(&text)), sum, "{source}");
         }
     }
 

@@ -3,16 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_semantics::expression::Form;
 use camfort_stencil::computations::RootKind;
-use camfort_stencil::formula::{CHOICE, ElementId, Formula, NodeId, Operation, text_hash};
+use camfort_stencil::formula::{ElementId, Formula, Function, NodeId, Operation, Symbol, seed};
 use camfort_syntax::BinaryOperator;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::affine::Atom;
 use super::affine::{
-    SymbolicSubscript, TextualSum, names_in, names_in_list, plus_scaled, renamed_text, written_operand,
+    SymbolicSubscript, SymbolicSum, names_in, names_in_list, plus_scaled, renamed, renamed_text, written_operand,
 };
-use super::atom::{Atom, AtomKind};
 use super::{ArgumentPosition, Provenance, subscripts_text};
 use crate::message::{Message, message, quoted};
 
@@ -39,7 +40,7 @@ pub(crate) struct CounterTerm {
     pub head: String,
     pub comparison: Option<BinaryOperator>,
     /// The value without its numbers. For a comparison, it is the left side minus the right side.
-    pub sum: TextualSum,
+    pub sum: SymbolicSum,
     /// The sum of the numbers.
     pub offset: f64,
     /// Whether the term stands for a callee that can read the variable without getting it as an argument.
@@ -55,7 +56,7 @@ pub(crate) struct ResolvedCall {
     /// The name of the specific procedure.
     pub procedure: String,
     /// The values of the integer arguments, by the names of their dummy arguments.
-    pub integers: BTreeMap<String, TextualSum>,
+    pub integers: BTreeMap<String, SymbolicSum>,
     /// The allocatable and pointer dummy arguments that get a whole array, each with the location of that array.
     pub arrays: Vec<(String, Provenance)>,
     pub location: Provenance,
@@ -139,10 +140,6 @@ impl ElementRead {
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         names_in(&self.name).chain(names_in_list(&self.indices))
     }
-
-    pub(crate) fn text(&self) -> String {
-        format!("{}{}", self.name, subscripts_text(Some(&self.indices)))
-    }
 }
 
 /// The formula of an assignment, with its elements in terms of the origins.
@@ -169,7 +166,7 @@ impl FootprintFormula {
 
     /// Returns the number that stands for each element in a fingerprint.
     pub(crate) fn element_hashes(&self) -> IndexVec<ElementId, u64> {
-        self.elements.iter().map(|element| text_hash(&element.text())).collect()
+        self.elements.iter().map(|element| seed(&(&element.name, &element.indices))).collect()
     }
 
     /// Returns the elements that the value depends on.
@@ -187,18 +184,22 @@ impl FootprintFormula {
             && self.fingerprint() != other.fingerprint()
     }
 
-    /// Returns the names of the functions that are not inlined.
-    fn functions(&self) -> BTreeSet<&str> {
+    /// Returns the functions that are not inlined.
+    fn functions(&self) -> FxHashSet<&Function> {
         let operations = self.formula.nodes.iter().map(|node| &node.operation);
-        operations.filter_map(|call| if let Operation::Opaque(name, _) = call { Some(&**name) } else { None }).collect()
+        operations
+            .filter_map(|call| if let Operation::Opaque(function, _) = call { Some(function) } else { None })
+            .collect()
     }
 
     /// Renames the arrays and the scalars.
     pub(crate) fn rename(&mut self, names: &FxHashMap<String, String>) {
         self.elements.iter_mut().for_each(|element| element.name = renamed_text(&element.name, names));
         for node in Arc::make_mut(&mut self.formula).nodes.iter_mut() {
-            if let Operation::Symbol(name) | Operation::Opaque(name, _) = &mut node.operation {
-                *name = renamed_text(name, names).into();
+            if let Operation::Symbol(Symbol::Written(name))
+            | Operation::Opaque(Function::Named(Symbol::Written(name)), _) = &mut node.operation
+            {
+                *name = renamed(name, names);
             }
         }
     }
@@ -207,14 +208,14 @@ impl FootprintFormula {
 /// Returns the values that an operation chooses from. There are none if it is not a choice.
 pub(crate) fn choices(operation: &Operation) -> &[NodeId] {
     match operation {
-        Operation::Opaque(name, values) if &**name == CHOICE => values,
+        Operation::Opaque(Function::Choice, values) => values,
         _ => &[],
     }
 }
 
 impl Footprint {
     /// Replaces atoms in all indices.
-    pub(crate) fn substitute(&mut self, value: &dyn Fn(&Atom) -> Option<TextualSum>) {
+    pub(crate) fn substitute(&mut self, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);
         self.range.iter_mut().chain(&mut self.target_subscripts).for_each(|index| *index = change(index));
         self.arguments.iter_mut().for_each(|argument| argument.value = change(&argument.value));
@@ -276,7 +277,7 @@ impl Footprint {
         for (dimension, (range, other_range)) in self.range.iter().zip(&other.range).enumerate() {
             values.push(match [range, other_range].into_iter().find(|range| is_single_index(range)) {
                 Some(index) => index.clone(),
-                None => SymbolicSubscript::Index(TextualSum::atom(Atom::origin(dimension))),
+                None => SymbolicSubscript::Index(SymbolicSum::atom(Atom::leaf(Form::Origin(dimension)))),
             });
         }
         values
@@ -293,15 +294,15 @@ impl Footprint {
     }
 }
 
-pub(crate) fn has_origin(sum: &TextualSum) -> bool {
+pub(crate) fn has_origin(sum: &SymbolicSum) -> bool {
     sum.atoms().any(starts_with_origin)
 }
 
 /// Returns whether an atom is an origin, or an operation on one such as the `i/2` of a coarser grid.
 fn starts_with_origin(atom: &Atom) -> bool {
-    match atom.kind() {
-        AtomKind::Operation(..) => starts_with_origin(&atom.parts()[0]),
-        kind => *kind == AtomKind::Origin,
+    match atom.form() {
+        Form::Operation(..) => starts_with_origin(&atom.parts()[0]),
+        form => matches!(form, Form::Origin(_)),
     }
 }
 
@@ -312,12 +313,12 @@ pub(crate) fn is_shifted_origin(index: &SymbolicSubscript) -> bool {
 
 /// Returns the atom for LBOUND, UBOUND or SIZE of a dimension, counted from 0.
 pub(crate) fn inquiry_atom(function: &str, array: &str, dimension: usize) -> Atom {
-    Atom::call(function, [Atom::from_text(array), Atom::number(dimension as u64 + 1)])
+    Atom::intrinsic_call(function, [Atom::variable(array), Atom::natural(dimension as u64 + 1)])
 }
 
 /// Returns the indices `first:last:step`. A step of 1 or -1 is omitted, and the lower end then comes first.
-pub(crate) fn triplet(first: TextualSum, last: TextualSum, step: Option<TextualSum>) -> SymbolicSubscript {
-    match step.as_ref().map_or(Some(1), TextualSum::as_constant) {
+pub(crate) fn triplet(first: SymbolicSum, last: SymbolicSum, step: Option<SymbolicSum>) -> SymbolicSubscript {
+    match step.as_ref().map_or(Some(1), SymbolicSum::as_constant) {
         Some(1) => SymbolicSubscript::Section(Some(first), Some(last), None),
         Some(-1) => SymbolicSubscript::Section(Some(last), Some(first), None),
         _ => SymbolicSubscript::Section(Some(first), Some(last), step),
@@ -325,7 +326,7 @@ pub(crate) fn triplet(first: TextualSum, last: TextualSum, step: Option<TextualS
 }
 
 /// Returns the least and the greatest index of a range without gaps.
-pub(crate) fn range_ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &TextualSum)> {
+pub(crate) fn range_ends(range: &SymbolicSubscript) -> Option<(&SymbolicSum, &SymbolicSum)> {
     match range {
         SymbolicSubscript::Index(index) => Some((index, index)),
         SymbolicSubscript::Section(Some(lower), Some(upper), None) => Some((lower, upper)),
@@ -336,7 +337,7 @@ pub(crate) fn range_ends(range: &SymbolicSubscript) -> Option<(&TextualSum, &Tex
 /// Returns whether a range has one index. An element of an index list, `cells([1:n])`, stands for many.
 fn is_single_index(range: &SymbolicSubscript) -> bool {
     let SymbolicSubscript::Index(index) = range else { return false };
-    !index.atoms().any(|atom| atom.contains(|kind| *kind == AtomKind::List))
+    !index.atoms().any(|atom| atom.contains(|form| *form == Form::List))
 }
 
 /// Returns the union of two ranges, if one continues the other.
@@ -353,23 +354,23 @@ pub(crate) fn contiguous_union(left: &SymbolicSubscript, right: &SymbolicSubscri
 }
 
 /// Replaces atoms, and names inside the other atoms.
-pub(crate) fn substituted(sum: &TextualSum, value: &dyn Fn(&Atom) -> Option<TextualSum>) -> TextualSum {
-    let mut result = TextualSum::constant(sum.constant_term());
+pub(crate) fn substituted(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) -> SymbolicSum {
+    let mut result = SymbolicSum::constant(sum.constant_term());
     for (atom, coefficient) in sum.terms() {
-        let replacement = value(atom).unwrap_or_else(|| TextualSum::atom(substituted_parts(atom, value)));
+        let replacement = value(atom).unwrap_or_else(|| SymbolicSum::atom(substituted_parts(atom, value)));
         result = plus_scaled(&result, coefficient, &replacement);
     }
     result
 }
 
 /// Replaces the names, origins and counters inside an atom.
-fn substituted_parts(atom: &Atom, value: &dyn Fn(&Atom) -> Option<TextualSum>) -> Atom {
+fn substituted_parts(atom: &Atom, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) -> Atom {
     atom.map_parts(|part| {
         let replacement = if part.parts().is_empty() { value(part) } else { None };
         let part = replacement.map_or_else(|| substituted_parts(part, value), |sum| written_operand(&sum));
-        match (part.kind(), part.parts()) {
+        match (part.form(), part.parts()) {
             // `next((i+1))` must equal `next(i+1)`.
-            (AtomKind::Parentheses, [content]) if atom.kind().has_parentheses() => content.clone(),
+            (Form::Parentheses, [content]) if atom.form().has_parentheses() => content.clone(),
             _ => part,
         }
     })
@@ -378,7 +379,7 @@ fn substituted_parts(atom: &Atom, value: &dyn Fn(&Atom) -> Option<TextualSum>) -
 /// Replaces atoms in an index, or in the bounds and the stride of a section.
 pub(crate) fn substituted_subscript(
     subscript: &SymbolicSubscript,
-    value: &dyn Fn(&Atom) -> Option<TextualSum>,
+    value: &dyn Fn(&Atom) -> Option<SymbolicSum>,
 ) -> SymbolicSubscript {
     let mut result = subscript.map(&|sum| substituted(sum, value));
     if let SymbolicSubscript::Section(.., Some(stride)) = &mut result {
@@ -393,14 +394,14 @@ pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &Atom, values: &S
         return substituted_subscript(subscript, &|name| if name == atom { values.upper().cloned() } else { None });
     };
 
-    let factor = |sum: &TextualSum| sum.coefficient(atom);
-    let evaluate_at = |sum: &TextualSum, value| {
-        plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &TextualSum::atom(atom.clone())))
+    let factor = |sum: &SymbolicSum| sum.coefficient(atom);
+    let evaluate_at = |sum: &SymbolicSum, value| {
+        plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &SymbolicSum::atom(atom.clone())))
     };
     let result = match subscript {
         SymbolicSubscript::Index(index) if factor(index) != 0 => {
             let step =
-                plus_scaled(&TextualSum::default(), factor(index), step.as_ref().unwrap_or(&TextualSum::constant(1)));
+                plus_scaled(&SymbolicSum::default(), factor(index), step.as_ref().unwrap_or(&SymbolicSum::constant(1)));
             triplet(evaluate_at(index, first), evaluate_at(index, last), Some(step))
         }
         SymbolicSubscript::Section(Some(lower), Some(upper), stride) => SymbolicSubscript::Section(
@@ -412,13 +413,14 @@ pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &Atom, values: &S
     };
 
     // The atom may also occur inside another, as in `cells(i)`. That becomes `cells([1:n])`.
-    let list = || TextualSum::atom(Atom::compound(AtomKind::List, vec![values.written()]));
+    let list = || SymbolicSum::atom(Atom::new(Form::List, vec![values.written()]));
     substituted_subscript(&result, &|name| (name == atom).then(list))
 }
 
 /// Returns the indices that a subscript takes while each origin runs through its values.
 pub(crate) fn swept_over_origins(subscript: &SymbolicSubscript, values: &[SymbolicSubscript]) -> SymbolicSubscript {
     let dimensions = values.iter().enumerate();
-    dimensions
-        .fold(subscript.clone(), |result, (dimension, values)| swept_range(&result, &Atom::origin(dimension), values))
+    dimensions.fold(subscript.clone(), |result, (dimension, values)| {
+        swept_range(&result, &Atom::leaf(Form::Origin(dimension)), values)
+    })
 }

@@ -4,7 +4,6 @@
 //! text (`affine`), and the reads and ranges of assignments are `footprints`.
 
 pub(crate) mod affine;
-pub(crate) mod atom;
 pub(crate) mod footprints;
 pub(crate) mod nonlinear;
 pub(crate) mod outline;
@@ -24,8 +23,8 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
-use self::affine::{SymbolicSubscript, TextualSum, names_in_list};
-use self::atom::Atom;
+use self::affine::Atom;
+use self::affine::{SymbolicSubscript, SymbolicSum, names_in_list};
 use self::footprints::{CounterTerm, UnitFootprints};
 use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
@@ -285,7 +284,7 @@ pub(crate) struct ArrayUse {
     pub nested_reference: Option<Atom>,
     pub operands: OperandSet,
     /// If the use is passed to a procedure, the arguments of that call which the bounds of a dummy array can name.
-    pub call_arguments: Option<Arc<[(ArgumentPosition, TextualSum)]>>,
+    pub call_arguments: Option<Arc<[(ArgumentPosition, SymbolicSum)]>>,
     pub provenance: Provenance,
     /// The location of each subscript.
     pub places: ThinVec<Provenance>,
@@ -377,7 +376,7 @@ pub(crate) struct IntegerDefinition {
     /// The text that determines the value, without the subscripts of arrays.
     pub(crate) text: Arc<str>,
     /// The value, if it is an expression of scalars and is assigned to the whole variable.
-    pub(crate) value: Option<Box<TextualSum>>,
+    pub(crate) value: Option<Box<SymbolicSum>>,
     /// Whether the value can change although no integer in the text does: it is read from a file, is computed from
     /// data of another type, or counts how often the statement was executed.
     pub(crate) is_opaque: bool,
@@ -480,7 +479,7 @@ impl ArrayUse {
     }
 
     /// Returns the actual argument for a dummy argument of the procedure to which the use is passed.
-    pub(crate) fn actual_argument(&self, callee: &UnitSnapshot, dummy: &str) -> Option<&TextualSum> {
+    pub(crate) fn actual_argument(&self, callee: &UnitSnapshot, dummy: &str) -> Option<&SymbolicSum> {
         let mut arguments = self.call_arguments.as_deref()?.iter();
         let (_, value) = arguments.find(|(position, _)| callee.dummy_at(position).is_some_and(|name| name == dummy))?;
         Some(value)

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 
 use camfort_semantics::flow::{ImplicitEffect, is_executable, own_statements};
-use camfort_semantics::names::{Resolved, ScopeId, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, Resolved, ScopeId, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
@@ -195,6 +195,11 @@ impl File {
     /// Returns the text of a name.
     pub fn text(&self, name: Name) -> &str {
         self.tree.names.text(name)
+    }
+
+    /// Returns the context of the expressions of a statement.
+    pub fn context(&self, statement: StatementId) -> ExpressionContext<'_> {
+        ExpressionContext { tree: &self.tree, resolved: &self.names, statement }
     }
 
     /// Returns the source text of a statement.

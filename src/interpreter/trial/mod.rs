@@ -75,8 +75,8 @@ pub trait Environment {
     /// [qualified name](Entity::qualified_name) or with the name of a type, and continues with `%component`.
     fn find_move(&self, path: &str) -> Option<&Move>;
 
-    /// Returns the hash that stands for a [storage](camfort_semantics::names::Storage) in both versions, given the hash of its name.
-    /// Storages between which variables have moved count as one.
+    /// Returns the hash that stands for a [storage](camfort_semantics::names::Storage) in both versions, given the hash
+    /// of its name. Storages between which variables have moved count as one.
     fn shared_storage(&self, storage: u64) -> u64;
 
     /// Returns the name by which both versions know a procedure.

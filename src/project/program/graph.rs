@@ -223,6 +223,16 @@ impl CallGraph {
         &self.nodes[procedure].name
     }
 
+    /// Returns the index of a procedure's file.
+    pub(super) fn file(&self, procedure: usize) -> usize {
+        self.nodes[procedure].file
+    }
+
+    /// Returns whether a procedure is external, and another external procedure has its name.
+    pub(super) fn has_external_namesake(&self, procedure: usize) -> bool {
+        self.by_path.get(self.name(procedure)).is_some_and(|nodes| nodes.len() > 1 && nodes.contains(&procedure))
+    }
+
     pub(super) fn procedures_named(&self, name: &str) -> &[usize] {
         procedure_key(name).record();
         self.by_name.get(name).map_or(&[], Vec::as_slice)

@@ -117,7 +117,11 @@ fn solve_calls(files: &[(&Path, &FileModel)], project: &Project) -> (ProgramCall
     let linkages: Vec<_> = files.iter().map(|&(path, model)| (path, &model.calls)).collect();
     let graphs: Vec<_> = files.iter().map(|(_, model)| &model.graph).collect();
     let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
-    (ProgramCalls::solve(&linkages, project), ProgramEffects::solve(CallGraph::new(&graphs), &effects))
+    let calls = ProgramCalls::solve(&linkages, project);
+    let paths = files.iter().map(|(path, _)| path.to_path_buf()).collect();
+    let may_link = |caller: usize, name: &str, callee: usize| calls.may_link(linkages[caller], name, files[callee].0);
+    let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects, paths, &may_link);
+    (calls, effects)
 }
 
 /// Collects some files, and the files with the procedures that they may call, directly or through others.

@@ -40,7 +40,7 @@ pub(super) fn unknowns_text(unknowns: &BTreeSet<UnknownValue>) -> String {
 pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Option<Finding> {
     let &RegionScopes { tree, resolved, .. } = input.scopes;
     let sum = claim.attached.specification.operator()?;
-    let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(|name| base_name(name).to_ascii_lowercase()));
+    let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(str::to_ascii_lowercase));
     let is_absent = |name: &str| {
         let mut names = tree.names.clone();
         let variable = names.intern(name.split('%').next().unwrap_or_default());

@@ -25,6 +25,7 @@ use super::search::FlowSearch;
 use super::splice::{SplicedFormula, splice};
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
+use crate::formula::Symbol;
 use crate::formula::{ElementId, Node, NodeId, Operation};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
 
@@ -374,7 +375,7 @@ fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<Splic
         return None;
     }
     let scalar = ScalarUse { symbol, variable: flow.effects.variables.get(symbol, Vec::new()), position };
-    let node = Node::new(Operation::Symbol("".into()), tree.statements[flow.statements[position]].span, false);
+    let node = Node::new(Operation::Symbol(Symbol::Anonymous), tree.statements[flow.statements[position]].span, false);
     let nodes = index_vec![node];
     let scalars = vec![(NodeId::new(0), scalar)];
     splice(context, position, &LoweredStatement { nodes, scalars, ..LoweredStatement::default() })
@@ -401,7 +402,7 @@ fn function_formula(
     for (id, ScalarUse { symbol, .. }) in scalars {
         let node = &mut formula.nodes[id];
         let Operation::Symbol(name) = &node.operation else { return None };
-        let components: Vec<String> = name.split('%').skip(1).map(str::to_owned).collect();
+        let components: Vec<String> = name.path().unwrap_or_default().split('%').skip(1).map(str::to_owned).collect();
         node.identity = 0;
         match position_of(symbol) {
             Some(dummy) if components.is_empty() => drop(variables.insert(id, FreeVariable::Dummy(dummy))),

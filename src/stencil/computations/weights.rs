@@ -6,6 +6,7 @@ use std::hash::BuildHasher;
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Point};
 use camfort_math::region::DecodedIndex;
+use camfort_semantics::expression::{Form, ResolvedExpression};
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::Span;
 use oxc_index::IndexVec;
@@ -19,8 +20,8 @@ use super::subscript::ReadId;
 use super::unit::UnitContext;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
 use crate::formula::{
-    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, ElementSubscript, Formula, GridRead, Node, Obstacle,
-    Operation, Sample, ShiftedIndex, StatedNames,
+    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, Formula, GridRead, Node, Obstacle, Operation, Sample,
+    ShiftedIndex, StatedNames, unknown_subscript,
 };
 use crate::indices::{Distance, IndexSum};
 
@@ -64,13 +65,13 @@ impl GridFormula {
     /// Returns the names of the scalars and arrays in the formula, and in the definitions of its coefficient arrays.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         let formulas = self.definitions.values().flatten().map(|definition| &definition.formula).chain([&self.formula]);
-        let scalars = formulas.flat_map(|formula| &formula.nodes).filter_map(Node::name);
-        scalars.chain(self.samples.iter().map(|sample| &*sample.array))
+        let scalars = formulas.flat_map(|formula| &formula.nodes).filter_map(|node| node.symbol()?.path());
+        scalars.chain(self.samples.iter().filter_map(|sample| sample.array.as_deref()))
     }
 
     /// Returns the span of a read of an array, given by its lower-case name, in an inner loop.
     pub fn read_in_inner_loop(&self, name: &str) -> Option<Span> {
-        let is_read = |sample: &Sample| sample.is_in_inner_loop && sample.array.eq_ignore_ascii_case(name);
+        let is_read = |sample: &Sample| sample.is_in_inner_loop && sample.is_of(name);
         let mut nodes = self.formula.used_nodes().map(|(_, node)| node);
         nodes
             .find(|node| matches!(node.operation, Operation::Element(id) if is_read(&self.samples[id])))
@@ -166,10 +167,10 @@ impl SplicedFormula {
             let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
             let (subscripts, written_subscripts) = match only_read {
                 Some(read) => sample_subscripts(unit, [site.position, root], read),
-                None => (vec![ElementSubscript::Unknown], vec![ElementSubscript::Unknown]),
+                None => (vec![unknown_subscript()], vec![unknown_subscript()]),
             };
             samples.push(Sample {
-                array: spelling.as_str().into(),
+                array: Some(spelling.as_str().into()),
                 field,
                 offsets,
                 origins,
@@ -189,7 +190,7 @@ impl SplicedFormula {
 
 /// Returns the name of a node as the source spells it, if that has capital letters.
 fn capitalised_name(unit: &UnitContext<'_>, node: &Node) -> Option<Box<str>> {
-    let name = node.name()?.as_bytes();
+    let name = node.symbol()?.as_variable()?.as_bytes();
     let text = unit.values.tree.source.texts.bytes(node.span);
     (text != name && text.eq_ignore_ascii_case(name)).then(|| String::from_utf8_lossy(text).into())
 }
@@ -200,13 +201,13 @@ fn sample_subscripts(
     unit: &UnitContext<'_>,
     positions: [FlowPosition; 2],
     read: &ClassifiedRead,
-) -> (Vec<ElementSubscript>, Vec<ElementSubscript>) {
+) -> (Vec<ResolvedExpression>, Vec<ResolvedExpression>) {
     let mut values = Vec::new();
     let mut written = Vec::new();
     for (dimension, coordinate) in read.coordinates.iter().enumerate() {
-        let text = written_subscript(unit, positions, read, dimension);
-        let subscript = text.as_deref().map_or(ElementSubscript::Unknown, ElementSubscript::from_source);
-        values.push(shifted_index(unit, coordinate).map_or_else(|| subscript.clone(), ElementSubscript::Derived));
+        let subscript = written_subscript(unit, positions, read, dimension).unwrap_or_else(unknown_subscript);
+        values.push(shifted_index(unit, coordinate).map_or_else(|| subscript.clone(), ShiftedIndex::expression));
+
         written.push(subscript);
     }
     (values, written)
@@ -216,25 +217,25 @@ fn sample_subscripts(
 fn shifted_index(unit: &UnitContext<'_>, coordinate: &Coordinate) -> Option<ShiftedIndex> {
     if let Coordinate::Relative(Axis::Variable(symbol), offset) = *coordinate {
         let name = unit.values.tree.names.text(unit.values.resolved.symbol(symbol).name);
-        return Some(ShiftedIndex { variable: Some(name.into()), offset });
+        return Some(ShiftedIndex { variable: Some(ResolvedExpression::variable(name)), offset });
     }
     Some(ShiftedIndex { variable: None, offset: coordinate.value()?.as_constant()? })
 }
 
-/// Returns the source text of one subscript, if it is a single index that has the same meaning at the root.
+/// Returns one subscript as it is written, if it is a single index that has the same meaning at the root.
 fn written_subscript(
     unit: &UnitContext<'_>,
     positions: [FlowPosition; 2],
     read: &ClassifiedRead,
     dimension: usize,
-) -> Option<String> {
+) -> Option<ResolvedExpression> {
     let span = read.subscripts.get(dimension)?.span;
     let is_written = read.ordinal == 0 && span != read.span;
     if !is_written || read.is_carried || has_other_subscripts(&unit.values, span, positions, &Distance::new()) {
         return None;
     }
-    let text = unit.values.expression_context(positions[0]).text(span);
-    if text.contains([':', ',']) { None } else { Some(text) }
+    let subscript = unit.values.expression_context(positions[0]).resolve_span(span);
+    (!subscript.contains(|form| matches!(form, Form::Section | Form::List))).then_some(subscript)
 }
 
 /// Splits a subscript into the part that neighbours share and an offset. A number is an offset only beside a row on the

@@ -7,9 +7,10 @@ use camfort_source::{Prescanned, Span, limits};
 use oxc_index::IndexSlice;
 use smallvec::smallvec;
 
+use super::Symbol;
 use super::spacing::last_name;
 use super::structure::name_in;
-use super::{ElementId, Formula, Node, NodeId, Operation, Sample, base_name};
+use super::{ElementId, Formula, Node, NodeId, Operation, Sample};
 
 /// The maximum number of nodes in a formula for which changes are tried. The time is quadratic in that number.
 const MAX_NODES: usize = 400;
@@ -118,18 +119,19 @@ impl Formula {
         } else {
             node
         };
-        if base.literal != 0.0 {
-            return None;
-        }
-        Some(base_name(name_in(base, samples)?).to_ascii_lowercase())
+        Some(name_in(base, samples)?.to_ascii_lowercase())
     }
 
     /// Returns the formula with a power of a name in place of one operation.
     fn with_power(&self, id: NodeId, name: &str, power: i32) -> Formula {
-        let has_name = |node: &&Node| node.name().is_some_and(|text| text.eq_ignore_ascii_case(name));
-        let identity = self.nodes.iter().find(has_name).map_or(0, |node| node.identity);
+        let symbol = self
+            .nodes
+            .iter()
+            .find(|node| node.symbol().is_some_and(|symbol| symbol.to_string().eq_ignore_ascii_case(name)));
+        let identity = symbol.map_or(0, |node| node.identity);
         let symbol =
-            Node { identity, ..Node::new(Operation::Symbol(name.to_ascii_lowercase().into()), Span::default(), false) };
+            symbol.and_then(Node::symbol).cloned().unwrap_or_else(|| Symbol::variable(&name.to_ascii_lowercase()));
+        let symbol = Node { identity, ..Node::new(Operation::Symbol(symbol), Span::default(), false) };
 
         // An operand must come before its use, so the symbol becomes the first node.
         let shifted = self.nodes.iter().map(|node| node.with_operands(|operand| operand + 1));

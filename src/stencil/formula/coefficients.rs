@@ -6,13 +6,14 @@
 use std::collections::BTreeMap;
 
 use camfort_math::operator::Rational;
+use camfort_semantics::expression::ResolvedExpression;
 use camfort_source::{Span, limits};
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 use smallvec::smallvec;
 
-use super::subscripts::{ElementSubscript, ShiftedIndex, element_symbol, symbol_subscripts};
-use super::{ArrayWeights, ElementId, Formula, MAX_NODES, Node, NodeId, Operation, Sample, base_name};
+use super::subscripts::{ShiftedIndex, is_constant, unknown_element, unknown_subscript};
+use super::{ArrayWeights, ElementId, Formula, MAX_NODES, Node, NodeId, Operation, Sample, Symbol};
 
 /// The only assignment to an array.
 #[derive(Clone, PartialEq, Debug)]
@@ -37,37 +38,37 @@ impl ArrayDefinition {
         )
     }
 
-    /// Returns the text that a reference in the definition has for the element with the given subscripts: `dz(k+1)` for
-    /// `dz(m)` in the definition of `rdz(m)`, given `k+1`. The subscripts are `?` if one cannot be translated.
-    fn translated(&self, reference: &str, element: &[ElementSubscript]) -> String {
+    /// Returns what a reference in the definition denotes for the element with the given subscripts: `dz(k+1)` for
+    /// `dz(m)` in the definition of `rdz(m)`, given `k+1`. The subscripts are unknown if one cannot be translated.
+    fn translated(&self, reference: &ResolvedExpression, element: &[ResolvedExpression]) -> ResolvedExpression {
         let translate = |subscript| self.translated_subscript(subscript, element);
-        let subscripts = symbol_subscripts(reference).and_then(|list| list.into_iter().map(translate).collect());
-        element_symbol(&base_name(reference), &subscripts.unwrap_or_else(|| vec![ElementSubscript::Unknown]))
+        let subscripts: Option<Vec<_>> = reference.subscripts().and_then(|list| list.iter().map(translate).collect());
+        subscripts.map_or_else(|| unknown_element(reference), |list| reference.parts()[0].clone().with_subscripts(list))
     }
 
     fn translated_subscript(
         &self,
-        subscript: ElementSubscript,
-        element: &[ElementSubscript],
-    ) -> Option<ElementSubscript> {
-        if subscript.is_constant() {
-            return Some(subscript);
+        subscript: &ResolvedExpression,
+        element: &[ResolvedExpression],
+    ) -> Option<ResolvedExpression> {
+        if is_constant(subscript) {
+            return Some(subscript.clone());
         }
-        let (dimension, distance) = self.distance_from_left(&subscript)?;
-        let start = element.get(dimension)?.index()?;
-        Some(ElementSubscript::Derived(ShiftedIndex { offset: start.offset.checked_add(distance)?, ..start.clone() }))
+        let (dimension, distance) = self.distance_from_left(subscript)?;
+        let start = ShiftedIndex::of(element.get(dimension)?)?;
+        Some(ShiftedIndex { offset: start.offset.checked_add(distance)?, ..start }.expression())
     }
 
     /// Returns the position that a reference in the definition has for one `element` of the defined array, if all its
     /// subscripts follow the left side. The result has no field yet.
-    fn placed(&self, reference: &str, element: &Sample) -> Option<Sample> {
+    fn placed(&self, reference: &ResolvedExpression, element: &Sample) -> Option<Sample> {
         let mut sample = Sample {
-            array: base_name(reference).into(),
-            subscripts: vec![ElementSubscript::Unknown],
-            written_subscripts: vec![ElementSubscript::Unknown],
+            array: Some(reference.path().into()),
+            subscripts: vec![unknown_subscript()],
+            written_subscripts: vec![unknown_subscript()],
             ..Sample::default()
         };
-        for subscript in &symbol_subscripts(reference)? {
+        for subscript in reference.subscripts()? {
             let (dimension, distance) = self.distance_from_left(subscript)?;
             sample.origins.push(*element.origins.get(dimension)?);
             sample.offsets.push(element.offsets.get(dimension)?.checked_add(distance)?);
@@ -77,8 +78,8 @@ impl ArrayDefinition {
 
     /// Returns the dimension of the left side (from 0) that has the same variable as a subscript, and the constant by
     /// which the subscript exceeds it.
-    fn distance_from_left(&self, subscript: &ElementSubscript) -> Option<(usize, i64)> {
-        let index = subscript.index().filter(|index| index.variable.is_some())?;
+    fn distance_from_left(&self, subscript: &ResolvedExpression) -> Option<(usize, i64)> {
+        let index = ShiftedIndex::of(subscript).filter(|index| index.variable.is_some())?;
         self.subscripts.iter().enumerate().find_map(|(dimension, left)| {
             let left = left.as_ref().filter(|left| left.variable == index.variable)?;
             Some((dimension, index.offset.checked_sub(left.offset)?))
@@ -88,16 +89,18 @@ impl ArrayDefinition {
 
 /// Adds a sample, in the field of the others of its array that have the same origins, or else in a new one.
 fn add_sample(samples: &mut IndexVec<ElementId, Sample>, sample: Sample) -> ElementId {
-    let neighbour =
-        samples.iter().find(|other| other.array.eq_ignore_ascii_case(&sample.array) && other.origins == sample.origins);
+    let neighbour = samples
+        .iter()
+        .find(|other| sample.array.as_ref().is_some_and(|array| other.is_of(array)) && other.origins == sample.origins);
     let field = neighbour.map_or(samples.len(), |neighbour| neighbour.field);
     samples.push(Sample { field, ..sample })
 }
 
-/// Returns whether a symbol has subscripts that are not all numbers.
-fn may_vary(symbol: &str) -> bool {
-    symbol.contains('(')
-        && !symbol_subscripts(symbol).is_some_and(|list| list.iter().all(ElementSubscript::is_constant))
+/// Returns whether a designator has subscripts that are not all numbers.
+fn may_vary(reference: &ResolvedExpression) -> bool {
+    !reference.path().is_empty()
+        && reference.as_variable().is_none()
+        && !reference.subscripts().is_some_and(|list| list.iter().all(is_constant))
 }
 
 impl ArrayWeights<'_> {
@@ -119,19 +122,23 @@ impl ArrayWeights<'_> {
             };
 
             // The elements of an array share one frozen definition, unless the operator tells `dz(k)` from `dz(k+1)`.
-            let sample @ Sample { array, field, offsets, .. } = &self.samples[element];
-            let is_exact =
-                definition.formula.nodes.iter().filter_map(Node::name).any(|text| self.needs_subscripts(text));
+            let sample @ Sample { field, offsets, .. } = &self.samples[element];
+            let mut arrays = definition.formula.nodes.iter().filter_map(|node| node.symbol()?.path());
+            let is_exact = arrays.any(|array| self.needs_subscripts(array));
             let value = *values
                 .entry((field, is_exact.then_some(offsets)))
                 .or_insert_with(|| self.add_definition(definition, sample, node.span, &mut nodes, &mut samples));
 
-            let named = Node::new(Operation::Named(array.to_ascii_lowercase().into(), value), node.span, false);
+            let named = Node::new(
+                Operation::Named(Symbol::variable(&sample.array.as_ref()?.to_ascii_lowercase()), value),
+                node.span,
+                false,
+            );
             let mut factors = smallvec![(nodes.push(named), 1)];
             // A field without a name keeps `gain(i+1) - gain(i)` from cancelling.
             if !is_exact && self.samples.iter().any(|other| other.field == *field && other.offsets != *offsets) {
                 factors.push((nodes.push(Node::new(Operation::Element(element), node.span, false)), 1));
-                samples[element].array = "".into();
+                samples[element].array = None;
             }
             copies.push(nodes.push(Node { operation: Operation::Product(factors), ..node }));
         }
@@ -150,15 +157,15 @@ impl ArrayWeights<'_> {
     ) -> Option<(ElementId, &'d ArrayDefinition)> {
         let element = node.element()?;
         let sample = &self.samples[element];
-        if self.is_listed(element) || self.names.mentions(&sample.array) {
+        if self.is_listed(element) || self.names.mentions(sample.array.as_ref()?) {
             return None;
         }
         Some((element, definitions.get(&sample.field)?.as_ref()?))
     }
 
     /// Returns whether the operator tells the elements of an array apart.
-    fn needs_subscripts(&self, reference: &str) -> bool {
-        self.names.has_subscripts_of(reference) || self.names.is_grid(reference)
+    fn needs_subscripts(&self, array: &str) -> bool {
+        self.names.has_subscripts_of(array) || self.names.is_grid(array)
     }
 
     /// Adds the definition of one element to some nodes, and returns its value. `span` is that of the element.
@@ -174,19 +181,21 @@ impl ArrayWeights<'_> {
         let is_frozen = !definition.has_subtraction();
         for node in &definition.formula.nodes {
             let mut copy = Node { span, is_foreign: true, ..node.with_operands(|operand| operand + start) };
-            if let Operation::Symbol(text) = &node.operation {
-                if self.needs_subscripts(text) {
-                    let translated = definition.translated(text, &sample.subscripts);
-                    let mut element = self.samples.position(|other| other.is_named(&translated));
+            if let Operation::Symbol(Symbol::Written(reference)) = &node.operation {
+                if self.needs_subscripts(reference.path()) {
+                    let translated = definition.translated(reference, &sample.subscripts);
+                    let mut element = self
+                        .samples
+                        .position(|other| other.references().is_some_and(|forms| forms.contains(&translated)));
                     // In `near(k) = 2/(h(k) + h(k+1))`, the widths need their values on the trial grids.
-                    if element.is_none() && self.names.is_grid(text) && !node.is_outdated {
-                        element = definition.placed(text, sample).map(|placed| add_sample(samples, placed));
+                    if element.is_none() && self.names.is_grid(reference.path()) && !node.is_outdated {
+                        element = definition.placed(reference, sample).map(|placed| add_sample(samples, placed));
                     }
-                    copy.operation = element.map_or_else(|| Operation::Symbol(translated.into()), Operation::Element);
+                    copy.operation = element.map_or(Operation::Symbol(Symbol::Written(translated)), Operation::Element);
                     copy.identity = 0;
-                } else if is_frozen && may_vary(text) {
+                } else if is_frozen && may_vary(reference) {
                     // `rho(i)` and `rho(i+1)` become the one symbol `rho`, but `dl(1)` keeps its subscript.
-                    copy.operation = Operation::Symbol(base_name(text).into());
+                    copy.operation = Operation::Symbol(Symbol::variable(reference.path()));
                     copy.identity = 0;
                 }
             }

@@ -91,7 +91,7 @@ impl<'f> ArrayWeights<'f> {
         let mut names = self.names.clone();
         for node in self.structure.symbolic_constants(reading) {
             // An element of a table, such as `dl(3)`, is named by its table.
-            let name = self.formula.nodes[node].name()?.split('(').next()?;
+            let name = self.formula.nodes[node].symbol()?.path()?;
             if is_factor_name(name) {
                 groups.iter().for_each(|group| names.add_factor(name, group.merged.factor.power(name)));
             }

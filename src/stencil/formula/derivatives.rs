@@ -5,8 +5,6 @@
 //! coefficients. Where a sum has none, as `x(i+1) - x(i)` has not, its slopes become ordinary symbols, so the field is
 //! taken as linear.
 
-use std::borrow::Cow;
-
 use camfort_math::Budget;
 use camfort_math::operator::{
     CheckedArithmetic, Monomial, Polynomial, Rational, Variable, last_place, rounded_fraction, simple_rational,
@@ -15,30 +13,31 @@ use oxc_index::{IndexVec, index_vec};
 use rustc_hash::FxHashMap;
 
 use super::fingerprint::opaque_value;
+use super::names::NamedElement;
 use super::weights::ArrayWeights;
-use super::{ElementId, Node, NodeId, Obstacle, Operation, POWER, Reading, TRUNCATION};
+use super::{ElementId, Function, Node, NodeId, Obstacle, Operation, Reading, Symbol};
 
 /// The meaning of a variable in a derivative.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Factor<'f> {
     /// A symbol with its identity.
-    Symbol(&'f str, u64),
+    Symbol(&'f Symbol, u64),
     /// A dummy argument of a set-up routine, with its identity.
-    Argument(&'f str, u64),
+    Argument(&'f Symbol, u64),
     /// One element of an array that the operator states with subscripts.
-    Element(Cow<'f, str>),
+    Element(NamedElement<'f>),
     /// A literal that is not a simple fraction.
-    Literal(&'f str),
-    /// A literal that may be rounded, with its text unless it is a simple fraction, and the bits of its value.
-    Rounded(Option<&'f str>, u64),
-    /// A field, with the name of its array.
-    Field(usize, &'f str),
+    Literal(&'f Symbol),
+    /// A literal that may be rounded, with its symbol unless it is a simple fraction, and the bits of its value.
+    Rounded(Option<&'f Symbol>, u64),
+    /// A field, with the name of its array if it has one.
+    Field(usize, Option<&'f str>),
     /// The relative slope of a field in one dimension.
     Slope(usize, usize),
-    /// An opaque operation with its name, identified by its fingerprint on uniform fields.
-    Opaque(&'f str, u64),
+    /// An opaque operation with its function, identified by its fingerprint on uniform fields.
+    Opaque(&'f Function, u64),
     /// A scalar that stays whole, with its definition.
-    Named(&'f str, NodeId),
+    Named(&'f Symbol, NodeId),
     /// A sum that stays whole, identified by its bit in a reading, or else by its node.
     WholeSum(Reading, Option<NodeId>),
     /// A sum in a denominator whose terms are replaced.
@@ -125,8 +124,8 @@ impl<'f> Derivatives<'f> {
     /// Returns the value of a variable that is a rounded literal. A literal that is not a simple fraction stays a
     /// symbol if it multiplies all weights, as in `9.80665*(h(i+1) - h(i))`.
     fn literal_to_insert(&self, variable: Variable) -> Option<f64> {
-        let Factor::Rounded(text, bits) = self.factors[variable as usize] else { return None };
-        if text.is_some() && self.has_one_power(variable) { None } else { Some(f64::from_bits(bits)) }
+        let Factor::Rounded(symbol, bits) = self.factors[variable as usize] else { return None };
+        if symbol.is_some() && self.has_one_power(variable) { None } else { Some(f64::from_bits(bits)) }
     }
 
     /// Returns whether a variable has the same power in all terms.
@@ -190,14 +189,14 @@ impl<'f> Evaluation<'_, 'f> {
             }
             Operation::Named(..) if self.is_whole(id) => {}
             Operation::Named(_, definition) => add(*definition, outer)?,
-            Operation::Opaque(name, arguments) => {
+            Operation::Opaque(function, arguments) => {
                 // A function of a difference, such as its magnitude, is a gradient and not a coefficient.
                 let is_gradient =
                     |&argument: &NodeId| roles[argument].varies && array.uniform_values()[argument].is_zero();
                 if arguments.iter().any(is_gradient) {
-                    return Err(inside(opaque_text(name)));
+                    return Err(inside(function.description()));
                 }
-                self.freeze(&outer, || inside(opaque_text(name)))?;
+                self.freeze(&outer, || inside(function.description()))?;
             }
             Operation::Number | Operation::Symbol(_) => {}
         }
@@ -278,20 +277,20 @@ impl<'f> Evaluation<'_, 'f> {
         let is_rounded = self.setting.uses_all_literals && last_place(node.literal) > 0.0;
         let value = match &node.operation {
             _ if !self.is_on_grid(node)
-                && let Some(text) = array.names.element_text(node, array.samples) =>
+                && let Some(element) = array.names.named_element(node, array.samples) =>
             {
-                self.symbol(Factor::Element(text))
+                self.symbol(Factor::Element(element))
             }
             Operation::Number if is_rounded => self
                 .symbol(Factor::Rounded(None, node.literal.to_bits()))
                 .scaled(literal_value(node.literal)?.recip())?,
             Operation::Number => Polynomial::constant(Rational::ONE),
-            Operation::Symbol(text) if node.is_argument => self.symbol(Factor::Argument(text, node.identity)),
-            Operation::Symbol(text) if node.literal == 0.0 => self.symbol(Factor::Symbol(text, node.identity)),
-            Operation::Symbol(text) if is_rounded && literal_value(node.literal).is_some() => {
-                self.symbol(Factor::Rounded(Some(text), node.literal.to_bits()))
+            Operation::Symbol(symbol) if node.is_argument => self.symbol(Factor::Argument(symbol, node.identity)),
+            Operation::Symbol(symbol) if node.literal == 0.0 => self.symbol(Factor::Symbol(symbol, node.identity)),
+            Operation::Symbol(symbol) if is_rounded && literal_value(node.literal).is_some() => {
+                self.symbol(Factor::Rounded(Some(symbol), node.literal.to_bits()))
             }
-            Operation::Symbol(text) => self.symbol(Factor::Literal(text)),
+            Operation::Symbol(symbol) => self.symbol(Factor::Literal(symbol)),
             Operation::Named(name, definition) if self.is_whole(id) => self.symbol(Factor::Named(name, *definition)),
             Operation::Named(_, definition) => self.value(*definition)?,
             Operation::Element(element) => self.element(*element)?,
@@ -313,9 +312,9 @@ impl<'f> Evaluation<'_, 'f> {
                     .iter()
                     .try_fold(one, |product, &(factor, exponent)| self.times_power(product, factor, exponent))?
             }
-            Operation::Opaque(name, arguments) => {
-                let value = opaque_value(name, node.identity, arguments, array.uniform_values());
-                self.symbol(Factor::Opaque(name, value.fingerprint()))
+            Operation::Opaque(function, arguments) => {
+                let value = opaque_value(function, node.identity, arguments, array.uniform_values());
+                self.symbol(Factor::Opaque(function, value.fingerprint()))
             }
         };
         Some(self.values[id].insert(value.scaled(node.coefficient)?).clone())
@@ -330,7 +329,7 @@ impl<'f> Evaluation<'_, 'f> {
             return Some(Polynomial::constant(value));
         }
         let sample = &self.array.samples[element];
-        let variable = self.variable(Factor::Field(sample.field, &sample.array));
+        let variable = self.variable(Factor::Field(sample.field, sample.array.as_deref()));
         let offsets = sample.offsets.iter().enumerate().filter(|(_, offset)| **offset != 0);
         let slope =
             |(dimension, &offset)| (self.variable(Factor::Slope(sample.field, dimension)), i128::from(offset).into());
@@ -376,14 +375,4 @@ impl<'f> Evaluation<'_, 'f> {
 /// Returns the fraction that a literal stands for, unless it is very small or very large.
 fn literal_value(literal: f64) -> Option<Rational> {
     simple_rational(literal).or_else(|| rounded_fraction(literal))
-}
-
-/// Returns the words for an opaque operation in a message.
-pub(super) fn opaque_text(name: &str) -> String {
-    match name {
-        POWER => "a root or a power".to_owned(),
-        TRUNCATION => "a conversion to an integer".to_owned(),
-        name if name.contains(' ') => name.to_owned(),
-        name => format!("'{name}'"),
-    }
 }

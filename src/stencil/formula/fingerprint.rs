@@ -3,33 +3,38 @@
 //! ABS, MAX, MIN, MERGE, SIGN and the comparisons are all written with one function, the sign of a value. So
 //! `max(u, 0.)` equals `(u + abs(u))/2`, but for a real `u`, `u > 0` is not distinguished from `u >= 0`.
 
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::{Add, Mul};
 
 use camfort_math::fingerprint::Value;
 use camfort_math::operator::{CheckedArithmetic, Rational};
+use camfort_semantics::expression::Operator;
+use camfort_syntax::BinaryOperator;
 use oxc_index::IndexVec;
 
-use super::{CHOICE, CONDITIONAL, ElementId, Formula, Node, NodeId, Operation};
+use super::{ElementId, Formula, Function, Node, NodeId, Operation};
 
 /// The maximum number of values of which the greatest is expanded. The time is quadratic in that number.
 const MAX_CANDIDATES: usize = 32;
 
-/// Returns the pseudo-random value of a symbol.
-pub fn text_hash(text: &str) -> u64 {
-    twox_hash::XxHash3_128::oneshot(text.as_bytes()) as u64
+/// Returns the number from which the pseudo-random value of a symbol, a function or an element is drawn.
+pub fn seed(identity: &(impl Hash + ?Sized)) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    identity.hash(&mut hasher);
+    hasher.finish()
 }
 
 /// The value of each node so far.
 pub(super) type Values = IndexVec<NodeId, Value>;
 
 impl Formula {
-    /// Returns, for each node, a number that identifies the function that it computes, with symbols identified by their
-    /// text. `element` returns a hash that identifies an element.
+    /// Returns, for each node, a number that identifies the function that it computes, whatever the identities of its
+    /// symbols. `element` returns a hash that identifies an element.
     pub fn fingerprints(&self, element: &dyn Fn(ElementId) -> u64) -> IndexVec<NodeId, u64> {
         self.values(element, true).iter().map(|value| value.fingerprint()).collect()
     }
 
-    /// Returns the value of each node. Unless `is_comparing` is set, symbols and opaque operations with one text are
+    /// Returns the value of each node. Unless `is_comparing` is set, equal symbols and opaque operations are
     /// distinguished by their identity, and no function is expanded: on uniform fields, too many would be equal.
     pub(super) fn values(&self, element: &dyn Fn(ElementId) -> u64, is_comparing: bool) -> Values {
         let mut values = Values::with_capacity(self.nodes.len());
@@ -37,15 +42,15 @@ impl Formula {
             let identity = if is_comparing { 0 } else { node.identity };
             let value = match &node.operation {
                 Operation::Number => Value::ONE,
-                Operation::Symbol(text) => Value::random(identity, text_hash(text)),
+                Operation::Symbol(symbol) => Value::random(identity, seed(symbol)),
                 Operation::Element(id) => Value::random(1, element(*id)),
                 Operation::Sum(terms) => terms.iter().fold(Value::ZERO, |sum, &term| sum + values[term]),
                 Operation::Product(factors) => factors
                     .iter()
                     .fold(Value::ONE, |result, &(factor, exponent)| result * values[factor].power(exponent)),
-                Operation::Opaque(name, arguments) => {
-                    let expanded = if is_comparing { self.expanded(name, arguments, &values) } else { None };
-                    expanded.unwrap_or_else(|| opaque_value(name, identity, arguments, &values))
+                Operation::Opaque(function, arguments) => {
+                    let expanded = if is_comparing { self.expanded(function, arguments, &values) } else { None };
+                    expanded.unwrap_or_else(|| opaque_value(function, identity, arguments, &values))
                 }
                 Operation::Named(_, definition) => values[*definition],
             };
@@ -55,27 +60,19 @@ impl Formula {
     }
 
     /// Returns the value of a function that can be written with the sign. A condition is 1 where it is true.
-    fn expanded(&self, name: &str, arguments: &[NodeId], values: &Values) -> Option<Value> {
+    fn expanded(&self, function: &Function, arguments: &[NodeId], values: &Values) -> Option<Value> {
         let operands: Vec<Value> = arguments.iter().map(|&argument| values[argument]).collect();
-        // Integers are often equal, so `k > 0` must differ from `k >= 0`.
-        let margin = if arguments.iter().all(|&id| self.nodes[id].is_integer) { Value::HALF } else { Value::ZERO };
-        let not = |condition| Value::ONE - condition;
-        Some(match (generic_name(name), &operands[..]) {
-            ("abs", &[value]) => value.abs(),
-            ("sign", &[value, sign]) => value.abs() * sign.sign(),
-            (">", &[left, right]) | ("<", &[right, left]) => (left - right - margin).step(),
-            (">=", &[left, right]) | ("<=", &[right, left]) => (left - right + margin).step(),
-            // The square gives `a == b` and `b == a` the same value.
-            ("==", &[left, right]) => Value::random(2, (left - right).power(2).fingerprint()),
-            ("/=", _) => not(self.expanded("==", arguments, values)?),
-            (".not.", &[condition]) => not(condition),
-            (".and.", _) => operands.into_iter().reduce(Value::mul)?,
-            (".or.", _) => not(operands.into_iter().map(not).reduce(Value::mul)?),
-            ("merge", &[first, second, condition]) | (CONDITIONAL, &[condition, first, second]) => {
-                condition * first + not(condition) * second
-            }
-            ("max", _) => self.greatest(arguments, Rational::ONE, values)?,
-            ("min", _) => -self.greatest(arguments, -Rational::ONE, values)?,
+        if let Function::Operators(operators) = function {
+            let [operator] = &operators[..] else { return None };
+            return condition_value(operator, &operands, arguments.iter().all(|&id| self.nodes[id].is_integer));
+        }
+        Some(match (generic_name(function), function, &operands[..]) {
+            (Some("abs"), _, &[value]) => value.abs(),
+            (Some("sign"), _, &[value, sign]) => value.abs() * sign.sign(),
+            (Some("merge"), _, &[first, second, condition])
+            | (_, Function::Conditional, &[condition, first, second]) => condition * first + not(condition) * second,
+            (Some("max"), ..) => self.greatest(arguments, Rational::ONE, values)?,
+            (Some("min"), ..) => -self.greatest(arguments, -Rational::ONE, values)?,
             _ => return None,
         })
     }
@@ -92,7 +89,8 @@ impl Formula {
             let factor = outer_factor.times(*coefficient)?;
             // `-min(a, b)` is `max(-a, -b)`.
             let nested_name = if factor > Rational::ZERO { "max" } else { "min" };
-            let is_nested = matches!(operation, Operation::Opaque(name, _) if generic_name(name) == nested_name);
+            let is_nested =
+                matches!(operation, Operation::Opaque(function, _) if generic_name(function) == Some(nested_name));
             if is_nested || matches!(operation, Operation::Sum(terms) if terms.len() == 1) {
                 pending.extend(operation.operands().into_iter().map(|operand| (operand, factor)));
             } else {
@@ -123,25 +121,54 @@ impl Formula {
     }
 }
 
-/// Returns the generic name of an intrinsic function that also has specific names in FORTRAN 77.
-fn generic_name(name: &str) -> &str {
-    match name {
+/// Returns the value of a comparison or a logical operation, which is 1 where it is true.
+fn condition_value(operator: &Operator, operands: &[Value], are_integers: bool) -> Option<Value> {
+    use BinaryOperator::{And, Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual, Or};
+    let operator = match (operator, operands) {
+        (Operator::Not, &[condition]) => return Some(not(condition)),
+        (Operator::Intrinsic(operator), _) => operator,
+        _ => return None,
+    };
+    // Integers are often equal, so `k > 0` must differ from `k >= 0`.
+    let margin = if are_integers { Value::HALF } else { Value::ZERO };
+    // The square gives `a == b` and `b == a` the same value.
+    let equality = |left: Value, right: Value| Value::random(2, (left - right).power(2).fingerprint());
+    Some(match (operator, operands) {
+        (Greater, &[left, right]) | (Less, &[right, left]) => (left - right - margin).step(),
+        (GreaterEqual, &[left, right]) | (LessEqual, &[right, left]) => (left - right + margin).step(),
+        (Equal, &[left, right]) => equality(left, right),
+        (NotEqual, &[left, right]) => not(equality(left, right)),
+        (And, _) => operands.iter().copied().reduce(Value::mul)?,
+        (Or, _) => not(operands.iter().copied().map(not).reduce(Value::mul)?),
+        _ => return None,
+    })
+}
+
+fn not(condition: Value) -> Value {
+    Value::ONE - condition
+}
+
+/// Returns the generic name of an intrinsic function, which may also have specific names in FORTRAN 77.
+fn generic_name(function: &Function) -> Option<&str> {
+    let &Function::Intrinsic(name) = function else { return None };
+    Some(match name {
         "amax1" | "dmax1" | "max0" => "max",
         "amin1" | "dmin1" | "min0" => "min",
         "dabs" | "iabs" => "abs",
         "dsign" | "isign" => "sign",
         _ => name,
-    }
+    })
 }
 
 /// Returns the value of an unknown function, given the values of the nodes before it.
-pub(super) fn opaque_value(name: &str, identity: u64, arguments: &[NodeId], values: &Values) -> Value {
+pub(super) fn opaque_value(function: &Function, identity: u64, arguments: &[NodeId], values: &Values) -> Value {
     let mut arguments: Vec<Value> = arguments.iter().map(|&argument| values[argument]).collect();
-    match name {
-        "max" | "min" | CHOICE => arguments.sort_unstable_by_key(|argument| argument.fingerprint()),
-        "abs" => arguments.iter_mut().for_each(|argument| *argument = argument.power(2)),
-        _ => {}
+    if let Function::Intrinsic("max" | "min") | Function::Choice = function {
+        arguments.sort_unstable_by_key(|argument| argument.fingerprint());
+    } else if let Function::Intrinsic("abs") = function {
+        arguments.iter_mut().for_each(|argument| *argument = argument.power(2));
     }
+
     let hash = |result: Value, argument: Value| Value::random(result.fingerprint(), argument.fingerprint());
-    arguments.into_iter().fold(Value::random(identity, text_hash(name)), hash)
+    arguments.into_iter().fold(Value::random(identity, seed(function)), hash)
 }

@@ -8,10 +8,12 @@ use std::collections::BTreeSet;
 
 use camfort_math::fingerprint::Value;
 use camfort_math::operator::{Point, Rational};
+use camfort_semantics::expression::{Form, Operator};
 use camfort_source::limits;
 use smallvec::smallvec;
 
-use super::{ArrayDefinitions, ArrayWeights, CONDITIONAL, ElementId, Formula, Node, NodeId, Obstacle, Operation};
+use super::Symbol;
+use super::{ArrayDefinitions, ArrayWeights, ElementId, Formula, Function, Node, NodeId, Obstacle, Operation};
 
 /// The maximum number of masks that are examined.
 const MAX_MASKS: usize = 32;
@@ -45,7 +47,7 @@ impl ArrayWeights<'_> {
             settings.push((mask, open_value));
 
             // Different tests of one array, such as `u > 0` and `u <= 0`, may exclude each other.
-            let test = (opaque_name(&self.formula.nodes[id]), open_value);
+            let test = (opaque_function(&self.formula.nodes[id]), open_value);
             let fields = self.structure.roles[id].fields;
             if conditions
                 .iter()
@@ -119,7 +121,7 @@ impl ArrayWeights<'_> {
     fn is_constant_condition(&self, id: NodeId) -> bool {
         let node = &self.formula.nodes[id];
         let operands = node.operation.operands();
-        node.name().is_some_and(|text| text.starts_with('.'))
+        matches!(node.symbol(), Some(Symbol::Written(literal)) if matches!(literal.form(), Form::Logical(_)))
             || !operands.is_empty() && operands.iter().all(|&operand| self.structure.roles[operand].is_number)
     }
 
@@ -134,7 +136,7 @@ impl ArrayWeights<'_> {
         let mut is_negated = false;
         loop {
             let operation = &self.formula.nodes[id].operation;
-            let is_negation = opaque_name(&self.formula.nodes[id]) == Some(".not.");
+            let is_negation = matches!(opaque_function(&self.formula.nodes[id]), Some(Function::Operators(list)) if *list == [Operator::Not]);
             match operation.operands()[..] {
                 [operand] if is_negation || matches!(operation, Operation::Sum(_) | Operation::Named(..)) => {
                     (id, is_negated) = (operand, is_negated != is_negation);
@@ -205,17 +207,16 @@ fn is_zero_or_unit(value: &Rational) -> bool {
     [0, 1, -1].map(Rational::from).contains(value)
 }
 
-fn opaque_name(node: &Node) -> Option<&str> {
-    if let Operation::Opaque(name, _) = &node.operation { Some(name) } else { None }
+fn opaque_function(node: &Node) -> Option<&Function> {
+    if let Operation::Opaque(function, _) = &node.operation { Some(function) } else { None }
 }
 
 /// Returns the condition of an operation that selects one of two values, and its values for true and for false.
 pub(super) fn branches(node: &Node) -> Option<[NodeId; 3]> {
-    let Operation::Opaque(name, operands) = &node.operation else { return None };
-    match (&**name, &operands[..]) {
-        ("merge", &[first, second, condition]) | (CONDITIONAL, &[condition, first, second]) => {
-            Some([condition, first, second])
-        }
+    let Operation::Opaque(function, operands) = &node.operation else { return None };
+    match (function, &operands[..]) {
+        (Function::Intrinsic("merge"), &[first, second, condition])
+        | (Function::Conditional, &[condition, first, second]) => Some([condition, first, second]),
         _ => None,
     }
 }

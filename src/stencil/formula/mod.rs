@@ -27,6 +27,7 @@ mod naming;
 mod spacing;
 mod structure;
 mod subscripts;
+mod symbols;
 mod unknowns;
 mod verdict;
 mod weights;
@@ -34,11 +35,13 @@ mod weights;
 pub use changes::{CoefficientChange, TokenEdit};
 pub use coefficients::{ArrayDefinition, ArrayDefinitions};
 pub use constants::ConstantKind;
-pub use fingerprint::text_hash;
+pub use fingerprint::seed;
 pub use names::StatedNames;
 pub use naming::{NamedWeights, OperatorCache};
 pub use structure::Reading;
-pub use subscripts::{ElementSubscript, ShiftedIndex};
+pub use subscripts::ShiftedIndex;
+pub(crate) use subscripts::{unknown_element, unknown_subscript};
+pub use symbols::{Function, Symbol};
 pub use unknowns::UnknownValue;
 pub use verdict::{Comparison, Disagreement};
 pub use weights::{ArrayWeights, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Sample};
@@ -92,7 +95,7 @@ pub struct Node {
     pub is_alias: bool,
     /// The kind of the named constant that the node is, if its value is a known number.
     pub constant: Option<ConstantKind>,
-    /// A number that distinguishes symbols, or opaque operations, that have the same text but may have different
+    /// A number that distinguishes symbols, or opaque operations, that are equal but may have different
     /// values: in another scope, after an assignment, or in another iteration. It means nothing outside one formula.
     pub identity: u64,
 }
@@ -119,14 +122,14 @@ impl Node {
     pub fn number(value: f64, span: Span, is_integer: bool) -> Self {
         let (coefficient, operation) = match simple_rational(value) {
             Some(fraction) => (fraction, Operation::Number),
-            None => (Rational::from(value.signum() as i128), Operation::Symbol(format!("{:?}", value.abs()).into())),
+            None => (Rational::from(value.signum() as i128), Operation::Symbol(Symbol::Number(value.abs().to_bits()))),
         };
         Node { coefficient, literal: value.abs(), ..Node::new(operation, span, is_integer) }
     }
 
-    /// Returns the text of a symbol, a scalar or an element of a table.
-    pub fn name(&self) -> Option<&str> {
-        if let Operation::Symbol(name) | Operation::Named(name, _) = &self.operation { Some(name) } else { None }
+    /// Returns the symbol, the scalar or the element of a table that the node is.
+    pub fn symbol(&self) -> Option<&Symbol> {
+        if let Operation::Symbol(symbol) | Operation::Named(symbol, _) = &self.operation { Some(symbol) } else { None }
     }
 
     /// Returns the array reference that the node is.
@@ -154,33 +157,18 @@ impl Node {
 pub enum Operation {
     /// The number 1.
     Number,
-    /// An unknown value, identified by its lower-case text.
-    Symbol(Box<str>),
+    Symbol(Symbol),
     Element(ElementId),
     Sum(SmallVec<[NodeId; 4]>),
     /// A product of integer powers.
     Product(SmallVec<[(NodeId, i32); 2]>),
-    /// Any other function of the operands, identified by its lower-case name.
-    Opaque(Box<str>, Vec<NodeId>),
-    /// A use of a scalar or of an element of a table, with its lower-case text and its definition. All uses of one
-    /// value share the node of that definition.
-    Named(Box<str>, NodeId),
+    /// Any other function of the operands.
+    Opaque(Function, Vec<NodeId>),
+    /// A use of a scalar or of an element of a table, with its definition. All uses of one value share the node of
+    /// that definition.
+    Named(Symbol, NodeId),
 }
 
-/// The name of the opaque operation that takes the value of one of its operands.
-pub const CHOICE: &str = "a choice between several values";
-/// The name of the opaque operation whose operands are conditions, each with its value, and then a last value.
-pub(crate) const CONDITIONAL: &str = "a conditional expression";
-/// The name of the opaque operation whose operands are the values in an array constructor.
-pub(crate) const CONSTRUCTOR: &str = "an array constructor";
-/// The name of the opaque operation that raises its first operand to the power of its second.
-pub(crate) const POWER: &str = "**";
-/// The name of the opaque operation that converts its operand to an integer.
-pub(crate) const TRUNCATION: &str = "int";
-/// The text of the symbol that is the variable of any loop.
-pub(crate) const LOOP_VARIABLE: &str = "a loop variable";
-/// The name of the value with which a total starts. An operator inside the loop may or may not include it.
-pub(crate) const START: &str = "the value before the loop";
 /// The maximum number of nodes in a formula.
 pub(crate) const MAX_NODES: usize = 2048;
 
@@ -196,7 +184,7 @@ impl Operation {
     }
 }
 
-/// Returns the text of a symbol without its subscripts: `grid%dx` for `grid%dx(1)`.
+/// Returns a factor of an operator without its subscripts: `grid%dx` for `grid%dx(1)`.
 pub(crate) fn base_name(text: &str) -> Cow<'_, str> {
     if !text.contains('(') {
         return text.into();
@@ -212,15 +200,6 @@ pub(crate) fn base_name(text: &str) -> Cow<'_, str> {
         }
     }
     name.into()
-}
-
-/// Returns the text of a subscript, given its name, which may be empty, and its offset: `k`, `k+1` or `2`.
-pub(crate) fn index_text(name: &str, offset: i64) -> String {
-    match offset {
-        _ if name.is_empty() => offset.to_string(),
-        0 => name.to_owned(),
-        _ => format!("{name}{offset:+}"),
-    }
 }
 
 impl Formula {

@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 
 use camfort_math::operator::OperatorSum;
+use camfort_semantics::expression::{Form, ResolvedExpression};
 use oxc_index::IndexSlice;
 
 use super::structure::name_in;
-use super::subscripts::element_symbol;
 use super::{ElementId, Node, Sample, base_name};
 
 /// The names that an operator states.
@@ -48,45 +48,79 @@ impl<'f> StatedNames<'f> {
         self.is_grid(array) || self.factors.iter().any(|name| base_name(name).eq_ignore_ascii_case(array))
     }
 
-    /// Returns whether a reference is an element of a grid.
-    pub(super) fn is_grid(&self, reference: &str) -> bool {
-        self.grids.iter().any(|grid| grid.eq_ignore_ascii_case(&base_name(reference)))
+    /// Returns whether an array is a grid.
+    pub(super) fn is_grid(&self, array: &str) -> bool {
+        self.grids.iter().any(|grid| grid.eq_ignore_ascii_case(array))
     }
 
-    /// Returns whether a factor has subscripts, and is an element of the same array as a reference.
-    pub(super) fn has_subscripts_of(&self, reference: &str) -> bool {
-        self.factors
-            .iter()
-            .any(|name| name.ends_with(')') && base_name(name).eq_ignore_ascii_case(&base_name(reference)))
+    /// Returns whether a factor is an element of an array, and so has subscripts.
+    pub(super) fn has_subscripts_of(&self, array: &str) -> bool {
+        self.factors.iter().any(|name| name.ends_with(')') && base_name(name).eq_ignore_ascii_case(array))
     }
 
-    /// Returns the text of an element whose subscripts matter: the factor that states it, or else its own text.
-    pub(super) fn element_text(
+    /// Returns the element that a node is, if its subscripts matter to the operator.
+    pub(super) fn named_element(
         &self,
-        node: &'f Node,
-        samples: &'f IndexSlice<ElementId, [Sample]>,
-    ) -> Option<Cow<'f, str>> {
-        let name = name_in(node, samples).filter(|name| self.has_subscripts_of(name))?;
-        let sample = node.element().map(|element| &samples[element]);
-        let denotes_node =
-            |factor: &&&str| sample.map_or_else(|| factor.eq_ignore_ascii_case(name), |sample| sample.is_named(factor));
-        if let Some(&factor) = self.factors.iter().find(denotes_node) {
-            return Some(factor.into());
-        }
+        node: &Node,
+        samples: &IndexSlice<ElementId, [Sample]>,
+    ) -> Option<NamedElement<'f>> {
+        let array = name_in(node, samples).filter(|name| self.has_subscripts_of(name))?;
+        let forms = match node.element() {
+            Some(element) => Vec::from(samples[element].references()?),
+            None => vec![node.symbol()?.expression()?.clone()],
+        };
 
-        // Beside `dz(k+1)`, a factor `dz` stands for all other elements.
-        let is_whole_stated = self.factors.iter().any(|factor| factor.eq_ignore_ascii_case(&base_name(name)));
-        if is_whole_stated {
-            return None;
+        if let Some(&factor) = self.factors.iter().find(|factor| is_spelt_as(&forms, factor)) {
+            return Some(NamedElement::Stated(factor));
         }
-        Some(sample.map_or(name.into(), |sample| element_symbol(name, &sample.subscripts).into()))
+        // Beside `dz(k+1)`, a factor `dz` stands for all other elements.
+        let is_whole_stated = self.factors.iter().any(|factor| factor.eq_ignore_ascii_case(array));
+        (!is_whole_stated).then(|| NamedElement::Other(forms[0].clone()))
+    }
+}
+
+/// An element of an array that an operator states with subscripts.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub(super) enum NamedElement<'f> {
+    /// The element that this factor denotes.
+    Stated(&'f str),
+    /// Any other element.
+    Other(ResolvedExpression),
+}
+
+impl<'f> NamedElement<'f> {
+    /// Returns the element as a factor of an operator.
+    pub(super) fn text(&self) -> Cow<'f, str> {
+        match self {
+            NamedElement::Stated(factor) => (*factor).into(),
+            NamedElement::Other(element) => element.to_string().into(),
+        }
+    }
+
+    pub(super) fn has_unknown_subscript(&self) -> bool {
+        matches!(self, NamedElement::Other(element) if element.contains(|form| *form == Form::Unknown))
     }
 }
 
 impl Sample {
+    /// Returns whether this is an element of the array with a name, in any letter case.
+    pub(crate) fn is_of(&self, array: &str) -> bool {
+        self.array.as_ref().is_some_and(|name| name.eq_ignore_ascii_case(array))
+    }
+
     /// Returns whether a factor such as `dz(k+1)` denotes this element.
     pub(super) fn is_named(&self, factor: &str) -> bool {
-        let forms = [&self.subscripts, &self.written_subscripts];
-        forms.into_iter().any(|subscripts| element_symbol(&self.array, subscripts).eq_ignore_ascii_case(factor))
+        self.references().is_some_and(|forms| is_spelt_as(&forms, factor))
     }
+
+    /// Returns the element with its subscripts by their values, and with them as they are written.
+    pub(super) fn references(&self) -> Option<[ResolvedExpression; 2]> {
+        let array = ResolvedExpression::variable(&self.array.as_ref()?.to_ascii_lowercase());
+        Some([&self.subscripts, &self.written_subscripts].map(|list| array.clone().with_subscripts(list.clone())))
+    }
+}
+
+/// Returns whether a factor, which is text from a comment, is the spelling of one of some references.
+fn is_spelt_as(references: &[ResolvedExpression], factor: &str) -> bool {
+    references.iter().any(|reference| reference.to_string().eq_ignore_ascii_case(factor))
 }

@@ -294,21 +294,24 @@ impl<'f> ArrayWeights<'f> {
 
         let mut multipliers = Vec::new();
         for variable in monomial.variables() {
-            if let Factor::Symbol(name, _) = factors[variable as usize]
+            if let Factor::Symbol(symbol, _) = factors[variable as usize]
                 && monomial.exponent(variable) > 0
             {
-                multipliers.push(name);
+                multipliers.push(symbol);
             }
         }
         // Weights such as those of `1.5*c*(a(i) + a(i+1))` have a number already, so `c` is not taken for one.
-        let [name] = multipliers[..] else { return None };
+        let [symbol] = multipliers[..] else { return None };
+        let name = symbol.as_variable()?;
         (is_factor_name(name) && magnitude(term) > Rational::ONE && merged.weights.are_coprime_integers())
             .then_some(name)
     }
 
     /// Returns the name of a scalar or of the array of an element, if a specification can state it.
     fn name_of(&self, id: NodeId) -> Option<&'f str> {
-        name_in(&self.formula.nodes[id], self.samples).filter(|name| is_factor_name(name))
+        let node = &self.formula.nodes[id];
+        let has_subscripts = node.symbol().is_some_and(|symbol| symbol.as_variable().is_none());
+        name_in(node, self.samples).filter(|name| !has_subscripts && is_factor_name(name))
     }
 
     /// Returns the only reciprocal, or else the only divisor, that a derivative of order N has to the power N, unless
@@ -332,7 +335,7 @@ impl<'f> ArrayWeights<'f> {
         }
 
         // In `g(i)*(p(i+1) - p(i))/rho(i)`, the multiplier may be a reciprocal of the spacing.
-        let is_array = |name: &str| self.samples.iter().any(|sample| sample.array.eq_ignore_ascii_case(name));
+        let is_array = |name: &str| self.samples.iter().any(|sample| sample.is_of(name));
         let is_rival =
             |other: &'f str| !reciprocals.contains(&other) && is_array(other) && !self.varies_across(other, term);
         let mut multipliers = self.structure.multipliers.iter().filter_map(|&id| self.name_of(id));
@@ -353,7 +356,7 @@ impl<'f> ArrayWeights<'f> {
         let is_other = |origin| {
             other_axes.iter().any(|axis| axis.1 == origin) && differentiated_axes.iter().all(|axis| axis.1 != origin)
         };
-        let elements = self.samples.iter().filter(|sample| sample.array.eq_ignore_ascii_case(array));
+        let elements = self.samples.iter().filter(|sample| sample.is_of(array));
         elements.flat_map(|sample| &sample.origins).any(is_other)
     }
 }

@@ -4,6 +4,7 @@
 //! symbolic factor, or be replaced by its definition. Every such reading is a true description of the code. Only a
 //! [named constant](super::constants) that is a simple fraction is always replaced in a comparison.
 
+use std::borrow::Cow;
 use std::hash::BuildHasher;
 
 use camfort_math::operator::Rational;
@@ -14,8 +15,8 @@ use rustc_hash::{FxBuildHasher, FxHashMap};
 use super::fingerprint::Values;
 use super::masks::branches;
 use super::{
-    ConstantKind, ElementId, FactorDoubt, Formula, Node, NodeId, Obstacle, Operation, POWER, START, Sample,
-    StatedNames, base_name,
+    ConstantKind, ElementId, FactorDoubt, Formula, Function, Node, NodeId, Obstacle, Operation, Sample, StatedNames,
+    Symbol,
 };
 
 /// The maximum number of parts for which every reading is tried.
@@ -94,7 +95,7 @@ impl Role {
 #[derive(PartialEq, Eq, Hash)]
 enum PartKey<'f> {
     /// The name and the definition of a scalar.
-    Scalar(&'f str, NodeId),
+    Scalar(&'f Symbol, NodeId),
     /// The fingerprint of a sum.
     Sum(Option<u64>),
 }
@@ -166,7 +167,8 @@ impl Structure {
         names: &StatedNames<'_>,
     ) -> Self {
         let stated_powers = |node: &Node| {
-            let text = names.element_text(node, samples).or_else(|| name_in(node, samples).map(base_name));
+            let element = names.named_element(node, samples);
+            let text = element.map(|element| element.text()).or_else(|| name_in(node, samples).map(Cow::from));
             let is_stated = |name: &&str| text.as_ref().is_some_and(|text| name.eq_ignore_ascii_case(text));
             names.by_direction.each_ref().map(|names| names.iter().any(is_stated))
         };
@@ -190,7 +192,7 @@ impl Structure {
                 Operation::Element(element) => {
                     (role.varies, role.stated_powers) = (is_of_array(*element), stated_powers(node));
                     role.fields = bit(samples[*element].field);
-                    role.has_grid = names.is_grid(&samples[*element].array);
+                    role.has_grid = samples[*element].array.as_ref().is_some_and(|array| names.is_grid(array));
                 }
                 // `exp(dx)` is not a power of `dx`.
                 Operation::Opaque(..) => role.stated_powers = [false; 2],
@@ -199,11 +201,15 @@ impl Structure {
                     let original = copied_node(formula, *definition)
                         .filter(|&copied| roles[copied].is_copy || stated_powers(&formula.nodes[copied]) != [false; 2]);
                     // An associate name, or `dx` for `grid%dx`, is the factor itself.
-                    let is_alias = |copied_name: &str| node.is_alias || copied_name.rsplit('%').next() == Some(name);
+                    let is_alias = |copied: &Symbol| {
+                        node.is_alias
+                            || copied.as_variable().and_then(|path| path.rsplit('%').next()) == name.as_variable()
+                    };
                     role.is_copy = !role.is_stated
                         && original
-                            .and_then(|copied| formula.nodes[copied].name())
-                            .is_some_and(|copied_name| !is_alias(copied_name) && !copied_name.ends_with(')'));
+                            .and_then(|copied| formula.nodes[copied].symbol())
+                            .is_some_and(|copied| !is_alias(copied) && !copied.is_element());
+
                     if role.is_stated || role.is_copy {
                         role.stated_powers = stated_powers(node);
                     }
@@ -242,7 +248,7 @@ impl Structure {
             // A total may start with that of another loop, but not with a further term of this stencil.
             let is_start = usage.is_differentiated
                 && role.has_varying_sum
-                && matches!(&node.operation, Operation::Named(name, _) if **name == *START);
+                && matches!(&node.operation, Operation::Named(Symbol::TotalBeforeLoop, _));
             let is_evaluated = usage.is_outermost || usage.parents != 0;
             let is_stencil = || !has_unknown_scalar && is_mean_or_spacing(formula, samples, node, usage);
             if is_start || is_evaluated && self.is_part(formula, id, usage) && !is_stencil() {
@@ -310,24 +316,22 @@ impl Structure {
     ) -> Option<Obstacle> {
         let node = &formula.nodes[id];
         let is_stated = |factor: NodeId| self.roles[factor].has_stated_name();
-        let obstacle = |factor: &Node, doubt| {
-            Some(Obstacle::Factor(base_name(name_in(factor, samples)?).into(), doubt, node.span))
-        };
+        let obstacle =
+            |factor: &Node, doubt| Some(Obstacle::Factor(name_in(factor, samples)?.into(), doubt, node.span));
 
         // `sqrt(dx)` and `abs(dx)` hide a power of `dx`.
-        if let Operation::Opaque(name, operands) = &node.operation
-            && [POWER, "sqrt", "dsqrt", "abs", "dabs"].contains(&&**name)
+        if let Operation::Opaque(Function::Power | Function::Intrinsic("sqrt" | "dsqrt" | "abs" | "dabs"), operands) =
+            &node.operation
         {
             let base = copied_node(formula, *operands.first()?).filter(|&copied| is_stated(copied))?;
             return obstacle(&formula.nodes[base], FactorDoubt::InsideFunction);
         }
 
         // After `rdz(m) = 1/dz(2*m)`, it is unknown whether `rdz(k)` holds a stated `dz(k)`.
-        let text = names.element_text(node, samples);
-        let is_unplaced =
-            matches!(&node.operation, Operation::Symbol(symbol) if node.is_foreign && names.is_grid(symbol));
+        let element = names.named_element(node, samples);
+        let is_unplaced = matches!(&node.operation, Operation::Symbol(symbol) if node.is_foreign && symbol.path().is_some_and(|array| names.is_grid(array)));
         // An element that `varies` belongs to the array on which the operator acts.
-        if is_unplaced || text.as_ref().is_some_and(|text| text.contains('?') || self.roles[id].varies) {
+        if is_unplaced || element.is_some_and(|element| element.has_unknown_subscript() || self.roles[id].varies) {
             return obstacle(node, FactorDoubt::UnknownSubscripts);
         }
 
@@ -532,9 +536,9 @@ fn is_mean_or_spacing(formula: &Formula, samples: &IndexSlice<ElementId, [Sample
     !is_gradient && terms().all(|term| field(term) == Some(first_field))
 }
 
-/// Returns the text of a symbol or a scalar, or the name of the array of an element.
+/// Returns the name of a symbol, of a scalar or of the array of an element, without subscripts.
 pub(super) fn name_in<'f>(node: &'f Node, samples: &'f IndexSlice<ElementId, [Sample]>) -> Option<&'f str> {
-    if let Operation::Element(element) = node.operation { Some(&samples[element].array) } else { node.name() }
+    if let Some(element) = node.element() { samples[element].array.as_deref() } else { node.symbol()?.path() }
 }
 
 /// Returns the operation that a node stands for without its parentheses, unless that is multiplied by a number.

@@ -7,19 +7,17 @@ use std::collections::BTreeSet;
 
 use camfort_math::operator::{Mismatch, Monomial, PartialSums, Point, Rational, Term, Variable, Weights};
 
-use super::derivatives::{Factor, opaque_text};
+use super::derivatives::Factor;
 use super::spacing::{is_reciprocal_spacing, is_spacing};
 use super::weights::Groups;
-use super::{
-    ArrayWeights, CHOICE, CONDITIONAL, CONSTRUCTOR, FactoredGroup, LOOP_VARIABLE, Operation, POWER, START, TRUNCATION,
-};
+use super::{ArrayWeights, FactoredGroup, Function, Operation, Symbol};
 
 /// An unknown value on which the truth of an operator depends.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum UnknownValue {
     /// A variable or a function, by its Fortran text, such as `grid%dx` or `dz(k+1)`.
     Written(String),
-    /// An opaque operation that has no name in the source, such as an array constructor.
+    /// An opaque operation that has no name in the source, such as an array constructor, by its description.
     Unnamed(String),
     /// A scalar that is set in several branches.
     Choice,
@@ -31,11 +29,10 @@ impl UnknownValue {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor is quoted")]
     fn from_factor(factor: &Factor<'_>) -> Option<Self> {
         Some(match *factor {
-            Factor::Opaque(CHOICE, _) => UnknownValue::Choice,
-            Factor::Opaque(name, _) if [POWER, TRUNCATION].contains(&name) || name.contains(' ') => {
-                UnknownValue::Unnamed(name.to_owned())
-            }
-            Factor::Opaque(name, _) => UnknownValue::Written(name.to_owned()),
+            Factor::Opaque(Function::Choice, _) => UnknownValue::Choice,
+            Factor::Opaque(function, _) if function.is_quotable() => UnknownValue::Written(function.to_string()),
+            Factor::Opaque(function, _) => UnknownValue::Unnamed(function.description()),
+
             Factor::Sum(_) => UnknownValue::SumInDenominator,
             _ => UnknownValue::Written(factor.text()?.into_owned()),
         })
@@ -51,7 +48,7 @@ impl UnknownValue {
     pub(crate) fn text(&self) -> String {
         match self {
             UnknownValue::Written(source) => format!("'{source}'"),
-            UnknownValue::Unnamed(operation) => opaque_text(operation),
+            UnknownValue::Unnamed(description) => description.clone(),
             UnknownValue::Choice => "a scalar that is set in several branches".to_owned(),
             UnknownValue::SumInDenominator => "a sum in a denominator".to_owned(),
             UnknownValue::TotalBeforeLoop => "the total before the loop".to_owned(),
@@ -92,7 +89,8 @@ impl<'f> ArrayWeights<'f> {
         let is_centre = |point: &Point| point.iter().all(|offset| *offset == 0);
         let lacks_centre = !self.reads.iter().any(|read| is_centre(&read.offsets))
             && mismatch.actual.minus(&mismatch.specified)?.entries().map(|(point, _)| is_centre(&point)).eq([true]);
-        if lacks_centre && self.formula.used_nodes().any(|(_, node)| node.operation == Operation::Symbol(START.into()))
+        if lacks_centre
+            && self.formula.used_nodes().any(|(_, node)| node.operation == Operation::Symbol(Symbol::TotalBeforeLoop))
         {
             return Some(BTreeSet::from([UnknownValue::TotalBeforeLoop]));
         }
@@ -114,15 +112,17 @@ impl<'f> ArrayWeights<'f> {
             #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor has no part that is unknown")]
             let may_hold_factor = match weights.factors[variable as usize] {
                 // In `rdx*(p(i+1) - p(i))/rho`, the divisor is not the spacing.
-                Factor::Symbol(text, _) | Factor::Field(_, text) if lacks_spacing && is_reciprocal_spacing(text) => {
-                    true
-                }
+                ref factor if lacks_spacing && factor.path().is_some_and(is_reciprocal_spacing) => true,
                 // In `c*(p(i+1) - p(i))`, the scalar may be the reciprocal of a stated divisor.
-                Factor::Symbol(text, _) => has_no_divisor && stated_multipliers.is_empty() && text != LOOP_VARIABLE,
+                Factor::Symbol(symbol, _) => {
+                    has_no_divisor && stated_multipliers.is_empty() && *symbol != Symbol::LoopVariable
+                }
                 // In `gain(i)*(p(i+1) - p(i))`, the coefficient array may hold any stated factor.
                 Factor::Field(field, _) => has_no_divisor && !self.is_field_of_array(field),
-                Factor::Opaque(CHOICE, _) | Factor::Argument(..) => true,
-                Factor::Opaque("merge" | CONDITIONAL | CONSTRUCTOR, _) => has_no_divisor,
+                Factor::Opaque(Function::Choice, _) | Factor::Argument(..) => true,
+                Factor::Opaque(Function::Intrinsic("merge") | Function::Conditional | Function::Constructor, _) => {
+                    has_no_divisor
+                }
                 _ => false,
             };
             if may_hold_factor {
@@ -160,8 +160,8 @@ impl<'f> ArrayWeights<'f> {
             | Factor::Rounded(..)
             | Factor::Named(..)
             | Factor::WholeSum(..)
-            | Factor::Symbol(LOOP_VARIABLE | "", _)
-            | Factor::Field(_, "") => true,
+            | Factor::Symbol(Symbol::LoopVariable | Symbol::Anonymous, _)
+            | Factor::Field(_, None) => true,
             Factor::Field(field, _) if self.is_field_of_array(field) => true,
             _ => {
                 factor.text().is_some_and(|text| self.names.factors.iter().any(|name| name.eq_ignore_ascii_case(&text)))

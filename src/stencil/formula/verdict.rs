@@ -81,7 +81,7 @@ impl ArrayWeights<'_> {
     /// Returns the value of an element on a trial grid, if it belongs to the grid of an operator and lies on the line
     /// along which that operator acts.
     fn grid_value(&self, operator: &Operator, trial: usize, sample: &Sample) -> Option<Rational> {
-        if !has_grid(operator, &sample.array) {
+        if !sample.array.as_ref().is_some_and(|array| has_grid(operator, array)) {
             return None;
         }
 

@@ -6,13 +6,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::Budget;
 use camfort_math::operator::{Monomial, NamedFactors, Point, Rational, Variable, WeightGroup, Weights};
+use camfort_semantics::expression::ResolvedExpression;
 use oxc_index::{IndexSlice, IndexVec, index_vec};
 use smallvec::SmallVec;
 
 use super::derivatives::{Derivatives, Factor, Setting};
 use super::fingerprint::Values;
 use super::structure::Structure;
-use super::{ElementId, ElementSubscript, Formula, Obstacle, Reading, StatedNames, base_name};
+use super::symbols::{Function, Symbol};
+use super::{ElementId, Formula, Obstacle, Reading, StatedNames};
 
 /// The maximum number of steps for deriving the weights of one array in all readings, and comparing them.
 pub const MAX_WEIGHT_STEPS: u64 = 10_000_000;
@@ -23,8 +25,9 @@ pub const MAX_SEARCH_STEPS: u64 = 100_000;
 /// The position of an element in a field.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Sample {
-    /// The name of the array, as it is spelt in the first reference to the field.
-    pub array: Box<str>,
+    /// The name of the array, as it is spelt in the first reference to the field. It is `None` for the variation of a
+    /// coefficient array whose definition has replaced its name.
+    pub array: Option<Box<str>>,
     /// A number that identifies the field within one formula.
     pub field: usize,
     /// The offsets from any fixed origin of the field. The list is empty if they are unknown.
@@ -32,9 +35,9 @@ pub struct Sample {
     /// For each offset, a number that identifies its origin. Two arrays with the same origin run along each other.
     pub origins: SmallVec<[u64; 4]>,
     /// The subscripts by their values, where these are known: `i,k+1` for `a(i,kp)`.
-    pub subscripts: Vec<ElementSubscript>,
+    pub subscripts: Vec<ResolvedExpression>,
     /// The subscripts as they are written. An operator may use either form.
-    pub written_subscripts: Vec<ElementSubscript>,
+    pub written_subscripts: Vec<ResolvedExpression>,
     /// Whether the reference is in an inner loop. It may then be missing from the reads of its array.
     pub is_in_inner_loop: bool,
 }
@@ -92,10 +95,10 @@ impl<'f> ArrayWeights<'f> {
     ) -> Self {
         let mut is_listed = index_vec![false; samples.len()];
         reads.iter().for_each(|read| is_listed[read.element] = true);
-        let array = &samples[reads[0].element].array;
+        let array = samples[reads[0].element].array.as_deref();
         let is_of_array = |element: ElementId| {
             is_listed[element]
-                || samples[element].is_in_inner_loop && samples[element].array.eq_ignore_ascii_case(array)
+                || samples[element].is_in_inner_loop && array.is_some_and(|array| samples[element].is_of(array))
         };
         let structure = Structure::new(formula, samples, is_of_array, &names);
         ArrayWeights { formula, samples, reads, names, structure, is_listed, uniform_values: OnceCell::new() }
@@ -252,19 +255,31 @@ impl<'f> Factor<'f> {
     /// Returns the name of the factor, or a text for messages that is not a name. A slope has neither, and nor has the
     /// variation of a coefficient array.
     pub(super) fn text(&self) -> Option<Cow<'f, str>> {
+        let name = |symbol: &'f Symbol| symbol.path().map_or_else(|| symbol.to_string().into(), Cow::from);
         match *self {
-            Factor::Symbol("", _) | Factor::Field(_, "") => None,
-            Factor::Symbol(text, _) | Factor::Argument(text, _) | Factor::Named(text, _) => Some(base_name(text)),
-            Factor::Literal(text) | Factor::Field(_, text) => Some(text.into()),
-            Factor::Element(ref text) => Some(text.clone()),
-            Factor::Opaque(name, _)
-                if name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_%".contains(&byte)) =>
-            {
-                Some(name.into())
+            Factor::Symbol(Symbol::Anonymous, _) | Factor::Slope(..) => None,
+            Factor::Symbol(symbol, _)
+            | Factor::Argument(symbol, _)
+            | Factor::Named(symbol, _)
+            | Factor::Literal(symbol) => Some(name(symbol)),
+            Factor::Field(_, array) => array.map(Cow::from),
+            Factor::Element(ref element) => Some(element.text()),
+            Factor::Opaque(function @ (Function::Intrinsic(_) | Function::Truncation), _) => {
+                Some(function.to_string().into())
             }
+            Factor::Opaque(Function::Named(symbol), _) if !symbol.is_element() => Some(name(symbol)),
             Factor::Opaque(..) | Factor::WholeSum(..) | Factor::Sum(_) => Some("(…)".into()),
-            Factor::Rounded(text, _) => text.map(Cow::from),
-            Factor::Slope(..) => None,
+            Factor::Rounded(symbol, _) => symbol.map(name),
+        }
+    }
+
+    /// Returns the name of a symbol or of a field's array, without subscripts.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other factor is not a plain variable")]
+    pub(super) fn path(&self) -> Option<&'f str> {
+        match *self {
+            Factor::Symbol(symbol, _) => symbol.path(),
+            Factor::Field(_, array) => array,
+            _ => None,
         }
     }
 }

@@ -218,7 +218,7 @@ impl<'a, 't> Evaluator<'a, 't> {
             let values = if is_large { ReplacedValues::At(self.position) } else { ReplacedValues::Listed(sums) };
             replaced_values.push((symbol, values));
         }
-        let key = OpaqueKey::Expression(self.context.text(expression.span), replaced_values, version);
+        let key = OpaqueKey::Expression(self.context.resolve(expression), replaced_values, version);
         vec![Index::opaque(key, dependencies)]
     }
 

@@ -1,5 +1,6 @@
 //! The identity of the parts of an index that are not linear sums of variables.
 
+use camfort_semantics::expression::ResolvedExpression;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
@@ -10,9 +11,9 @@ use super::index::{IndexAtom, IndexSum};
 /// The identity of an opaque atom: atoms with equal keys have equal values. Texts are in lower case, without blanks.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum OpaqueKey {
-    /// A non-linear expression, by its text, the values of the scalars in it that are replaced, and the latest version
-    /// of its other variables.
-    Expression(String, Vec<(SymbolId, ReplacedValues)>, Option<FlowPosition>),
+    /// A non-linear expression, with the values of the scalars in it that are replaced, and the latest version of its
+    /// other variables.
+    Expression(ResolvedExpression, Vec<(SymbolId, ReplacedValues)>, Option<FlowPosition>),
     /// One version of a scalar that changes in the unit.
     Scalar(SymbolId, FlowPosition),
     /// The value of a scalar on entry to a host of the unit.

@@ -131,7 +131,7 @@ pub enum UnaryOperator {
 }
 
 /// Binary operators.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[allow(missing_docs, reason = "each is named after its operator")]
 pub enum BinaryOperator {
     Power,

@@ -101,14 +101,14 @@ fn may_rely_on_bounds(variant: &Variant<'_>) -> bool {
             let words = statement_words(unit.file, [id]);
             let inquiries = BOUND_INQUIRIES.map(|name| words.contains(name));
             for Mention { entity: variable, reference, .. } in variable_mentions(unit, &(id..id + 1)) {
-                let text = unit.file.tree.excerpt(id, reference.span());
-                uses[side].entry(variable.name()).or_default().push((text, inquiries));
+                let designator = unit.file.context(id).resolve_reference(reference);
+                uses[side].entry(variable.name()).or_default().push((designator, inquiries));
                 if uses_deferred_bounds(variable, reference) {
                     open_arrays.insert(variable.name());
                 }
             }
         }
-        uses[side].values_mut().for_each(|texts| texts.sort_unstable());
+        uses[side].values_mut().for_each(|list| list.sort_unstable());
     }
     open_arrays.iter().any(|name| uses[Old].get(name) != uses[New].get(name))
 }

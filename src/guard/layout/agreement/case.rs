@@ -9,7 +9,7 @@ use crate::layout::allocations;
 use crate::layout::shape::AxisChange;
 use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::affine::{
-    SymbolicSubscript, TextualSum, is_inquiry, is_zero, minus, names_in, names_in_list, names_in_sum, plus_scaled,
+    SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in, names_in_list, names_in_sum, plus_scaled,
 };
 use crate::snapshot::footprints::substituted;
 use crate::snapshot::{Provenance, Target, subscripts_text};
@@ -58,7 +58,7 @@ impl<'s> Case<'_, 's> {
             return if start.is_different() && self.expects_old_start(dummy_bounds) { broken } else { by_start };
         };
         // Arrays that agreed must agree in a new dimension too.
-        let Some(old) = old_dimension.map_or(Some(TextualSum::default()), |old| self.extent_difference(Old, old))
+        let Some(old) = old_dimension.map_or(Some(SymbolicSum::default()), |old| self.extent_difference(Old, old))
         else {
             // The dummy array was `x(:)` or `x(*)`, so there is no old extent to compare.
             return if self.relation(New, &new) == Relation::Equal { by_start } else { by_growth };
@@ -83,7 +83,7 @@ impl<'s> Case<'_, 's> {
     }
 
     /// Compares the new extents, given their difference in each version. They count as different only if they agreed.
-    fn new_extents(&self, differences @ [old, new]: [&TextualSum; 2]) -> Relation {
+    fn new_extents(&self, differences @ [old, new]: [&SymbolicSum; 2]) -> Relation {
         let relation = self.relation(New, new);
         let old_relation = self.relation(Old, old);
         if relation == Relation::Equal || old_relation == Relation::Equal {
@@ -122,13 +122,13 @@ impl<'s> Case<'_, 's> {
         }
 
         let unshifted = minus(&new, &minus(&axes[0].bounds.shift, &axes[1].bounds.shift));
-        let old = old_number.map_or(old, TextualSum::constant);
+        let old = old_number.map_or(old, SymbolicSum::constant);
         self.change_of([&old, &unshifted]).map_or(Relation::Unknown, |change| self.relation(New, &change))
     }
 
     /// Returns whether half of the `surplus` elements of the first array are below the bounds of the second, as for
     /// `a(1-h:n+h)` and `x(n)`.
-    fn is_halo(&self, surplus: &TextualSum, dimension: usize) -> bool {
+    fn is_halo(&self, surplus: &SymbolicSum, dimension: usize) -> bool {
         self.start_difference(New, dimension)
             .is_some_and(|start| self.relation(New, &plus_scaled(surplus, 2, &start)) == Relation::Equal)
     }
@@ -146,20 +146,20 @@ impl<'s> Case<'_, 's> {
     }
 
     /// Returns the increase of a difference. It is unknown if `size(a,1)` or its like stands for an unknown bound.
-    fn change_of(&self, [old, new]: [&TextualSum; 2]) -> Option<TextualSum> {
+    fn change_of(&self, [old, new]: [&SymbolicSum; 2]) -> Option<SymbolicSum> {
         if names_in_sum(old).chain(names_in_sum(new)).any(is_inquiry) {
             return None;
         }
-        Some(minus(new, &self.meeting.loop_change.expected_index(old, &TextualSum::default())))
+        Some(minus(new, &self.meeting.loop_change.expected_index(old, &SymbolicSum::default())))
     }
 
-    fn is_edited(&self, sum: &TextualSum) -> bool {
+    fn is_edited(&self, sum: &SymbolicSum) -> bool {
         let names = Vec::from_iter(names_in_sum(sum));
         self.context(New).units.iter().any(|unit| self.comparer.edits.may_change(unit, &names))
     }
 
     /// Returns whether a condition may make a difference 0, as in `if (halo == 0) call copy(a, n)`.
-    fn may_be_guarded(&self, difference: &TextualSum) -> bool {
+    fn may_be_guarded(&self, difference: &SymbolicSum) -> bool {
         // An old test of one name, such as `if (halo > n) stop`, hardly accounts for a new layout.
         let [old, new] = self.meeting.sites;
         let has_new_condition = new.statement().blocks.0.len() > old.statement().blocks.0.len();
@@ -174,7 +174,7 @@ impl<'s> Case<'_, 's> {
     }
 
     /// Returns whether a name in the bounds of an array may have had another value there than it has in the statement.
-    fn has_unreliable_name(&self, difference: &TextualSum) -> bool {
+    fn has_unreliable_name(&self, difference: &SymbolicSum) -> bool {
         let unit = self.meeting.sites[New].unit;
         let arrays = self.meeting.parties.iter().zip(self.shapes(New)).filter(|(party, _)| party.dummy.is_none());
         for origin in arrays.flat_map(|(_, shape)| &shape.origin) {
@@ -208,7 +208,7 @@ impl<'s> Case<'_, 's> {
     /// Counts the dimensions whose extents are not known to be equal.
     pub(super) fn unequal_extents(&self, side: Side) -> usize {
         let [rank, other_rank] = self.shapes(side).map(|shape| shape.dimensions.len());
-        let is_equal = |difference: TextualSum| self.relation(side, &difference) == Relation::Equal;
+        let is_equal = |difference: SymbolicSum| self.relation(side, &difference) == Relation::Equal;
         (0..rank.max(other_rank))
             .filter(|&dimension| !self.extent_difference(side, dimension).is_some_and(is_equal))
             .count()
@@ -230,23 +230,23 @@ impl<'s> Case<'_, 's> {
         self.histories.map(|history| history[side])
     }
 
-    fn extent_difference(&self, side: Side, dimension: usize) -> Option<TextualSum> {
+    fn extent_difference(&self, side: Side, dimension: usize) -> Option<SymbolicSum> {
         let [left, right] = self.shapes(side).map(|shape| shape.dimensions.get(dimension)?.extent.as_ref());
         Some(self.difference(side, left?, right?))
     }
 
-    fn start_difference(&self, side: Side, dimension: usize) -> Option<TextualSum> {
+    fn start_difference(&self, side: Side, dimension: usize) -> Option<SymbolicSum> {
         let [left, right] = self.shapes(side).map(|shape| shape.dimensions.get(dimension));
         Some(self.difference(side, &left?.first, &right?.first))
     }
 
     /// Subtracts two bounds, with the values of the inquiries about the two arrays: `call f(a, size(a,1))`.
-    fn difference(&self, side: Side, left: &TextualSum, right: &TextualSum) -> TextualSum {
+    fn difference(&self, side: Side, left: &SymbolicSum, right: &SymbolicSum) -> SymbolicSum {
         let shapes = self.shapes(side);
         substituted(&minus(left, right), &|atom| shapes.iter().find_map(|shape| shape.inquiries.get(atom).cloned()))
     }
 
-    fn relation(&self, side: Side, difference: &TextualSum) -> Relation {
+    fn relation(&self, side: Side, difference: &SymbolicSum) -> Relation {
         if is_zero(difference) {
             return Relation::Equal;
         }

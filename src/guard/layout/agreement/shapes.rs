@@ -1,13 +1,14 @@
 //! Finds the shapes that a whole array or a section may have at a statement, in one version of a program.
 
+use camfort_semantics::expression::Form;
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use crate::layout::calls::{Procedures, dummy_declaration, procedures_by_name};
+use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{
-    SymbolicSubscript, TextualSum, minus, plus_scaled, replace_references, shifted, written,
+    SymbolicSubscript, SymbolicSum, minus, plus_scaled, replace_references, shifted, written,
 };
-use crate::snapshot::atom::Atom;
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
 
@@ -46,9 +47,9 @@ pub(super) struct Origin<'s> {
 #[derive(Clone)]
 pub(super) struct Dimension {
     /// The array's index of the first element.
-    pub first: TextualSum,
+    pub first: SymbolicSum,
     /// The number of elements, or `None` for a dummy array that adapts to any.
-    pub extent: Option<TextualSum>,
+    pub extent: Option<SymbolicSum>,
 }
 
 /// One of the shapes that a use or a dummy array may have.
@@ -57,7 +58,7 @@ pub(super) struct Shape<'s> {
     /// The origin of the array's bounds, if it is known.
     pub origin: Option<Origin<'s>>,
     /// The values of `size(a,1)`, `lbound(a,1)` and their like for the array.
-    pub inquiries: FxHashMap<Atom, TextualSum>,
+    pub inquiries: FxHashMap<Atom, SymbolicSum>,
 }
 
 impl<'s> Shape<'s> {
@@ -71,10 +72,10 @@ impl<'s> Shape<'s> {
         for dimension in 0..rank {
             let inquiry = |function| inquiry_atom(function, name, dimension);
             let bounds = origin.as_ref().and_then(|origin| origin.bounds.get(dimension));
-            let lower = bounds.map_or_else(|| TextualSum::atom(inquiry("lbound")), SymbolicSubscript::lower);
+            let lower = bounds.map_or_else(|| SymbolicSum::atom(inquiry("lbound")), SymbolicSubscript::lower);
             let upper = match bounds.and_then(SymbolicSubscript::upper) {
                 Some(upper) => upper.clone(),
-                None => plus_scaled(&shifted(&lower, -1), 1, &TextualSum::atom(inquiry("size"))),
+                None => plus_scaled(&shifted(&lower, -1), 1, &SymbolicSum::atom(inquiry("size"))),
             };
 
             if array_use.spans(dimension) {
@@ -83,7 +84,7 @@ impl<'s> Shape<'s> {
                 dimensions.push(selected_elements(subscript, &lower, &upper));
             }
             if rank == 1 {
-                inquiries.insert(Atom::call("size", [Atom::from_text(name)]), count(&lower, &upper));
+                inquiries.insert(Atom::intrinsic_call("size", [Atom::variable(name)]), count(&lower, &upper));
             }
             inquiries.insert(inquiry("size"), count(&lower, &upper));
             inquiries.insert(inquiry("lbound"), lower);
@@ -109,10 +110,10 @@ impl<'s> Shape<'s> {
 }
 
 /// Returns the value that a name in a callee has in a call, unless the name means the same to the caller.
-pub(super) fn in_terms_of_caller(atom: &Atom, callee: &UnitSnapshot, call: Site<'_, '_>) -> Option<TextualSum> {
-    let name = atom.text();
+pub(super) fn in_terms_of_caller(atom: &Atom, callee: &UnitSnapshot, call: Site<'_, '_>) -> Option<SymbolicSum> {
+    let name = atom.as_variable()?;
     if callee.has_dummy(name) {
-        let unknown_value = || TextualSum::atom(Atom::opaque(&format!("${name}")));
+        let unknown_value = || SymbolicSum::atom(Atom::leaf(Form::Verbatim(format!("${name}").into())));
         return Some(call.array_use.actual_argument(callee, name).cloned().unwrap_or_else(unknown_value));
     }
     hidden_constant(name, callee, call.unit)
@@ -120,29 +121,29 @@ pub(super) fn in_terms_of_caller(atom: &Atom, callee: &UnitSnapshot, call: Site<
 
 /// Returns the value of a constant of one unit, if its name means something else in another. Each of two procedures may
 /// have a `parameter (nh = …)`.
-fn hidden_constant(name: &str, owner: &UnitSnapshot, user: &UnitSnapshot) -> Option<TextualSum> {
+fn hidden_constant(name: &str, owner: &UnitSnapshot, user: &UnitSnapshot) -> Option<SymbolicSum> {
     let value = owner.constants.get(name)?;
     let is_hidden = user.constants.get(name).map_or_else(|| user.defines(name), |other| other != value);
-    is_hidden.then(|| TextualSum::constant(*value))
+    is_hidden.then(|| SymbolicSum::constant(*value))
 }
 
-fn count(first: &TextualSum, last: &TextualSum) -> TextualSum {
+fn count(first: &SymbolicSum, last: &SymbolicSum) -> SymbolicSum {
     shifted(&minus(last, first), 1)
 }
 
 /// Returns the elements that a section or a vector subscript selects between some bounds.
-fn selected_elements(subscript: &SymbolicSubscript, lower: &TextualSum, upper: &TextualSum) -> Dimension {
+fn selected_elements(subscript: &SymbolicSubscript, lower: &SymbolicSum, upper: &SymbolicSum) -> Dimension {
     let SymbolicSubscript::Section(first, last, stride) = subscript else {
         let [first, extent] =
-            ["lbound", "size"].map(|function| TextualSum::atom(Atom::call(function, [subscript.written()])));
+            ["lbound", "size"].map(|function| SymbolicSum::atom(Atom::intrinsic_call(function, [subscript.written()])));
         return Dimension { first, extent: Some(extent) };
     };
     let first = first.as_ref().unwrap_or(lower);
     let span = count(first, last.as_ref().unwrap_or(upper));
     let extent = match stride {
         Some(stride) => {
-            let section = Atom::section([Atom::number(1), written(&span), written(stride)].map(Some));
-            TextualSum::atom(Atom::call("size", [section]))
+            let section = Atom::section([Atom::natural(1), written(&span), written(stride)].map(Some));
+            SymbolicSum::atom(Atom::intrinsic_call("size", [section]))
         }
         None => span,
     };
@@ -209,7 +210,7 @@ impl<'s> Shapes<'s> {
         }
 
         for Origin { unit, bounds, .. } in &mut origins {
-            let value = |name: &Atom| hidden_constant(name.text(), unit, site.unit);
+            let value = |name: &Atom| hidden_constant(name.as_variable()?, unit, site.unit);
             bounds.iter_mut().for_each(|bounds| *bounds = substituted_subscript(bounds, &value));
         }
         origins
@@ -275,8 +276,8 @@ impl<'s> Shapes<'s> {
         if let Some(bounds) = &target.subscripts {
             // After `allocate(g%t(g%n))`, the bound of `grid%t` is `grid%n`.
             let parents = target.name.rsplit_once('%').zip(site.array_use.name.rsplit_once('%'));
-            let renaming = parents.map(|((there, _), (here, _))| [there, here].map(Atom::from_text));
-            let rename = |bound: &TextualSum| replace_references(bound, renaming.as_slice());
+            let renaming = parents.map(|((there, _), (here, _))| [there, here].map(Atom::variable));
+            let rename = |bound: &SymbolicSum| replace_references(bound, renaming.as_slice());
             return vec![origin(bounds.iter().map(|bounds| bounds.map(&rename)).collect())];
         }
 
@@ -292,7 +293,7 @@ impl<'s> Shapes<'s> {
 fn bounds_taken_from(source: &ArrayUse, shape: &Shape<'_>) -> Vec<SymbolicSubscript> {
     let mut bounds = Vec::new();
     for Dimension { first, extent } in &shape.dimensions {
-        let lower = if source.subscripts.is_none() { first.clone() } else { TextualSum::constant(1) };
+        let lower = if source.subscripts.is_none() { first.clone() } else { SymbolicSum::constant(1) };
         let upper = extent.as_ref().map(|extent| plus_scaled(&shifted(&lower, -1), 1, extent));
         bounds.push(SymbolicSubscript::Section(Some(lower), upper, None));
     }

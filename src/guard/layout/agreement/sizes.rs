@@ -11,8 +11,9 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::layout::calls::{find_callee, procedures_by_name};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero};
-use crate::snapshot::atom::{Atom, AtomKind};
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::component_name;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero};
 use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot, host_name};
 
 /// The maximum number of definitions and calls through which a value is followed.
@@ -58,7 +59,7 @@ pub(crate) struct SizeContext<'s> {
 impl SizeContext<'_> {
     /// Returns whether an atom is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
     fn is_width(&self, atom: &Atom) -> bool {
-        let pads = |upper: &TextualSum| upper.coefficient(atom) == 2 && upper.terms().any(|(_, factor)| factor == 1);
+        let pads = |upper: &SymbolicSum| upper.coefficient(atom) == 2 && upper.terms().any(|(_, factor)| factor == 1);
         self.bounds
             .iter()
             .flatten()
@@ -66,7 +67,7 @@ impl SizeContext<'_> {
     }
 
     /// Returns whether a difference is between the sizes of two dimensions of one array, as `n-m` is for `a(n,m)`.
-    fn mixes_dimensions(&self, difference: &TextualSum) -> bool {
+    fn mixes_dimensions(&self, difference: &SymbolicSum) -> bool {
         let [first, second] = Vec::from_iter(difference.atoms())[..] else { return false };
         self.bounds.iter().any(|bounds| {
             let has =
@@ -162,7 +163,7 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns the relation of two sizes, given their difference.
-    pub(super) fn relation(&self, difference: &TextualSum, context: &SizeContext<'s>) -> Relation {
+    pub(super) fn relation(&self, difference: &SymbolicSum, context: &SizeContext<'s>) -> Relation {
         let Some(Value { sum, is_default }) = self.evaluate(difference, &context.units, 0) else {
             return Relation::Unknown;
         };
@@ -194,7 +195,8 @@ impl<'s> Sizes<'s> {
         let is_in_scope = |name: &str| {
             unit.has_dummy(name) || self.find(name, &context.units).is_some_and(|found| found.owner.is_empty())
         };
-        let has_two_widths = has_only_widths && difference.atoms().map(Atom::text).all(is_in_scope);
+        let has_two_widths =
+            has_only_widths && difference.atoms().all(|atom| atom.as_variable().is_some_and(is_in_scope));
         let has_only_inputs = !is_default && sum.atoms().all(|(source, _)| *source == Source::Input);
         if has_only_inputs || has_two_widths || context.mixes_dimensions(difference) {
             Relation::Unrelated
@@ -204,7 +206,7 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns whether a sum is 0, or depends on a constant whose value is unknown.
-    pub(crate) fn may_always_be_zero(&self, sum: &TextualSum, context: &SizeContext<'s>) -> bool {
+    pub(crate) fn may_always_be_zero(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> bool {
         let Some(Value { sum, .. }) = self.evaluate(sum, &context.units, 0) else { return true };
         sum.as_constant() == Some(0) || sum.atoms().any(|(source, _)| *source == Source::Unknown)
     }
@@ -225,10 +227,11 @@ impl<'s> Sizes<'s> {
                 .filter(|assignment| !assignment.is_opaque)
                 .map(|assignment| assignment.value.as_deref()),
         );
-        let is_counter =
-            values.iter().flatten().any(|value| value.atoms().any(|atom| last_part(atom.text()) == variable.name));
+        let is_counter = values.iter().flatten().any(|value| {
+            value.atoms().any(|atom| atom.as_variable().is_some_and(|path| last_part(path) == variable.name))
+        });
         // Several numbers are usually the choices of a set-up, such as the width of the halo for each scheme.
-        let is_computed = values.iter().any(|value| value.and_then(TextualSum::as_constant).is_none());
+        let is_computed = values.iter().any(|value| value.and_then(SymbolicSum::as_constant).is_none());
         let count = values.len() + usize::from(self.dummies.contains(&variable));
         is_counter || is_computed && count > 1 && !variable.owner.is_empty()
     }
@@ -240,7 +243,7 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns the value of a sum, if that is known to be a number.
-    pub(super) fn constant(&self, sum: &TextualSum, context: &SizeContext<'s>) -> Option<i64> {
+    pub(super) fn constant(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> Option<i64> {
         let value = self.evaluate(sum, &context.units, 0)?;
         value.sum.as_constant().filter(|&number| number == 0 || !value.is_default)
     }
@@ -270,7 +273,7 @@ impl<'s> Sizes<'s> {
     }
 
     /// Returns the value of a sum, unless a number overflows.
-    fn evaluate(&self, sum: &TextualSum, units: &[&'s UnitSnapshot], depth: usize) -> Option<Value<'s>> {
+    fn evaluate(&self, sum: &SymbolicSum, units: &[&'s UnitSnapshot], depth: usize) -> Option<Value<'s>> {
         let mut total = Value::constant(sum.constant_term());
         for (atom, coefficient) in sum.terms() {
             let value = self.evaluate_atom(atom, units, depth);
@@ -281,12 +284,12 @@ impl<'s> Sizes<'s> {
     }
 
     fn evaluate_atom(&self, atom: &Atom, units: &[&'s UnitSnapshot], depth: usize) -> Value<'s> {
-        let text = atom.text();
+        let text = &*atom.to_string();
         if let Some(&number) = units.iter().find_map(|unit| unit.constants.get(text)) {
             return Value::constant(number);
         }
-        let name = if let AtomKind::Component(name) = atom.kind() { name } else { text };
-        if atom.is_variable()
+        let name = component_name(atom).unwrap_or(text);
+        if atom.as_variable().is_some()
             && let Some(variable) = self.find(name, units)
         {
             let value = self.value_of(variable, depth);

@@ -11,8 +11,8 @@ use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in, names_in_list, names_in_sum};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, names_in, names_in_list, names_in_sum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{
@@ -114,8 +114,9 @@ impl<'s> DeclarationPair<'s> {
         let version = [&self.old, &self.new][side];
         let declared = version.declarations.iter().map(|declaration| &declaration.written_bounds);
         let written = declared.chain(version.written_allocations.iter().flatten().copied());
-        let value =
-            |name: &Atom| written.clone().find_map(|written| written.value(name.text())).map(TextualSum::constant);
+        let value = |name: &Atom| {
+            written.clone().find_map(|written| written.value(name.as_variable()?)).map(SymbolicSum::constant)
+        };
         let bounds = substituted_subscript(self.bounds()?[side].get(dimension)?, &value);
         // The extent is the upper bound minus the lower bound.
         if !is_zero(&dimensions::extent(&bounds)?) {
@@ -134,7 +135,7 @@ impl<'s> DeclarationPair<'s> {
         }
         for (change, bounds) in layout.bounds.iter_mut().zip(&*new.bounds) {
             if bounds.upper().is_none() && !is_zero(&change.shift) {
-                let gain = minus(&TextualSum::default(), &std::mem::take(&mut change.shift));
+                let gain = minus(&SymbolicSum::default(), &std::mem::take(&mut change.shift));
                 change.growth = [gain.clone(), gain];
             }
         }

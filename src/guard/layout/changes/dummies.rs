@@ -15,10 +15,10 @@ use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
 use crate::layout::calls::{dummy_declaration, procedures_by_name};
 use crate::layout::repair::NewSubscript;
 use crate::message::{message, quoted};
+use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{
-    SymbolicSubscript, TextualSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of, written,
+    SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of, written,
 };
-use crate::snapshot::atom::Atom;
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, MentionKind, StatementSnapshot, UnitSnapshot, UseKind, host_name, plain_name,
     subscripts_text, unqualified_name,
@@ -304,7 +304,7 @@ fn in_terms_of_callee(
     for gain in layout.bounds.iter_mut().flat_map(|change| &mut change.growth) {
         let mut names = FxHashMap::default();
         for name in names_in_sum(gain).map(variable_of).filter(|name| name.starts_with(char::is_alphabetic)) {
-            let value = TextualSum::atom(Atom::name(name));
+            let value = SymbolicSum::atom(Atom::variable(name));
             let dummy = callee.dummies.iter().find(|dummy| argument.actual_argument(callee, dummy) == Some(&value));
             let is_local = |unit: &UnitSnapshot| unit.has_dummy(name) || unit.defines(name);
             // An internal procedure sees the variables of its host.

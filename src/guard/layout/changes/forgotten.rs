@@ -16,7 +16,7 @@ use crate::layout::loops::UnitLoops;
 use crate::layout::ranges::{clearances, range_in_loops};
 use crate::layout::repair::NewSubscript;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_zero, minus, names_in_list, plus_scaled};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_list, plus_scaled};
 use crate::snapshot::footprints::range_ends;
 use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
 
@@ -189,7 +189,7 @@ fn telling_clearances(range: &SymbolicSubscript, bounds: &SymbolicSubscript) -> 
 
 /// Returns old subscripts in a layout that has the same rank.
 fn moved(subscripts: &[SymbolicSubscript], layout: &LayoutChange) -> Vec<SymbolicSubscript> {
-    let shift = |index: &TextualSum, dimension: usize| plus_scaled(index, 1, &layout.bounds[dimension].shift);
+    let shift = |index: &SymbolicSum, dimension: usize| plus_scaled(index, 1, &layout.bounds[dimension].shift);
     layout.common_dimensions().into_iter().map(|(old, new)| subscripts[old].map(&|index| shift(index, new))).collect()
 }
 

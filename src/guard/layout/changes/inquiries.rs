@@ -7,8 +7,8 @@ use super::votes::count_votes;
 use crate::align::dimensions::{LayoutChange, deduce_layout};
 use crate::align::{AlignedVersions, StatementPairs};
 use crate::layout::allocations;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, is_inquiry, names_in_list, replace_references};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list, replace_references};
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
 
@@ -17,7 +17,7 @@ use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
 struct Inquiries<'s> {
     uses: Vec<&'s ArrayUse>,
     /// The value of each variable in the bounds that holds an inquiry, as after `n = size(q,1)`.
-    stored: BTreeMap<&'s str, TextualSum>,
+    stored: BTreeMap<&'s str, SymbolicSum>,
 }
 
 impl<'s> ChangedArrays<'s> {
@@ -27,7 +27,7 @@ impl<'s> ChangedArrays<'s> {
         let uses = versions.matched_uses(&|array| sized_arrays.contains_key(array));
         for (array, inquiries) in sized_arrays {
             let Some(bounds) = self.bounds(array) else { continue };
-            let value = |name: &Atom| inquiries.stored.get(name.text()).cloned();
+            let value = |name: &Atom| inquiries.stored.get(name.as_variable()?).cloned();
             let [old, new] =
                 bounds.map(|bounds| Vec::from_iter(bounds.iter().map(|bounds| substituted_subscript(bounds, &value))));
             let mut uses = uses.get(array).cloned().unwrap_or_default();
@@ -94,7 +94,7 @@ impl<'s> ChangedArrays<'s> {
                     inquiries.uses.push(inquiry);
                     inquiries
                         .stored
-                        .insert(name, TextualSum::atom(inquiry_atom(function, &inquiry.name, *number as usize - 1)));
+                        .insert(name, SymbolicSum::atom(inquiry_atom(function, &inquiry.name, *number as usize - 1)));
                 }
             }
         }
@@ -134,10 +134,6 @@ impl<'s> ChangedArrays<'s> {
             for (old, new) in self.layout(array, 0).common_dimensions() {
                 for function in ["size", "lbound", "ubound"] {
                     replacements.push([old, new].map(|dimension| inquiry_atom(function, name, dimension)));
-                    replacements.push([old, new].map(|dimension| {
-                        let dim = Atom::number(dimension as u64 + 1).with_keyword("dim");
-                        Atom::call(function, [Atom::from_text(name), dim])
-                    }));
                 }
             }
         }

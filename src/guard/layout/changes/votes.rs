@@ -6,7 +6,7 @@ use crate::align::MatchedUse;
 use crate::align::dimensions::LayoutChange;
 use crate::layout::array_report::UseClass;
 use crate::layout::subscripts::{LoopChange, UsePair};
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
 use crate::snapshot::{ArrayUse, StatementSnapshot};
 
 /// Counts the array uses whose subscripts changed in the way that the candidate mapping `layout` predicts.
@@ -35,7 +35,7 @@ fn votes_for(layout: &LayoutChange, old: &ArrayUse, new: &ArrayUse) -> bool {
 }
 
 /// Returns the subscript of a use in a dimension, if it is a single index.
-fn index_in(array_use: &ArrayUse, dimension: usize) -> Option<&TextualSum> {
+fn index_in(array_use: &ArrayUse, dimension: usize) -> Option<&SymbolicSum> {
     let SymbolicSubscript::Index(index) = array_use.subscripts.as_deref()?.get(dimension)? else { return None };
     Some(index)
 }

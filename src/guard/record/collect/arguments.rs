@@ -9,10 +9,10 @@ use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
 
 use super::{UseCollector, last_list};
+use crate::snapshot::affine::Atom;
 
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{TextualSum, sum_of};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::{SymbolicSum, sum_of};
 use crate::snapshot::{ArgumentPosition, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
@@ -81,9 +81,9 @@ impl<'t> UseCollector<'_, 't> {
         if let Some(specific) = &specific {
             arguments.iter_mut().for_each(|(position, _)| specific.use_keyword(position));
             if let Some(dummy) = &specific.object {
-                let object = Vec::from_iter(parents.iter().map(|part| file.text(part.name.name))).join("%");
+                let path = Vec::from_iter(parents.iter().map(|part| file.text(part.name.name))).join("%");
                 arguments
-                    .push((ArgumentPosition::Keyword(Arc::clone(dummy)), TextualSum::atom(Atom::from_text(&object))));
+                    .push((ArgumentPosition::Keyword(Arc::clone(dummy)), SymbolicSum::atom(Atom::variable(&path))));
             }
         }
 
@@ -134,7 +134,7 @@ impl<'t> UseCollector<'_, 't> {
         let dimension = function
             .argument("dim", list, &recorder.tree.names)
             .filter(|&value| function.shape != ResultShape::Spread && !recorder.context(self.id).is_array(value));
-        let constant = dimension.and_then(|value| sum_of(value, &recorder.tree.names).as_constant());
+        let constant = dimension.and_then(|value| sum_of(value, recorder.context(self.id)).as_constant());
         let number = constant.and_then(|number| u32::try_from(number).ok());
         if let Some(dimension) = dimension
             && number.is_some()
@@ -181,14 +181,14 @@ impl<'t> UseCollector<'_, 't> {
         });
 
         if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
-            self.uses[first_use].nested_reference = Some(self.atom(call.span()));
+            self.uses[first_use].nested_reference = Some(recorder.context(self.id).resolve_reference(call));
         }
     }
 }
 
 /// Returns the arguments of a call from which a dummy array can take its bounds: the integers, and the variables that
 /// it can name as in `grid%nx` or `size(a)`.
-fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<(ArgumentPosition, TextualSum)> {
+fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<(ArgumentPosition, SymbolicSum)> {
     let is_integer =
         |value| file.context(id).type_of(value).is_none_or(|type_| type_.category == TypeCategory::Integer);
     let mut values = Vec::new();
@@ -196,7 +196,7 @@ fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<
         if let Some(value) = argument.expression()
             && (argument.reference().is_some() || is_integer(value))
         {
-            values.push((argument_position(file, index, argument), sum_of(value, &file.tree.names)));
+            values.push((argument_position(file, index, argument), sum_of(value, file.context(id))));
         }
     }
     values

@@ -18,7 +18,6 @@ use camfort_syntax::*;
 use super::outline::is_procedure;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
-use crate::snapshot::atom::Atom;
 use crate::snapshot::{
     ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact, unqualified_name,
 };
@@ -355,9 +354,9 @@ impl<'r, 't> UseCollector<'r, 't> {
             let subscripts = list?.items.iter().map(|argument| SymbolicSubscript::from_argument(argument, evaluate));
             Some(recorder.subscripts.intern(subscripts.collect::<Vec<_>>()))
         };
-        let subscripts = convert(&|index| sum_of(index, &recorder.tree.names));
+        let subscripts = convert(&|index| sum_of(index, recorder.context(self.id)));
         let arguments = list.map(|list| list.items.as_slice()).unwrap_or_default();
-        let nested_reference = self.consumer.is_in_subscript.then(|| self.atom(span));
+        let nested_reference = self.consumer.is_in_subscript.then(|| recorder.context(self.id).resolve_span(span));
         self.masked_spans.extend(list.map(|list| list.span));
         let written_bounds = match (&role, list, &subscripts) {
             (UseKind::Allocate, Some(list), Some(bounds)) => {
@@ -380,10 +379,6 @@ impl<'r, 't> UseCollector<'r, 't> {
             provenance: recorder.provenance(span),
             places: collect_exact(arguments.iter().map(|argument| recorder.provenance(argument.span))),
         });
-    }
-
-    fn atom(&self, span: Span) -> Atom {
-        Atom::from_text(&self.recorder.context(self.id).text(span))
     }
 }
 

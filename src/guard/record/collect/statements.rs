@@ -1,5 +1,6 @@
 //! Determines the consumers of the values in each kind of statement.
 
+use camfort_semantics::names::ExpressionContext;
 use camfort_syntax::intrinsics::{self, ResultShape};
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_statement, walk_type_spec};
 use camfort_syntax::*;
@@ -82,7 +83,7 @@ impl<'t> UseCollector<'_, 't> {
         // `a = b` may allocate `a` with the bounds of `b`.
         self.operands().shares_bounds = self.is_allocatable(target) && is_whole_variable(value);
         self.reference(target, Access::Assigned);
-        if let Some(shape) = reshape_shape(value, target, &self.recorder.tree.names) {
+        if let Some(shape) = reshape_shape(value, target, self.recorder.context(self.id)) {
             self.record_reshape(shape);
         }
 
@@ -183,7 +184,12 @@ fn is_whole_variable(value: &Expression) -> bool {
 
 /// Returns the shape in `target = reshape(source, [shape])`, if the shape is an array constructor and the target is a
 /// whole array.
-fn reshape_shape(value: &Expression, target: &Reference, names: &NameTable) -> Option<Vec<SymbolicSubscript>> {
+fn reshape_shape(
+    value: &Expression,
+    target: &Reference,
+    context: ExpressionContext<'_>,
+) -> Option<Vec<SymbolicSubscript>> {
+    let names = &context.tree.names;
     let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
     let [part] = parts.as_slice() else { return None };
     let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
@@ -194,6 +200,6 @@ fn reshape_shape(value: &Expression, target: &Reference, names: &NameTable) -> O
     let shape = function.argument("shape", part.lists.first()?, names)?;
     let ExpressionKind::ArrayConstructor { values, .. } = &shape.kind else { return None };
     let is_explicit_value = |value: &Expression| !matches!(value.kind, ExpressionKind::ImpliedDo(_));
-    let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, names)));
+    let extents = values.iter().map(|value| SymbolicSubscript::Index(sum_of(value, context)));
     values.iter().all(is_explicit_value).then(|| extents.collect())
 }

@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 
+use camfort_semantics::expression::Form;
 use camfort_semantics::flow::{FlowPosition, assignment_of};
 use camfort_semantics::names::PartClass;
 use camfort_source::Span;
@@ -13,8 +14,8 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::values::UnitValues;
 use crate::record::collect::callee_name;
 use crate::record::units::statement_head;
-use crate::snapshot::affine::{TextualSum, minus, plus_scaled, sum_with};
-use crate::snapshot::atom::{Atom, AtomKind};
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSum, minus, plus_scaled, sum_with};
 use crate::snapshot::footprints::CounterTerm;
 
 /// Returns the terms of a unit. A scalar such as `kp = k + 1` is replaced by its value where it is used.
@@ -46,7 +47,7 @@ pub(super) fn counter_terms(values: &UnitValues<'_>) -> Vec<CounterTerm> {
 
         // The right side of `kp = k + 1` is not a term, because it is compared where `kp` is used.
         let assignment = assignment_of(&values.statement(position).kind);
-        let is_nonlinear = |kind: &AtomKind| kind.has_parentheses() || kind.is_multiplicative();
+        let is_nonlinear = |kind: &Form| kind.has_parentheses() || kind.is_multiplicative();
         let is_linear = |value| !finder.sum(value).atoms().any(|atom| atom.contains(is_nonlinear));
         let abbreviation = assignment.map(|(_, value, _)| value).filter(|value| {
             assigned_name(position).is_some_and(|name| is_abbreviation(position, name)) && is_linear(value)
@@ -124,7 +125,7 @@ impl TermFinder<'_, '_> {
             let is_contained =
                 callee.scope == variable.scope && callee.kind.interface().is_some() && !callee.use_associated;
             if is_call && (is_global || is_contained) {
-                let term = self.term(reference.span(), TextualSum::atom(Atom::name(file.text(counter))));
+                let term = self.term(reference.span(), SymbolicSum::atom(Atom::variable(file.text(counter))));
                 self.terms.push(CounterTerm { is_in_callee: true, ..term });
             }
         });
@@ -139,12 +140,12 @@ impl TermFinder<'_, '_> {
         }
 
         // Real literals are atoms of the sum. They join the offset, so that `i - 0.5` is a shift of `i + 0.5`.
-        let mut sum = TextualSum::default();
+        let mut sum = SymbolicSum::default();
         let mut offset = value.constant_term() as f64;
         for (atom, coefficient) in value.terms() {
-            match atom.kind() {
-                AtomKind::Real(number) => offset += coefficient as f64 * number,
-                _ => sum = plus_scaled(&sum, coefficient, &TextualSum::atom(atom.clone())),
+            match atom.as_real() {
+                Some(number) => offset += coefficient as f64 * number,
+                None => sum = plus_scaled(&sum, coefficient, &SymbolicSum::atom(atom.clone())),
             }
         }
         self.terms.push(CounterTerm { comparison, offset, ..self.term(span, sum) });
@@ -155,7 +156,7 @@ impl TermFinder<'_, '_> {
         symbol.is_some_and(|symbol| symbol.type_.is_some_and(|type_| type_.is_integer()))
     }
 
-    fn term(&self, span: Span, sum: TextualSum) -> CounterTerm {
+    fn term(&self, span: Span, sum: SymbolicSum) -> CounterTerm {
         let file = self.values.file;
         let head = statement_head(&self.values.statement(self.position).kind, &file.tree.names);
         let header = file.provenance(self.header);
@@ -164,10 +165,10 @@ impl TermFinder<'_, '_> {
     }
 
     /// Evaluates an expression as a sum. A conversion to a real number does not change the value.
-    fn sum(&self, expression: &Expression) -> TextualSum {
+    fn sum(&self, expression: &Expression) -> SymbolicSum {
         let file = self.values.file;
         let id = self.values.flow.statements[self.position];
-        sum_with(expression, &file.tree.names, &|operand| {
+        sum_with(expression, file.context(id), &|operand| {
             let conversion = as_reference(operand).filter(|call| {
                 matches!(file.text(call.parts[0].name.name), "real" | "dble" | "float")
                     && file.resolved.classify(file.tree, id, call)[..] == [PartClass::Intrinsic]
@@ -177,10 +178,10 @@ impl TermFinder<'_, '_> {
             }
 
             if !as_name(operand).is_some_and(|name| self.is_integer(name)) {
-                return TextualSum::atom(Atom::from_expression(operand, &file.tree.names));
+                return SymbolicSum::atom(file.context(id).resolve(operand));
             }
             let value = self.values.evaluate_in_names(self.position, operand);
-            if value.atoms().any(|atom| self.counters.contains(&atom.text())) {
+            if value.atoms().any(|atom| atom.as_variable().is_some_and(|name| self.counters.contains(&name))) {
                 self.seen_names.borrow_mut().insert(operand.span.start);
             }
             value

@@ -31,7 +31,7 @@ pub(super) use self::values::{UnitValues, comparison_context, comparison_flow};
 use super::branches::{configuration_views, extend_with_new};
 use super::collect::argument_position;
 use super::units::FileRecorder;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::{ActualArgument, FootprintKind, UnitFootprints};
 use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
 
@@ -176,7 +176,7 @@ impl UnitRecorder<'_, '_> {
         if self.arrays.insert(array.clone()) {
             let shapes = file.resolved.part_shapes(file.tree, id, reference);
             let bounds = shapes.into_iter().flatten().flat_map(|shape| &shape.bounds).map(|dimension| {
-                let [lower, upper] = [dimension.lower, dimension.upper].map(|bound| bound.map(TextualSum::constant));
+                let [lower, upper] = [dimension.lower, dimension.upper].map(|bound| bound.map(SymbolicSum::constant));
                 SymbolicSubscript::Section(lower, upper, None)
             });
             self.footprints.bounds.insert(array.1.clone(), bounds.collect());

@@ -1,14 +1,13 @@
 //! The conditions around a statement. A test of a loop counter, such as `if (k > 1)`, narrows the counter's range.
 
-use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_semantics::flow::FlowPosition;
+use camfort_stencil::formula::seed;
 use camfort_syntax::forms::unparenthesised;
 use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, UnaryOperator};
 use rustc_hash::FxHashMap;
 
 use super::values::UnitValues;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, plus_scaled, shifted};
-use crate::snapshot::atom::text_of;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, plus_scaled, shifted};
 use crate::snapshot::footprints::{contiguous_union, range_ends, triplet};
 
 /// The number of enclosing constructs, and of branches in each, that identify a region.
@@ -45,8 +44,10 @@ impl GuardedRegion {
                 if let StatementKind::IfThen(condition) | StatementKind::ElseIf(condition, _) = &statement.kind {
                     add_conjuncts(&mut conjuncts, header_position, condition, is_taken);
                 } else if is_taken && matches!(statement.kind, StatementKind::Case { .. }) {
-                    region
-                        .add_condition(&values.scalars.expression_context(header_position).text(statement.span), false);
+                    region.add_condition(
+                        seed(&values.scalars.expression_context(header_position).text(statement.span)),
+                        false,
+                    );
                 }
             }
         }
@@ -62,8 +63,8 @@ impl GuardedRegion {
                     conjuncts.push(conjunct);
                     continue;
                 }
-                let text = format!("{is_true} {}", text_of(condition, &tree.names));
-                region.add_condition(&text, narrowed_range.is_some());
+                let condition = values.scalars.expression_context(test_position).resolve(condition);
+                region.add_condition(seed(&(condition, is_true)), narrowed_range.is_some());
                 region.narrowed_ranges.extend(narrowed_range);
             }
         }
@@ -76,8 +77,7 @@ impl GuardedRegion {
     }
 
     /// Adds a condition to the hashes, which do not depend on the order of the conditions.
-    fn add_condition(&mut self, condition: &str, is_in_range: bool) {
-        let hash = fnv1a(condition.as_bytes()) as u64;
+    fn add_condition(&mut self, hash: u64, is_in_range: bool) {
         self.conditions_hash = self.conditions_hash.wrapping_add(hash);
         self.residual_hash = self.residual_hash.wrapping_add(if is_in_range { 0 } else { hash });
     }
@@ -116,7 +116,7 @@ impl GuardedRegion {
         if !operator.is_relational() || !matches!(sign, 1 | -1) {
             return None;
         }
-        let limit = plus_scaled(&TextualSum::atom(atom.clone()), -sign, &difference);
+        let limit = plus_scaled(&SymbolicSum::atom(atom.clone()), -sign, &difference);
 
         let range = self.range(values, counter)?;
         let (lower, upper) = range_ends(range)?;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use camfort_semantics::expression::Form;
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::limits;
 use camfort_stencil::computations::{
@@ -16,8 +17,8 @@ use rustc_hash::FxHashMap;
 use super::region::GuardedRegion;
 use super::values::UnitValues;
 use crate::snapshot::Provenance;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, minus, plus_scaled, shifted};
-use crate::snapshot::atom::Atom;
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintFormula, FootprintKind, choices, inquiry_atom, substituted_subscript, swept_range,
     triplet,
@@ -34,7 +35,7 @@ pub(super) struct Target<'v, 't> {
     indices: Vec<SymbolicSubscript>,
     region: GuardedRegion,
     /// For each atom that a subscript determines, the dimension of that subscript and the atom's value.
-    origins: FxHashMap<Atom, (usize, TextualSum)>,
+    origins: FxHashMap<Atom, (usize, SymbolicSum)>,
 }
 
 /// Returns the footprint of a root. `regions` caches the hash of the conditions around each statement.
@@ -132,8 +133,9 @@ fn operands_target(
     };
     let mut counters: Vec<usize> = values.active_counters(position).collect();
     counters.sort_by_key(|&counter| values.file.text(values.counters[counter].name));
-    let indices =
-        counters.into_iter().map(|counter| SymbolicSubscript::Index(TextualSum::atom(Atom::counter(counter))));
+    let indices = counters
+        .into_iter()
+        .map(|counter| SymbolicSubscript::Index(SymbolicSum::atom(Atom::leaf(Form::Counter(counter)))));
     (name, indices.collect())
 }
 
@@ -152,8 +154,8 @@ fn written_indices(values: &UnitValues<'_>, position: FlowPosition, array: &Arra
             triplet(sum(first), sum(last), None)
         }
         (None, _) => {
-            let text = values.scalars.expression_context(position).text(subscript.span);
-            SymbolicSubscript::Index(values.expression(position, Atom::from_text(&text), &[]))
+            let index = values.scalars.expression_context(position).resolve_span(subscript.span);
+            SymbolicSubscript::Index(values.expression(position, index, &[]))
         }
     };
     array.subscripts.iter().enumerate().map(index).collect()
@@ -165,15 +167,15 @@ fn section(
     position: FlowPosition,
     array: &ArrayReference,
     dimension: usize,
-) -> [TextualSum; 3] {
+) -> [SymbolicSum; 3] {
     let range = array.subscripts[dimension].section.as_deref();
     let sum = |index: Option<&Index>| index.map(|index| values.sum(position, &index.form));
-    let bound = |function| TextualSum::atom(inquiry_atom(function, &values.array_name(&array.array), dimension));
+    let bound = |function| SymbolicSum::atom(inquiry_atom(function, &values.array_name(&array.array), dimension));
     let written_lower = range.filter(|range| !range.is_lower_omitted).and_then(|range| range.lower.as_ref());
     [
         sum(written_lower).unwrap_or_else(|| bound("lbound")),
         sum(range.and_then(|range| range.upper.as_ref())).unwrap_or_else(|| bound("ubound")),
-        sum(range.and_then(|range| range.stride.as_ref())).unwrap_or_else(|| TextualSum::constant(1)),
+        sum(range.and_then(|range| range.stride.as_ref())).unwrap_or_else(|| SymbolicSum::constant(1)),
     ]
 }
 
@@ -191,8 +193,8 @@ impl<'v, 't> Target<'v, 't> {
             let SymbolicSubscript::Index(index) = index else { continue };
             let varying_terms = index.terms().filter_map(|(atom, sign)| Some((atom.counters().max()?, atom, sign)));
             if let Some((_, atom, sign @ (1 | -1))) = varying_terms.max() {
-                let excess = plus_scaled(&TextualSum::atom(Atom::origin(dimension)), -1, index);
-                let solution = plus_scaled(&TextualSum::atom(atom.clone()), sign, &excess);
+                let excess = plus_scaled(&SymbolicSum::atom(Atom::leaf(Form::Origin(dimension))), -1, index);
+                let solution = plus_scaled(&SymbolicSum::atom(atom.clone()), sign, &excess);
                 origins.entry(atom.clone()).or_insert((dimension, solution));
             }
         }
@@ -238,7 +240,7 @@ impl<'v, 't> Target<'v, 't> {
             let header = values.counters.get(atom.as_counter()?)?.header;
             let mut loops = site.distance.iter().map(|&(id, iterations)| (&values.flow.loops.loops[id], iterations));
             let (carrier, iterations) = loops.find(|(carrier, _)| carrier.first_position == header)?;
-            Some(shifted(&TextualSum::atom(atom.clone()), carrier.variables.first()?.change_over(-iterations?)?))
+            Some(shifted(&SymbolicSum::atom(atom.clone()), carrier.variables.first()?.change_over(-iterations?)?))
         };
 
         let mut indices = written_indices(values, site.position, &site.read);
@@ -252,13 +254,13 @@ impl<'v, 't> Target<'v, 't> {
     }
 
     /// Returns the index that a section reads for the origin of the left side: origin - 1 for `b(2:n) = a(1:n-1)`.
-    fn aligned_index(&self, site: &Contribution, dimension: usize, left: &ArrayReference) -> Option<TextualSum> {
+    fn aligned_index(&self, site: &Contribution, dimension: usize, left: &ArrayReference) -> Option<SymbolicSum> {
         let subscript = &site.read.subscripts[dimension];
         let SubscriptKind::Aligned { axis, offset, .. } = subscript.kind else { return None };
         let is_on_axis =
             |left: &Subscript| matches!(left.kind, SubscriptKind::Aligned { axis: left_axis, .. } if left_axis == axis);
         let left_dimension = left.subscripts.iter().position(is_on_axis)?;
-        let origin = TextualSum::atom(Atom::origin(left_dimension));
+        let origin = SymbolicSum::atom(Atom::leaf(Form::Origin(left_dimension)));
 
         let is_whole = |subscript: &Subscript| {
             subscript.section.as_ref().is_some_and(|range| range.is_lower_omitted && range.stride.is_none())
@@ -301,7 +303,7 @@ impl<'v, 't> Target<'v, 't> {
             && let Some(last) = last_counter_before(&index, counter_limit)
             && let Some(range) = self.region.range(self.values, last)
         {
-            let atom = Atom::counter(last);
+            let atom = Atom::leaf(Form::Counter(last));
             index = swept_range(&index, &atom, solution(&atom).map(SymbolicSubscript::Index).as_ref().unwrap_or(range));
             counter_limit = last;
         }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use camfort_semantics::expression::Form;
 use camfort_semantics::flow::{
     Definition, DefinitionKind, FlowPosition, UnitFlow, Use, VariableId, assignment_of, canonical_symbol,
     scalar_variable, unit_flow,
@@ -20,8 +21,8 @@ use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{SymbolicSubscript, TextualSum, plus_scaled, sum_with, written};
-use crate::snapshot::atom::{Atom, AtomKind};
+use crate::snapshot::affine::Atom;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, plus_scaled, sum_with, written};
 use crate::snapshot::footprints::{inquiry_atom, substituted, triplet};
 
 /// The variable of one counted loop.
@@ -125,8 +126,8 @@ impl<'t> UnitValues<'t> {
     }
 
     /// Returns the variable that an atom stands for, if it is a counter.
-    pub(super) fn counter_name(&self, atom: &Atom) -> Option<TextualSum> {
-        Some(TextualSum::atom(Atom::name(self.file.text(self.counters.get(atom.as_counter()?)?.name))))
+    pub(super) fn counter_name(&self, atom: &Atom) -> Option<SymbolicSum> {
+        Some(SymbolicSum::atom(Atom::variable(self.file.text(self.counters.get(atom.as_counter()?)?.name))))
     }
 
     /// Returns the counters of the loops around a position, innermost loop first.
@@ -152,7 +153,7 @@ impl<'t> UnitValues<'t> {
         is_in_unit_scope && !(variable.is_dummy || variable.is_saved || variable.in_common || variable.use_associated)
     }
 
-    pub(super) fn evaluate(&self, position: FlowPosition, expression: &Expression) -> TextualSum {
+    pub(super) fn evaluate(&self, position: FlowPosition, expression: &Expression) -> SymbolicSum {
         let evaluator = Evaluator::new(self.scalars, position);
         let values = evaluator.evaluate(expression);
         let exact = if values.len() > 1 { Some(evaluator.exact(expression)) } else { None };
@@ -165,25 +166,25 @@ impl<'t> UnitValues<'t> {
 
     /// Evaluates an index in terms of the program's own names. A scalar is replaced only by a single value without
     /// array references, whose text a new layout could change.
-    pub(crate) fn evaluate_in_names(&self, position: FlowPosition, index: &Expression) -> TextualSum {
-        let names = &self.file.tree.names;
-        sum_with(index, names, &|operand| {
+    pub(crate) fn evaluate_in_names(&self, position: FlowPosition, index: &Expression) -> SymbolicSum {
+        let context = self.scalars.expression_context(position);
+        sum_with(index, context, &|operand| {
             if as_name(operand).is_some() {
                 let value = self.evaluate(position, operand);
                 let has_reference_or_choice =
-                    value.atoms().any(|atom| atom.contains(|kind| kind.has_parentheses() || *kind == AtomKind::Choice));
+                    value.atoms().any(|atom| atom.contains(|kind| kind.has_parentheses() || *kind == Form::Choice));
                 if !has_reference_or_choice {
                     return substituted(&value, &|atom| self.counter_name(atom));
                 }
             }
-            TextualSum::atom(Atom::from_expression(operand, names))
+            SymbolicSum::atom(context.resolve(operand))
         })
     }
 
     /// Returns an index that has one of several values. `exact` is the index as it is written. It is preferred, unless
     /// its scalars hide how it moves with the loops, as a periodic index does: `{i-1|n}`.
-    pub(super) fn choice(&self, position: FlowPosition, values: &[Index], exact: Option<&Index>) -> TextualSum {
-        let mut sums: BTreeSet<TextualSum> = values.iter().map(|value| self.sum(position, &value.form)).collect();
+    pub(super) fn choice(&self, position: FlowPosition, values: &[Index], exact: Option<&Index>) -> SymbolicSum {
+        let mut sums: BTreeSet<SymbolicSum> = values.iter().map(|value| self.sum(position, &value.form)).collect();
         if sums.len() == 1 {
             return sums.pop_first().unwrap_or_default();
         }
@@ -191,35 +192,35 @@ impl<'t> UnitValues<'t> {
         if let Some(exact) = exact {
             let exact = self.sum(position, &exact.form);
             let visible_counters = BTreeSet::from_iter(exact.atoms().flat_map(Atom::counters));
-            let mut counters = sums.iter().flat_map(TextualSum::atoms).flat_map(Atom::counters);
+            let mut counters = sums.iter().flat_map(SymbolicSum::atoms).flat_map(Atom::counters);
             if counters.all(|counter| visible_counters.contains(&counter)) {
                 return exact;
             }
         }
-        TextualSum::atom(Atom::compound(AtomKind::Choice, sums.iter().map(written).collect()))
+        SymbolicSum::atom(Atom::new(Form::Choice, sums.iter().map(written).collect()))
     }
 
-    pub(super) fn sum(&self, position: FlowPosition, form: &IndexSum) -> TextualSum {
-        form.terms().fold(TextualSum::constant(form.constant_term()), |sum, (atom, coefficient)| {
+    pub(super) fn sum(&self, position: FlowPosition, form: &IndexSum) -> SymbolicSum {
+        form.terms().fold(SymbolicSum::constant(form.constant_term()), |sum, (atom, coefficient)| {
             plus_scaled(&sum, coefficient, &self.atom(position, atom))
         })
     }
 
-    fn atom(&self, position: FlowPosition, atom: &IndexAtom) -> TextualSum {
+    fn atom(&self, position: FlowPosition, atom: &IndexAtom) -> SymbolicSum {
         let key = match atom {
-            IndexAtom::Variable(symbol) => return self.expression(position, Atom::name(self.name(*symbol)), &[]),
+            IndexAtom::Variable(symbol) => return self.expression(position, Atom::variable(self.name(*symbol)), &[]),
             IndexAtom::Opaque(key) => &**key,
         };
-        TextualSum::atom(match key {
-            OpaqueKey::Expression(text, scalars, _) => {
-                return self.expression(position, Atom::from_text(text), scalars);
+        SymbolicSum::atom(match key {
+            OpaqueKey::Expression(expression, scalars, _) => {
+                return self.expression(position, expression.clone(), scalars);
             }
-            OpaqueKey::Scalar(symbol, _) => Atom::name(self.name(*symbol)),
+            OpaqueKey::Scalar(symbol, _) => Atom::variable(self.name(*symbol)),
             OpaqueKey::LowerBound(symbol, components, dimension) => {
                 inquiry_atom("lbound", &format!("{}{components}", self.name(*symbol)), *dimension)
             }
             // The other keys stand for many indices, such as those of an implied DO.
-            _ => Atom::opaque("*"),
+            _ => Atom::leaf(Form::Verbatim("*".into())),
         })
     }
 
@@ -229,15 +230,17 @@ impl<'t> UnitValues<'t> {
         position: FlowPosition,
         expression: Atom,
         scalars: &[(SymbolId, ReplacedValues)],
-    ) -> TextualSum {
-        substituted(&TextualSum::atom(expression), &|atom| {
-            let name = atom.text();
+    ) -> SymbolicSum {
+        substituted(&SymbolicSum::atom(expression), &|atom| {
+            let name = atom.as_variable()?;
             let scalar = scalars.iter().find(|(symbol, _)| self.name(*symbol) == name);
             if let Some((_, ReplacedValues::Listed(values))) = scalar {
                 return (values.len() == 1).then(|| self.sum(position, &values[0]));
             }
             let is_named = |&counter: &usize| self.file.text(self.counters[counter].name) == name;
-            self.active_counters(position).find(is_named).map(|counter| TextualSum::atom(Atom::counter(counter)))
+            self.active_counters(position)
+                .find(is_named)
+                .map(|counter| SymbolicSum::atom(Atom::leaf(Form::Counter(counter))))
         })
     }
 }

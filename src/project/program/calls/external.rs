@@ -48,6 +48,19 @@ pub(super) fn definitions(tree: &Tree) -> Vec<ExternalDefinition> {
     definitions
 }
 
+/// The file from which an external procedure is called.
+#[derive(Clone, Copy)]
+pub(super) struct CallingFile<'a> {
+    pub path: &'a Path,
+    pub has_main_program: bool,
+}
+
+impl<'a> From<&'a Tree> for CallingFile<'a> {
+    fn from(tree: &'a Tree) -> Self {
+        CallingFile { path: &tree.source.texts.root().path, has_main_program: tree.has_main_program() }
+    }
+}
+
 /// A definition with its file.
 pub(super) type LocatedDefinition = (PathBuf, ExternalDefinition);
 
@@ -118,7 +131,7 @@ impl ExternalProcedures {
     /// Returns the files that define the procedure to which `name` may refer in the file `caller`. The result has
     /// several files only if different procedures of that name are equally near to `caller` in the directory tree.
     pub fn defining_files(&self, name: &str, caller: &Tree) -> Vec<&Path> {
-        self.nearest_definitions(name, caller, &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
+        self.nearest_definitions(name, caller.into(), &|_| true).into_iter().map(|(file, _)| file.as_path()).collect()
     }
 
     /// Chooses among the external procedures of a given name, considering only the definitions that `is_suitable`
@@ -131,10 +144,10 @@ impl ExternalProcedures {
     pub(super) fn nearest_definitions(
         &self,
         name: &str,
-        caller: &Tree,
+        caller: CallingFile<'_>,
         is_suitable: &dyn Fn(&ExternalDefinition) -> bool,
     ) -> Vec<&LocatedDefinition> {
-        let path = &caller.source.texts.root().path;
+        let path = caller.path;
         let is_foreign = |(file, definition): &&LocatedDefinition| definition.is_beside_program && file != path;
         let namesakes = self.definitions_named(name).iter();
         let candidates =
@@ -146,7 +159,7 @@ impl ExternalProcedures {
         }
         let is_neighbour =
             |(file, _): &&LocatedDefinition| paths::normalised(file).parent() == paths::normalised(path).parent();
-        if !foreign_definitions.is_empty() && !nearest.iter().any(is_neighbour) && !caller.has_main_program() {
+        if !foreign_definitions.is_empty() && !nearest.iter().any(is_neighbour) && !caller.has_main_program {
             let is_last_resort = nearest.is_empty();
             nearest
                 .extend(foreign_definitions.into_iter().filter(|candidate| is_last_resort || is_neighbour(candidate)));

@@ -217,9 +217,9 @@ impl<'t> FileCalls<'t> {
         if let Some(local_unit) = self.procedures.external_in_this_file(name) {
             return vec![local_unit.map(ProcedureLocation::ThisFile)];
         }
-        let definitions = self
-            .externals()
-            .nearest_definitions(name, self.procedures.tree, &|definition| definition.is_function == is_function);
+        let definitions = self.externals().nearest_definitions(name, self.procedures.tree.into(), &|definition| {
+            definition.is_function == is_function
+        });
         // The nearest definition of a replaceable handler may not be the one that is linked.
         let is_replaced = Termination::from_name(name) == Some(Termination::ReplaceableHandler)
             && self.externals().has_shared_namesakes(name);
@@ -236,8 +236,9 @@ impl<'t> FileCalls<'t> {
             return local_unit.map(ProcedureLocation::ThisFile);
         }
         let externals = Some(self.externals()).filter(|externals| !externals.has_namesakes(name))?;
-        let (file, _) =
-            *externals.nearest_definitions(name, self.procedures.tree, &|definition| !definition.is_entry).first()?;
+        let (file, _) = *externals
+            .nearest_definitions(name, self.procedures.tree.into(), &|definition| !definition.is_entry)
+            .first()?;
         Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 

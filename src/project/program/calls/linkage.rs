@@ -8,7 +8,7 @@ use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
 use super::designated::DesignatedCalls;
-use super::external::{ExternalDefinition, ExternalProcedures, definitions};
+use super::external::{CallingFile, ExternalDefinition, ExternalProcedures, definitions};
 use super::indirect::{IndirectTargets, ProcedureFlows};
 use super::separate::{SeparateBody, SeparateProcedures, separate_bodies};
 use crate::program::collector::Collector;
@@ -18,6 +18,7 @@ use crate::workspace::Project;
 /// The contribution of one file to [`ProgramCalls`].
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct FileLinkage {
+    has_main_program: bool,
     externals: Vec<ExternalDefinition>,
     separate_bodies: Vec<SeparateBody>,
     flows: ProcedureFlows,
@@ -28,6 +29,7 @@ impl FileLinkage {
     /// or passes as arguments.
     pub(in crate::program) fn collect(calls: &DesignatedCalls<'_>) -> Self {
         FileLinkage {
+            has_main_program: calls.procedures.tree.has_main_program(),
             externals: definitions(calls.procedures.tree),
             separate_bodies: separate_bodies(&calls.procedures),
             flows: ProcedureFlows::collect(calls),
@@ -76,6 +78,19 @@ impl ProgramCalls {
             ExternalProcedures::new(definitions, project.options().headers.layout(), |path| named_files.contains(path));
         let flows: Vec<&ProcedureFlows> = files.iter().map(|(_, file)| &file.flows).collect();
         ProgramCalls { externals, separate_procedures, indirect_targets: IndirectTargets::solve(&flows), whole: None }
+    }
+
+    /// Returns whether a call in the file `caller` may invoke the external procedure that the file `callee` defines
+    /// under a name, and not only a namesake in another file.
+    pub(in crate::program) fn may_link(
+        &self,
+        (path, caller): (&Path, &FileLinkage),
+        name: &str,
+        callee: &Path,
+    ) -> bool {
+        let caller = CallingFile { path, has_main_program: caller.has_main_program };
+        let definitions = self.externals.nearest_definitions(name, caller, &|_| true);
+        path == callee || definitions.is_empty() || definitions.iter().any(|(file, _)| file == callee)
     }
 
     /// Returns the targets of procedure variables, to which any file may add.

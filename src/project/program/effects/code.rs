@@ -194,7 +194,8 @@ pub fn summarise<P: Copy>(
     let graph = CallGraph::new(&Vec::from_iter(found.iter().map(|(_, code)| &code.graph)));
     let procedures = Vec::from_iter(found.iter().flat_map(|(_, code)| &code.procedures));
     let dummies = DummyEffects::solve(&graph, &procedures);
-    for (node, procedure) in procedures.iter().enumerate() {
+    // The code that may run at any time is no part of a call.
+    for (node, procedure) in procedures.iter().enumerate().filter(|&(node, _)| !graph.is_untimed(node)) {
         summary.is_incomplete |= procedure.is_incomplete;
         for change in &procedure.changes {
             let argument = change.passed_as.as_ref().map(|argument| LinkedArgument::new(&graph, node, argument));

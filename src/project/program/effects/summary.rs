@@ -1,10 +1,11 @@
 //! The *solve* phase: the variables that each procedure may change.
 
 use std::cell::OnceCell;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use camfort_semantics::names::Storage;
-use camfort_semantics::procedures::FileProcedures;
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
@@ -42,6 +43,8 @@ struct ComponentChanges {
 pub struct ProgramEffects {
     pub(in crate::program) graph: CallGraph,
     pub(in crate::program) dummies: DummyEffects,
+    /// The path of each file of the graph.
+    paths: Vec<PathBuf>,
     /// The index of each storage in the bit sets.
     indices: FxHashMap<Storage, usize>,
     /// The indices of all COMMON blocks.
@@ -58,12 +61,18 @@ pub struct ProgramEffects {
 }
 
 impl ProgramEffects {
-    /// Combines the effects of some files, which must be in the same order as in the graph.
-    pub(in crate::program) fn solve(graph: CallGraph, files: &[&FileEffects]) -> Self {
+    /// Combines the effects of some files, which must be in the same order as in the graph. The graph joins a call to
+    /// all external procedures of a name, and `may_link` tells whether the file of a caller gets that of another file.
+    pub(in crate::program) fn solve(
+        graph: CallGraph,
+        files: &[&FileEffects],
+        paths: Vec<PathBuf>,
+        may_link: &dyn Fn(usize, &str, usize) -> bool,
+    ) -> Self {
         let direct_effects: Vec<&DirectEffects> = files.iter().flat_map(|file| &file.procedures).collect();
         let dummies = DummyEffects::solve(&graph, &direct_effects);
         let mut effects =
-            ProgramEffects { graph, dummies, component_of: vec![0; direct_effects.len()], ..Self::default() };
+            ProgramEffects { graph, dummies, paths, component_of: vec![0; direct_effects.len()], ..Self::default() };
 
         let mut by_name: FxHashMap<&str, Vec<&str>> = FxHashMap::default();
         for declaration in files.iter().flat_map(|file| &file.variables) {
@@ -85,8 +94,13 @@ impl ProgramEffects {
             let mut changes = ComponentChanges::default();
             for &node in members {
                 effects.add_direct_changes(node, direct_effects[node], &by_name, &mut changes);
+                let graph = &effects.graph;
+                let is_linked = |&callee: &usize| {
+                    !graph.has_external_namesake(callee)
+                        || may_link(graph.file(node), graph.name(callee), graph.file(callee))
+                };
                 // The component itself is not in the list yet.
-                let components = effects.graph.callees(node).map(|callee| effects.component_of[callee]);
+                let components = graph.callees(node).filter(is_linked).map(|callee| effects.component_of[callee]);
                 for callee in components.filter_map(|component| effects.components.get(component)) {
                     changes.storages.union_with(&callee.storages);
                     changes.is_incomplete |= callee.is_incomplete;
@@ -160,8 +174,13 @@ impl ProgramEffects {
             let storages = changes.storages.ones().map(|index| storage_digests[index]).fold(0, u128::wrapping_add);
             (storages, changes.is_incomplete, changes.leaves_project)
         }));
-        let digest_effects =
-            |node: usize| digest(&(component_digests[self.component_of[node]], self.dummies.digest(node)));
+        let digest_effects = |node: usize| {
+            digest(&(
+                component_digests[self.component_of[node]],
+                self.dummies.digest(node),
+                &self.paths[self.graph.file(node)],
+            ))
+        };
         self.graph.add_digests(digests, &digest_effects);
     }
 
@@ -224,7 +243,8 @@ impl ProgramEffects {
 
     /// Returns the side effects of a call. `procedures` are the procedures of the file that contains the call.
     pub fn call_changes(&self, procedures: &FileProcedures<'_>, site: &CallSite<'_>) -> CallChanges<'_> {
-        let names = site.candidates().into_iter().map(|location| Some(qualified_name(procedures, location?)));
+        let locations = site.candidates();
+        let names = locations.iter().map(|&location| Some(qualified_name(procedures, location?)));
         let resolved: Option<Vec<String>> = names.collect();
         let is_confined = matches!(site.resolution, CallResolution::Library(_) | CallResolution::Intrinsic);
         let is_known = resolved.is_some() || matches!(site.resolution, CallResolution::Library(_));
@@ -241,7 +261,18 @@ impl ProgramEffects {
         let kind = if is_confined { CalleeKind::Confined } else { CalleeKind::Procedure };
         let callee = CalleeName { name: site.name.to_owned(), form, resolved: resolved.unwrap_or_default(), kind };
 
-        let targets = self.graph.find_targets(&callee);
+        let mut targets = self.graph.find_targets(&callee);
+        if !callee.resolved.is_empty() {
+            let is_in_file = |file: &Path, location: &ProcedureLocation<'_>| match *location {
+                ProcedureLocation::ThisFile(_) => file == procedures.tree.source.texts.root().path,
+                ProcedureLocation::OtherFile { file: other_file, .. } => file == other_file,
+            };
+            targets.procedures.retain(|&node| {
+                let file = &self.paths[self.graph.file(node)];
+                !self.graph.has_external_namesake(node)
+                    || locations.iter().flatten().any(|location| is_in_file(file, location))
+            });
+        }
         let is_incomplete = !is_known && !is_confined
             || targets.is_incomplete
             || targets.procedures.iter().any(|&node| self.changes_of(node).is_incomplete);

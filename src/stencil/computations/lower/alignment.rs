@@ -11,7 +11,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::{Lowering, Position};
 use crate::computations::Reason;
-use crate::formula::{Node, NodeId, Operation, POWER};
+use crate::formula::{Function, Node, NodeId, Operation};
 
 /// How one dimension of an array expression corresponds to the array sections on the left side of the assignment.
 #[derive(Clone, Debug)]
@@ -97,10 +97,14 @@ impl Lowering<'_, '_> {
             // `sqrt(x)` and `x**0.5` get the same formula.
             ("sqrt", [_]) => {
                 operands.push(self.push_node(Node::number(0.5, span, false)));
-                self.push(Operation::Opaque(POWER.into(), operands), span, false)
+                self.push(Operation::Opaque(Function::Power, operands), span, false)
             }
             (_, &[operand]) if self.is_rearrangement(function) => self.copy(operand, span),
-            _ => self.push(Operation::Opaque(function.name.into(), operands), span, self.has_integer_value(whole)),
+            _ => self.push(
+                Operation::Opaque(Function::intrinsic(function.name), operands),
+                span,
+                self.has_integer_value(whole),
+            ),
         }
     }
 

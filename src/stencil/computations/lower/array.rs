@@ -12,6 +12,7 @@ use super::designator::{Designator, Dimensions};
 use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
 use crate::computations::Reason;
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
+use crate::formula::Function;
 use crate::formula::{NodeId, Operation};
 use crate::indices::Evaluator;
 
@@ -65,7 +66,7 @@ impl Lowering<'_, '_> {
             Some(value) if is_whole => self.copy(value, span),
             Some(value) => {
                 let operands = vec![value, self.push(element, span, is_integer)];
-                self.push(Operation::Opaque("an associate name".into(), operands), span, is_integer)
+                self.push(Operation::Opaque(Function::AssociateName, operands), span, is_integer)
             }
             None => self.push(element, span, is_integer),
         })

@@ -1,7 +1,8 @@
 //! Dispatches on the kinds of expressions and references.
 
+use camfort_semantics::expression::{Operator, ResolvedExpression};
 use camfort_semantics::flow::{canonical_symbol, selector_of};
-use camfort_semantics::names::{ExpressionContext, OperatorName, SymbolId, SymbolKind};
+use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, ImpliedDo, Literal, LiteralKind,
@@ -11,7 +12,7 @@ use smallvec::{SmallVec, smallvec};
 
 use super::alignment::{Alignments, operand_alignments};
 use super::{Lowering, ScalarUse};
-use crate::formula::{CONDITIONAL, CONSTRUCTOR, Node, NodeId, Operation, POWER, TRUNCATION};
+use crate::formula::{Function, Node, NodeId, Operation, Symbol};
 use crate::indices::{Evaluator, Index, OpaqueKey};
 
 impl Lowering<'_, '_> {
@@ -25,7 +26,7 @@ impl Lowering<'_, '_> {
         let names = &self.context().tree.names;
         let scalar = &Alignments::scalar();
         match &whole.kind {
-            ExpressionKind::Literal(literal) => self.lower_literal(literal, whole.span),
+            ExpressionKind::Literal(literal) => self.lower_literal(literal, whole),
             ExpressionKind::Reference(reference) => self.lower_reference(whole, reference, alignments),
             ExpressionKind::Parenthesised(operand) | ExpressionKind::PercentFunction(_, operand) => {
                 let operand = self.lower_expression(operand, alignments);
@@ -35,13 +36,14 @@ impl Lowering<'_, '_> {
                 self.lower_term(operand, alignments, *sign == UnaryOperator::Minus)
             }
             ExpressionKind::Unary(UnaryOperator::Not, operand) => {
-                self.opaque_of(".not.", whole, [&**operand], alignments)
+                self.opaque_of(Function::Operators(vec![Operator::Not]), whole, [&**operand], alignments)
             }
-            ExpressionKind::Unary(UnaryOperator::Defined(name), operand) => {
-                self.opaque_of(names.text(*name), whole, [&**operand], &operand_alignments(alignments, true))
+            ExpressionKind::Unary(operator @ UnaryOperator::Defined(_), operand) => {
+                let function = Function::Operators(vec![Operator::unary(*operator, names)]);
+                self.opaque_of(function, whole, [&**operand], &operand_alignments(alignments, true))
             }
             ExpressionKind::Binary(chain) => self.lower_chain(whole, chain, alignments),
-            ExpressionKind::Conditional(branches, last) => self.opaque(CONDITIONAL, whole, |lowering| {
+            ExpressionKind::Conditional(branches, last) => self.opaque(Function::Conditional, whole, |lowering| {
                 for (condition, value) in branches {
                     lowering.collect_expression(condition, scalar);
                     lowering.collect_expression(value, alignments);
@@ -50,19 +52,25 @@ impl Lowering<'_, '_> {
             }),
             ExpressionKind::ArrayConstructor { type_spec, values } => {
                 self.lower_constructor_element(type_spec.as_deref(), values, alignments).unwrap_or_else(|| {
-                    self.opaque(CONSTRUCTOR, whole, |lowering| lowering.collect_constructor(values, alignments))
+                    self.opaque(Function::Constructor, whole, |lowering| {
+                        lowering.collect_constructor(values, alignments)
+                    })
                 })
             }
             ExpressionKind::ImpliedDo(implied_do) => {
-                self.opaque("an implied DO", whole, |lowering| lowering.collect_implied_do(implied_do, alignments))
+                self.opaque(Function::ImpliedDo, whole, |lowering| lowering.collect_implied_do(implied_do, alignments))
             }
-            ExpressionKind::Complex(parts) => self.opaque_of("cmplx", whole, [&parts.0, &parts.1], alignments),
-            ExpressionKind::Substring(parent, range) => self.opaque("a substring", whole, |lowering| {
+            ExpressionKind::Complex(parts) => {
+                self.opaque_of(Function::Intrinsic("cmplx"), whole, [&parts.0, &parts.1], alignments)
+            }
+            ExpressionKind::Substring(parent, range) => self.opaque(Function::Substring, whole, |lowering| {
                 lowering.collect_expression(parent, alignments);
                 lowering.collect_arguments(range, scalar);
             }),
-            ExpressionKind::Repeat(count, value) => self.opaque_of("repeat", whole, [&**count, &**value], alignments),
-            ExpressionKind::Star | ExpressionKind::Nil => self.text_symbol(whole),
+            ExpressionKind::Repeat(count, value) => {
+                self.opaque_of(Function::Intrinsic("repeat"), whole, [&**count, &**value], alignments)
+            }
+            ExpressionKind::Star | ExpressionKind::Nil => self.expression_symbol(whole),
         }
     }
 
@@ -82,24 +90,25 @@ impl Lowering<'_, '_> {
     /// Adds the expression `whole` as an unknown function of some expressions.
     fn opaque_of<'e>(
         &mut self,
-        name: &str,
+        function: Function,
         whole: &Expression,
         operands: impl IntoIterator<Item = &'e Expression>,
         alignments: &Alignments,
     ) -> NodeId {
-        self.opaque(name, whole, |lowering| {
+        self.opaque(function, whole, |lowering| {
             operands.into_iter().for_each(|operand| lowering.collect_expression(operand, alignments));
         })
     }
 
-    fn lower_literal(&mut self, literal: &Literal, span: Span) -> NodeId {
+    fn lower_literal(&mut self, literal: &Literal, whole: &Expression) -> NodeId {
+        let span = whole.span;
         let text = self.context().tree.names.text(literal.text);
         let digits = || text.split('_').next().unwrap_or(text).replace(['d', 'q'], "e");
         let is_integer = matches!(literal.kind, LiteralKind::Integer(_));
         let number = if is_integer || literal.kind == LiteralKind::Real { digits().parse().ok() } else { None };
         let node = match number {
             Some(value) => Node::number(value, span, is_integer),
-            None => Node::new(Operation::Symbol(text.into()), span, false),
+            None => Node::new(Operation::Symbol(Symbol::Written(self.context().resolve(whole))), span, false),
         };
         self.push_node(node)
     }
@@ -121,7 +130,7 @@ impl Lowering<'_, '_> {
         let has_defined_name = chain.rest.iter().any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_)));
         let alignments = &operand_alignments(alignments, has_defined_name);
         if self.arithmetic.is_discarded {
-            return self.opaque_of("", whole, chain.operands(), alignments);
+            return self.opaque_of(Function::Operands, whole, chain.operands(), alignments);
         }
 
         // An overloaded `+` need not add, so it is opaque. The operators of a chain have one precedence, so the first
@@ -153,17 +162,18 @@ impl Lowering<'_, '_> {
                 let operands: Vec<NodeId> =
                     chain.operands().map(|operand| self.lower_expression(operand, alignments)).collect();
                 // `a**b**c` is `a**(b**c)`.
-                let power = |exponent, base| self.combine(Operation::Opaque(POWER.into(), vec![base, exponent]), span);
+                let power =
+                    |exponent, base| self.combine(Operation::Opaque(Function::Power, vec![base, exponent]), span);
                 operands.into_iter().rev().reduce(power).expect("a chain has two operands")
             }
             _ => {
-                // The first spelling is the same for `<` and `.lt.`.
-                let name = |operator| OperatorName::binary(operator).spellings(&context.tree.names).swap_remove(0);
-                let mut names: Vec<String> = chain.rest.iter().map(|(operator, _)| name(*operator)).collect();
-                if names.iter().all(|name| *name == names[0]) {
-                    names.truncate(1);
+                let mut operators = Vec::from_iter(
+                    chain.rest.iter().map(|&(operator, _)| Operator::binary(operator, &context.tree.names)),
+                );
+                if operators.iter().all(|operator| *operator == operators[0]) {
+                    operators.truncate(1);
                 }
-                self.opaque_of(&names.join(" "), whole, chain.operands(), alignments)
+                self.opaque_of(Function::Operators(operators), whole, chain.operands(), alignments)
             }
         }
     }
@@ -183,15 +193,15 @@ impl Lowering<'_, '_> {
     pub(super) fn convert(&mut self, value: NodeId, is_integer: bool) -> NodeId {
         let Node { span, is_integer: was_integer, .. } = self.arithmetic.nodes[value];
         if is_integer && !was_integer {
-            return self.push(Operation::Opaque(TRUNCATION.into(), vec![value]), span, true);
+            return self.push(Operation::Opaque(Function::Truncation, vec![value]), span, true);
         }
         value
     }
 
-    /// Adds an unknown value that is identified by its text.
-    pub(super) fn text_symbol(&mut self, expression: &Expression) -> NodeId {
-        let symbol = Operation::Symbol(self.context().text(expression.span).into());
-        // Unlike a literal, the same text may have another value in another procedure.
+    /// Adds an expression as an unknown value.
+    pub(super) fn expression_symbol(&mut self, expression: &Expression) -> NodeId {
+        let symbol = Operation::Symbol(Symbol::Written(self.context().resolve(expression)));
+        // Unlike a literal, the same expression may have another value in another procedure.
         self.push_node(Node { identity: 1, ..Node::new(symbol, expression.span, self.has_integer_value(expression)) })
     }
 
@@ -238,7 +248,7 @@ impl Lowering<'_, '_> {
         {
             self.reads_only(|lowering| lowering.lower_array(reference, span, alignments));
             let number = self.push_node(Node::number(value, span, self.is_integer(reference)));
-            return self.combine(Operation::Named(context.text(span).into(), number), span);
+            return self.combine(Operation::Named(Symbol::Written(context.resolve(whole)), number), span);
         }
 
         match context.intrinsic(reference) {
@@ -248,7 +258,7 @@ impl Lowering<'_, '_> {
                 self.reads_only(|lowering| {
                     others.for_each(|other| lowering.collect_expression(other, &Alignments::scalar()))
                 });
-                return self.text_symbol(whole);
+                return self.expression_symbol(whole);
             }
             Some((function, list)) if !paper_mode => return self.lower_intrinsic(whole, function, list, alignments),
             Some(_) | None => {}
@@ -274,10 +284,10 @@ impl Lowering<'_, '_> {
             && reference.as_name().is_some()
             && resolved.symbol_at(statement, resolved.symbol(variable).name) == Some(variable)
         {
-            let name = Operation::Symbol(tree.names.text(resolved.symbol(variable).name).into());
+            let name = Operation::Symbol(Symbol::variable(tree.names.text(resolved.symbol(variable).name)));
             let node = Node::new(name, span, self.is_integer(reference));
             let value = self.push_scalar(node, (canonical_symbol(resolved, symbol), Vec::new()));
-            return self.alias(&self.name_of(reference), value, span);
+            return self.alias(self.symbol_of(reference), value, span);
         }
         // This is a component, a name from a missing module, or a named constant.
         self.lower_scalar(
@@ -296,14 +306,14 @@ impl Lowering<'_, '_> {
     }
 
     /// Adds a use of an associate name, which an operator may state as a factor in place of its value.
-    fn alias(&mut self, name: &str, value: NodeId, span: Span) -> NodeId {
-        let id = self.combine(Operation::Named(name.into(), value), span);
+    fn alias(&mut self, name: Symbol, value: NodeId, span: Span) -> NodeId {
+        let id = self.combine(Operation::Named(name, value), span);
         self.arithmetic.nodes[id].is_alias = true;
         id
     }
 
     fn lower_scalar(&mut self, reference: &Reference, scalar: (SymbolId, Vec<Name>), span: Span) -> NodeId {
-        let node = Node::new(Operation::Symbol(self.name_of(reference).into()), span, self.is_integer(reference));
+        let node = Node::new(Operation::Symbol(self.symbol_of(reference)), span, self.is_integer(reference));
         self.push_scalar(node, scalar)
     }
 
@@ -320,10 +330,15 @@ impl Lowering<'_, '_> {
         id
     }
 
-    /// Returns the lower-case names of a reference, without its subscripts: `grid%dx`.
-    pub(super) fn name_of(&self, reference: &Reference) -> String {
-        let names = reference.parts.iter().map(|part| self.context().tree.names.text(part.name.name));
-        names.collect::<SmallVec<[&str; 2]>>().join("%")
+    /// Returns the symbol for the names of a reference, without its subscripts: `grid%dx`.
+    pub(super) fn symbol_of(&self, reference: &Reference) -> Symbol {
+        Symbol::Written(self.designator_of(reference))
+    }
+
+    pub(super) fn designator_of(&self, reference: &Reference) -> ResolvedExpression {
+        let name = |part: &Part| self.context().tree.names.text(part.name.name);
+        let first = ResolvedExpression::variable(name(&reference.parts[0]));
+        reference.parts[1..].iter().map(name).fold(first, ResolvedExpression::with_component)
     }
 
     pub(super) fn is_integer(&self, reference: &Reference) -> bool {
@@ -357,7 +372,7 @@ impl Lowering<'_, '_> {
         }
         let value =
             self.inline_selector(statement, span, |lowering| lowering.lower_expression(selector, alignments))?;
-        Some(self.alias(context.tree.names.text(name.name), value, span))
+        Some(self.alias(self.symbol_of(reference), value, span))
     }
 
     /// Runs `lower` on the selector in `statement`, and attributes its reads to the associate name at `span`. Returns

@@ -27,6 +27,7 @@ use crate::computations::function::{
     FunctionSubscript, dummy_index, leading_extents, object_argument, variable_path, with_passed_object,
 };
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
+use crate::formula::{self, Function};
 use crate::formula::{Node, NodeId, Operation};
 use crate::indices::{Bindings, Index, IndexSum, OpaqueKey, computed, scaled_sums};
 
@@ -104,7 +105,7 @@ impl Lowering<'_, '_> {
             actuals.sort_by_key(|(actual, _)| actual.keyword.map(|keyword| context.tree.names.text(keyword.name)));
             operands = actuals.into_iter().map(|(_, value)| value).collect();
         }
-        let call = Operation::Opaque(self.name_of(reference).into(), operands);
+        let call = Operation::Opaque(Function::Named(self.symbol_of(reference)), operands);
         self.push(call, whole.span, self.has_integer_value(whole))
     }
 
@@ -147,7 +148,7 @@ impl Lowering<'_, '_> {
         let interface = || context.resolved.interface_of_bound(&bound);
         let is_aligned = alignments.are_scalar() || interface().is_some_and(|interface| interface.is_elemental);
         let argument_alignments = if is_aligned { alignments } else { &Alignments::unknown() };
-        Some(self.opaque(&self.name_of(reference), whole, |lowering| {
+        Some(self.opaque(Function::Named(self.symbol_of(reference)), whole, |lowering| {
             if *bound.passed_object != PassedObject::NoPass {
                 lowering.collect_argument(&object_argument(&bound.object, span).value, argument_alignments);
             }
@@ -192,7 +193,7 @@ impl Lowering<'_, '_> {
             // The components of a dummy argument are not traced to the actual argument.
             let operation = match structures.is_empty() {
                 true => Operation::Sum(smallvec![value]),
-                false => Operation::Opaque(body.name_of(target).into(), [structures, vec![value]].concat()),
+                false => Operation::Opaque(Function::Named(body.symbol_of(target)), [structures, vec![value]].concat()),
             };
             body.push(operation, span, is_integer)
         });
@@ -254,7 +255,10 @@ impl Lowering<'_, '_> {
             None => {
                 // Their sum does not depend on the order in which the function makes its reads.
                 let elements = self.push(Operation::Sum(elements.into_iter().flatten().collect()), span, false);
-                Operation::Opaque(name.into(), values.into_iter().flatten().chain([elements]).collect())
+                Operation::Opaque(
+                    Function::Named(formula::Symbol::variable(name)),
+                    values.into_iter().flatten().chain([elements]).collect(),
+                )
             }
         }
     }
@@ -271,8 +275,12 @@ impl Lowering<'_, '_> {
         let (symbol, mut components) = scalar_variable(tree, resolved, statement, actual)?;
         // If this file never names the component, it can change only together with the whole structure.
         components.extend(read.components.iter().map_while(|name| tree.names.get(name)));
-        let name = format!("{}%{}", self.name_of(actual), read.components.join("%"));
-        Some(self.push_scalar(Node::new(Operation::Symbol(name.into()), span, false), (symbol, components)))
+        let component =
+            read.components.iter().fold(self.designator_of(actual), |parent, name| parent.with_component(name));
+        Some(self.push_scalar(
+            Node::new(Operation::Symbol(formula::Symbol::Written(component)), span, false),
+            (symbol, components),
+        ))
     }
 
     /// Adds the formula of a function, given its name and the actual argument of each dummy argument, the values of
@@ -306,10 +314,11 @@ impl Lowering<'_, '_> {
                 (&Operation::Element(read), _) => node.operation = Operation::Sum(smallvec![elements[read.index()]?]),
                 (_, Some(&FreeVariable::Dummy(dummy))) => node.operation = Operation::Sum(smallvec![values[dummy]?]),
                 // A module variable such as `dx` is a scalar of the caller too, if it has the same name there.
-                (Operation::Symbol(text), Some(FreeVariable::Nonlocal(path))) => {
-                    let first_name = tree.names.get(text.split('%').next()?);
+                (Operation::Symbol(variable), Some(FreeVariable::Nonlocal(path))) => {
+                    let mut names = variable.path().unwrap_or_default().split('%').map(|name| tree.names.get(name));
+                    let first_name = names.next()?;
                     let symbol = first_name.and_then(|first_name| resolved.symbol_at(statement, first_name));
-                    let components: Option<Vec<_>> = text.split('%').skip(1).map(|name| tree.names.get(name)).collect();
+                    let components: Option<Vec<_>> = names.collect();
                     let is_same = |&symbol: &SymbolId| variable_path(tree, resolved, symbol) == *path;
                     scalar = symbol.filter(is_same).map(|symbol| canonical_symbol(resolved, symbol)).zip(components);
                     node.identity = FxBuildHasher.hash_one((path, *version));
@@ -321,15 +330,15 @@ impl Lowering<'_, '_> {
                         .iter()
                         .zip(values)
                         .filter(|(actual, value)| value.is_none() || actual.is_some_and(is_text));
-                    let texts =
-                        Vec::from_iter(others.map(|(actual, _)| actual.map(|actual| context.text(actual.span))));
-                    node.identity = FxBuildHasher.hash_one((node.identity, name, texts, *version));
+                    let others = Vec::from_iter(others.map(|(actual, _)| actual.map(|actual| context.resolve(actual))));
+                    node.identity = FxBuildHasher.hash_one((node.identity, name, others, *version));
                 }
                 _ => {}
             }
 
             // The function's own variable may have the name of one in the caller.
-            let namesake = node.name().and_then(|name| resolved.symbol_at(statement, tree.names.get(name)?));
+            let namesake =
+                node.symbol().and_then(|name| resolved.symbol_at(statement, tree.names.get(name.as_variable()?)?));
             let is_unshared = |variable: &Symbol| {
                 matches!(variable.kind, SymbolKind::Variable) && !variable.use_associated && !variable.in_common
             };

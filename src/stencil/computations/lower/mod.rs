@@ -58,7 +58,7 @@ use rustc_hash::FxHashMap;
 
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
-use crate::formula::{ElementId, MAX_NODES, Node, NodeId, Operation};
+use crate::formula::{ElementId, Function, MAX_NODES, Node, NodeId, Operation};
 use crate::indices::{Bindings, Evaluator, IndexSum, ValueContext};
 use alignment::Alignments;
 
@@ -233,9 +233,9 @@ impl<'a, 't> Lowering<'a, 't> {
     }
 
     /// Adds the expression `whole` as an unknown function of the operands that `collect` adds.
-    fn opaque(&mut self, name: &str, whole: &Expression, collect: impl FnOnce(&mut Self)) -> NodeId {
+    fn opaque(&mut self, function: Function, whole: &Expression, collect: impl FnOnce(&mut Self)) -> NodeId {
         let operands = self.operands_of(collect);
-        self.push(Operation::Opaque(name.into(), operands), whole.span, self.has_integer_value(whole))
+        self.push(Operation::Opaque(function, operands), whole.span, self.has_integer_value(whole))
     }
 
     /// Keeps the reads that `collect` records, but not their arithmetic. An example is the reads in a subscript.

@@ -11,6 +11,7 @@ use super::alignment::{Alignment, Alignments};
 use super::dimension::SectionRange;
 use super::{LoweredStatement, Lowering};
 use crate::computations::unit::UnitContext;
+use crate::formula::Function;
 use crate::formula::Operation;
 
 /// Returns whether a specification can describe the operands of a statement: it selects, repeats or calls.
@@ -105,7 +106,7 @@ pub(crate) fn lower_operands(
     {
         lowering.mark_sequence_association(callee, procedure);
     }
-    let operation = Operation::Opaque("the operands".into(), std::mem::take(&mut lowering.arithmetic.operands));
+    let operation = Operation::Opaque(Function::Operands, std::mem::take(&mut lowering.arithmetic.operands));
     lowering.push(operation, context.tree.statements[context.statement].span, false);
     lowering.finish(Vec::new())
 }

@@ -13,7 +13,7 @@ use super::designator::is_variable;
 use super::dimension::DimensionKind;
 use super::{LoweredStatement, Lowering};
 use crate::computations::unit::UnitContext;
-use crate::formula::{NodeId, Operation, POWER, TRUNCATION};
+use crate::formula::{Function, NodeId, Operation};
 use crate::indices::{Bindings, Index};
 
 /// The maximum number of terms of a sum or a loop that is written out.
@@ -82,13 +82,23 @@ impl Lowering<'_, '_> {
     /// Returns the element of a value that `alignments` selects. An unknown array has another value in each element.
     pub(super) fn as_selected_element(&mut self, value: NodeId, whole: &Expression, alignments: &Alignments) -> NodeId {
         let Some(element) = selected_element(alignments) else { return value };
-        let (Operation::Symbol(name) | Operation::Opaque(name, _)) = &self.arithmetic.nodes[value].operation else {
-            return value;
+        let function = match &self.arithmetic.nodes[value].operation {
+            Operation::Symbol(symbol) => Function::Named(symbol.clone()),
+            Operation::Opaque(function, _) if !matches!(function, Function::Power | Function::Truncation) => {
+                function.clone()
+            }
+            Operation::Opaque(..)
+            | Operation::Number
+            | Operation::Element(_)
+            | Operation::Sum(_)
+            | Operation::Product(_)
+            | Operation::Named(..) => return value,
         };
-        if [POWER, TRUNCATION].contains(&&**name) || self.context().is_scalar(whole) {
+        if self.context().is_scalar(whole) {
             return value;
         }
-        let id = self.combine(Operation::Opaque(name.clone(), vec![value]), whole.span);
+        let id = self.combine(Operation::Opaque(function, vec![value]), whole.span);
+
         self.arithmetic.nodes[id].identity = Position::linear_index(&element).cast_unsigned() + 1;
         id
     }

@@ -1,6 +1,7 @@
 //! Finds the only assignment to a work array or a coefficient array, whose factors an operator may name.
 
 use camfort_project::program::definitions::{Relation, Variable};
+use camfort_semantics::expression::Form;
 use camfort_semantics::flow::{FlowPosition, assignment_of};
 use camfort_semantics::names::{Resolved, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
@@ -12,7 +13,7 @@ use super::{Detail, Splice};
 use crate::computations::function::{NoLibrary, ReadSummaries};
 use crate::computations::subscript::ArrayReference;
 use crate::computations::unit::UnitContext;
-use crate::formula::{ArrayDefinition, Formula, Node, NodeId, Operation, ShiftedIndex, base_name};
+use crate::formula::{ArrayDefinition, Formula, Node, NodeId, Operation, ShiftedIndex, Symbol, unknown_element};
 use crate::indices::{Distance, ValueContext};
 
 /// The maximum number of arrays in a chain of definitions.
@@ -68,16 +69,16 @@ impl Splice<'_, '_> {
     /// in it refer to a third statement, and so are dropped.
     pub(super) fn nested_definition(&mut self, mut formula: Formula, element: Node, name: &str) -> Option<NodeId> {
         for node in &mut formula.nodes {
-            if let Operation::Symbol(text) = &mut node.operation
-                && text.ends_with(')')
+            if let Operation::Symbol(Symbol::Written(reference)) = &mut node.operation
+                && *reference.form() == Form::Reference
             {
-                *text = format!("{}(?)", base_name(text)).into();
+                *reference = unknown_element(reference);
             }
         }
 
         let value = self.import(&formula, element.span)?;
-        let named = self.push(Node::new(Operation::Named(name.into(), value), element.span, false))?;
-        let variation = Node::new(Operation::Symbol("".into()), element.span, false);
+        let named = self.push(Node::new(Operation::Named(Symbol::variable(name), value), element.span, false))?;
+        let variation = Node::new(Operation::Symbol(Symbol::Anonymous), element.span, false);
         let variation = self.push(Node { identity: element.identity, ..variation })?;
         self.push(Node { operation: Operation::Product([(named, 1), (variation, 1)].into()), identity: 0, ..element })
     }
@@ -111,7 +112,7 @@ fn definition_at(unit: &UnitContext<'_>, at: FlowPosition, user: Option<&Splice<
         .lists
         .iter()
         .flat_map(|list| &list.items)
-        .map(|item| ShiftedIndex::from_source(&context.text(item.span)));
+        .map(|item| ShiftedIndex::of(&context.resolve_argument(item)));
     Some(ArrayDefinition { formula: splice.into_value(value, user.is_none())?, subscripts: subscripts.collect() })
 }
 

@@ -11,7 +11,7 @@ use smallvec::smallvec;
 use super::Splice;
 use crate::computations::lower::{LoweredStatement, MAX_UNROLLED, ScalarUse, lower_unrolled};
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind};
-use crate::formula::{Node, NodeId, Operation, START};
+use crate::formula::{Node, NodeId, Operation, Symbol};
 use crate::indices::{Bindings, Distance, Evaluator, Index, IndexAtom};
 
 /// The state of a loop that is being unrolled.
@@ -350,7 +350,9 @@ impl Splice<'_, '_> {
 
     /// Adds the value with which a total starts.
     fn start_value(&mut self, node: &Node, value: Option<NodeId>) -> Option<NodeId> {
-        let operation = value.map_or(Operation::Symbol(START.into()), |value| Operation::Named(START.into(), value));
+        let operation = value.map_or(Operation::Symbol(Symbol::TotalBeforeLoop), |value| {
+            Operation::Named(Symbol::TotalBeforeLoop, value)
+        });
         self.push(Node::new(operation, node.span, node.is_integer))
     }
 }

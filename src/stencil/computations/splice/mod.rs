@@ -20,6 +20,7 @@ use std::hash::BuildHasher;
 use std::rc::Rc;
 
 use camfort_math::operator::Rational;
+use camfort_semantics::expression::ResolvedExpression;
 use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
@@ -34,7 +35,8 @@ use super::lower::{LoweredStatement, ScalarUse, SubroutineCall, lower_unrolled};
 use super::subscript::{ArrayReference, Subscript};
 use super::unit::UnitContext;
 use crate::formula::{
-    ArrayDefinition, ConstantKind, ElementId, Formula, MAX_NODES, Node, NodeId, Obstacle, Operation, base_name,
+    ArrayDefinition, ConstantKind, ElementId, Formula, Function, MAX_NODES, Node, NodeId, Obstacle, Operation, Symbol,
+    unknown_element,
 };
 use crate::indices::{Bindings, Distance, ValueContext};
 use loops::Iteration;
@@ -255,7 +257,7 @@ impl<'a, 't> Splice<'a, 't> {
             // A scalar in the selector of an associate name is read at the ASSOCIATE statement.
             let read_position = scalar.map_or(position, |(_, scalar)| scalar.position);
             node.is_outdated |= (!self.is_in_table || self.reader != self.root)
-                && node.name().is_some_and(|name| self.is_hidden(name, read_position));
+                && node.symbol().and_then(Symbol::as_variable).is_some_and(|name| self.is_hidden(name, read_position));
 
             copies.push(match (&original.operation, scalar) {
                 (Operation::Symbol(name), Some(&(_, scalar))) => self.scalar(node, name, scalar, distance),
@@ -332,9 +334,10 @@ impl<'a, 't> Splice<'a, 't> {
             && read.is_known_array
             && let Some(value) = self.stored_value(read.array.symbol, &indices, position, node.span)
         {
-            let indices = Vec::from_iter(indices.iter().map(i64::to_string)).join(",");
+            let table = ResolvedExpression::variable(&read.spelling.to_ascii_lowercase());
+            let entry = table.with_subscripts(indices.into_iter().map(ResolvedExpression::integer));
             let node = Node { constant: self.constant_kind(read.array.symbol, value), ..node };
-            return self.named_value(node, &format!("{}({indices})", read.spelling.to_ascii_lowercase()), value);
+            return self.named_value(node, &Symbol::Written(entry), value);
         }
 
         let version = self.values.version(position, read.array.symbol, None);
@@ -361,7 +364,7 @@ impl<'a, 't> Splice<'a, 't> {
         }
         if spans_change {
             let element = self.push(Node::new(operation, node.span, node.is_integer))?;
-            operation = Operation::Opaque("a formula that spans a change of the array".into(), vec![element]);
+            operation = Operation::Opaque(Function::ChangedElement, vec![element]);
         }
         self.push(Node { operation, ..node })
     }
@@ -377,13 +380,13 @@ impl<'a, 't> Splice<'a, 't> {
     ) -> Option<NodeId> {
         let indices = read.subscripts.iter().flat_map(Subscript::values).map(|index| &index.form);
         let identity = FxBuildHasher.hash_one((&read.array, version, read.ordinal, Vec::from_iter(indices)));
-        let text = self.values.expression_context(position).text(read.span);
+        let reference = self.values.expression_context(position).resolve_span(read.span);
         let is_outdated = self.is_outdated(read.array.symbol, &read.spelling, position, distance);
-        // After `h = dz(k); k = k + 1`, the text `dz(k)` no longer denotes the element in `h`.
+        // After `h = dz(k); k = k + 1`, `dz(k)` no longer denotes the element in `h`.
         let has_moved =
             !self.values.is_comparing && has_other_subscripts(self.values, read.span, [position, self.root], distance);
-        let text = if has_moved { format!("{}(?)", base_name(&text)) } else { text };
-        let node = Node { operation: Operation::Symbol(text.into()), identity, is_outdated, ..node };
+        let reference = if has_moved { unknown_element(&reference) } else { reference };
+        let node = Node { operation: Operation::Symbol(Symbol::Written(reference)), identity, is_outdated, ..node };
 
         if self.detail != Detail::SetUp {
             return self.push(node);
@@ -423,12 +426,12 @@ impl<'a, 't> Splice<'a, 't> {
     }
 
     /// Adds a use of a name that has a known definition.
-    fn named_value(&mut self, node: Node, name: &str, value: NodeId) -> Option<NodeId> {
+    fn named_value(&mut self, node: Node, name: &Symbol, value: NodeId) -> Option<NodeId> {
         // A factor may be tuned to 0, but `1/3` is 0 by mistake.
         if self.facts[value].is_truncated && self.facts[value].value == Some(Rational::ZERO) {
             return self.use_of(node, value);
         }
-        self.push(Node { operation: Operation::Named(name.into(), value), identity: 0, ..node })
+        self.push(Node { operation: Operation::Named(name.clone(), value), identity: 0, ..node })
     }
 
     /// Adds a use of a value that needs no name.

@@ -8,7 +8,7 @@ use rustc_hash::FxBuildHasher;
 use smallvec::smallvec;
 
 use super::{Detail, MAX_DEPTH, NodeFacts, Splice};
-use crate::formula::{MAX_NODES, Node, NodeId, Operation, POWER, TRUNCATION};
+use crate::formula::{Function, MAX_NODES, Node, NodeId, Operation};
 
 /// The largest exponent that is multiplied out.
 const MAX_EXPONENT: i128 = 8;
@@ -16,11 +16,11 @@ const MAX_EXPONENT: i128 = 8;
 impl Splice<'_, '_> {
     /// Adds an operation, which is simplified if it is a power or a conversion of a known number.
     pub(super) fn folded(&mut self, mut node: Node) -> Option<NodeId> {
-        let Operation::Opaque(name, operands) = &node.operation else { return self.push(node) };
+        let Operation::Opaque(function, operands) = &node.operation else { return self.push(node) };
         let last = operands.last().map(|&last| self.facts[last]);
-        match (&**name, &operands[..], last.and_then(|last| last.value)) {
+        match (function, &operands[..], last.and_then(|last| last.value)) {
             // The size in `n/2` must stay symbolic, or it would be part of a weight.
-            (TRUNCATION, [_], Some(value))
+            (Function::Truncation, [_], Some(value))
                 if last.is_some_and(|last| !last.has_name) || value.trunc() == Rational::ZERO =>
             {
                 (node.coefficient, node.operation) = (node.coefficient * value.trunc(), Operation::Number);
@@ -28,13 +28,15 @@ impl Splice<'_, '_> {
                 self.facts[id].is_truncated = !value.is_integer();
                 return Some(id);
             }
-            (POWER, &[base, _], Some(exponent)) if exponent.is_integer() && exponent.numer().abs() <= MAX_EXPONENT => {
+            (Function::Power, &[base, _], Some(exponent))
+                if exponent.is_integer() && exponent.numer().abs() <= MAX_EXPONENT =>
+            {
                 node.operation = Operation::Product(smallvec![(base, *exponent.numer() as i32)]);
                 // `2**(-1)` is an integer division, and so is 0.
                 if node.is_integer && exponent < Rational::ZERO {
                     let quotient = self.push(Node::new(node.operation, node.span, false))?;
                     return self
-                        .folded(Node { operation: Operation::Opaque(TRUNCATION.into(), vec![quotient]), ..node });
+                        .folded(Node { operation: Operation::Opaque(Function::Truncation, vec![quotient]), ..node });
                 }
             }
             _ => {}
@@ -63,7 +65,7 @@ impl Splice<'_, '_> {
     /// Returns whether a node is 0 because an entry of a table is, as `c(2)*f(i)` is after `data c /-1, 0, 1/`.
     fn is_empty_entry(&self, node: &Node) -> bool {
         match &node.operation {
-            Operation::Named(name, value) => name.ends_with(')') && self.facts[*value].value == Some(Rational::ZERO),
+            Operation::Named(name, value) => name.is_element() && self.facts[*value].value == Some(Rational::ZERO),
             Operation::Sum(terms) => terms.iter().all(|&term| self.facts[term].is_empty_entry),
             Operation::Product(factors) => {
                 factors.iter().any(|&(id, power)| power > 0 && self.facts[id].is_empty_entry)
@@ -97,7 +99,8 @@ impl Splice<'_, '_> {
                 let value = factors.iter().try_fold(Rational::ONE, |product, factor| product.times(power(factor)?));
                 (value, factors.iter().fold(2, |hash, (_, exponent)| FxBuildHasher.hash_one((hash, exponent))))
             }
-            Operation::Symbol(name) | Operation::Opaque(name, _) => (None, FxBuildHasher.hash_one(name)),
+            Operation::Symbol(symbol) => (None, FxBuildHasher.hash_one(symbol)),
+            Operation::Opaque(function, _) => (None, FxBuildHasher.hash_one(function)),
             Operation::Named(name, value) => (self.facts[*value].value, FxBuildHasher.hash_one(name)),
         };
         let operation_hash =

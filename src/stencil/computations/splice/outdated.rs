@@ -39,12 +39,12 @@ impl Splice<'_, '_> {
     }
 
     /// Marks the names in the formula of another unit for which this unit has variables of its own.
-    /// Such a formula has only the texts of its names, so their declarations cannot be compared as in
+    /// Such a formula has no symbols of this file, so the declarations of its names cannot be compared as in
     /// [`Self::is_hidden`].
     pub(super) fn with_namesakes(&self, mut formula: Formula) -> Formula {
         let ValueContext { tree, resolved, flow, .. } = self.values;
         for node in &mut formula.nodes {
-            let name = node.name().and_then(|text| tree.names.get(text.split(['(', '%']).next()?));
+            let name = node.symbol().and_then(|symbol| tree.names.get(symbol.expression()?.leading_name()?));
             let symbol = name.and_then(|name| resolved.symbol_at(flow.statements[self.reader], name));
             let is_local =
                 |variable| self.unit.functions.procedures.is_local(flow.unit, variable) && !variable.in_common;

@@ -9,7 +9,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::{Detail, Splice, may_be_spliced};
 use crate::computations::lower::{ScalarUse, SubroutineCall};
-use crate::formula::{CHOICE, LOOP_VARIABLE, Node, NodeId, Operation};
+use crate::formula::{Function, Node, NodeId, Operation, Symbol};
 use crate::indices::{Distance, add_distances};
 
 /// The maximum number of definitions of one scalar that are examined.
@@ -29,7 +29,7 @@ impl Splice<'_, '_> {
     /// The result is `Some(None)` if it has no such value, and `None` if the formula cannot be built.
     fn scalar_value(
         &mut self,
-        name: &str,
+        name: &Symbol,
         scalar: ScalarUse,
         sources: &[Source],
         node: &Node,
@@ -53,13 +53,19 @@ impl Splice<'_, '_> {
         }
 
         // The symbol of `grid%dx` is `grid`, whose stored value would not be that of the component.
-        let is_whole = !name.contains('%')
+        let is_whole = !name.path().is_some_and(|path| path.contains('%'))
             && matches!(values.resolved.symbol(symbol).kind, SymbolKind::Variable | SymbolKind::Parameter(_));
         Some(if is_whole { self.stored_value(symbol, &[], position, node.span) } else { None })
     }
 
     /// Adds a use of a scalar variable or named constant.
-    pub(super) fn scalar(&mut self, node: Node, name: &str, scalar: ScalarUse, distance: &Distance) -> Option<NodeId> {
+    pub(super) fn scalar(
+        &mut self,
+        node: Node,
+        name: &Symbol,
+        scalar: ScalarUse,
+        distance: &Distance,
+    ) -> Option<NodeId> {
         let (values, ScalarUse { symbol, variable, position }) = (self.values, scalar);
         if let Some(value) = self.scalar_in_loop(&node, scalar, distance) {
             return self.use_of(node, value);
@@ -74,7 +80,7 @@ impl Splice<'_, '_> {
         };
         if values.is_loop_counter(position, symbol) {
             // Formulas are compared regardless of the names and the order of their loops, but an operator may name one.
-            let counter = Node { operation: Operation::Symbol(LOOP_VARIABLE.into()), identity: identity(), ..node };
+            let counter = Node { operation: Operation::Symbol(Symbol::LoopVariable), identity: identity(), ..node };
             if values.is_comparing {
                 return self.push(counter);
             }
@@ -84,7 +90,8 @@ impl Splice<'_, '_> {
             return self.named_value(Node { is_alias: true, is_outdated, ..node }, name, value);
         }
 
-        let node = Node { is_outdated: node.is_outdated || self.is_outdated(symbol, name, position, distance), ..node };
+        let is_outdated = self.is_outdated(symbol, name.path().unwrap_or_default(), position, distance);
+        let node = Node { is_outdated: node.is_outdated || is_outdated, ..node };
         let use_index = variable.and_then(|variable| values.use_index(position, variable));
         let sources = use_index.and_then(|index| self.sources(index)).unwrap_or_default();
         if let Some(value) = self.scalar_value(name, scalar, &sources, &node, distance)? {
@@ -102,11 +109,12 @@ impl Splice<'_, '_> {
         }
         if inputs.is_empty() {
             self.scalars.push((self.nodes.next_idx(), scalar));
-            return self.push(Node { operation: Operation::Symbol(name.into()), identity: identity(), ..node });
+            return self.push(Node { operation: Operation::Symbol(name.clone()), identity: identity(), ..node });
         }
         let is_assignment = |source: &Source| source.is_assignment && values.is_in_nest_of(self.root, source.position);
         let is_choice = inputs.len() == sources.len() && sources.iter().all(is_assignment);
-        let operation = Operation::Opaque(if is_choice { CHOICE } else { name }.into(), inputs);
+        let operation =
+            Operation::Opaque(if is_choice { Function::Choice } else { Function::Named(name.clone()) }, inputs);
         let value = self.push(Node { identity: identity(), ..Node::new(operation, node.span, node.is_integer) })?;
         self.named_value(node, name, value)
     }
@@ -195,7 +203,7 @@ impl Splice<'_, '_> {
         // Only a read that also reaches the result in another way matters here, and it must come through a scalar.
         for Use { variable, .. } in values.flow.uses_at(position).map(|index| effects.uses[index]) {
             let symbol = effects.variables.symbol(variable);
-            let name = values.tree.names.text(values.resolved.symbol(symbol).name);
+            let name = &Symbol::variable(values.tree.names.text(values.resolved.symbol(symbol).name));
             let scalar = ScalarUse { symbol, variable: Some(variable), position };
             let input = self.scalar(Node::new(Operation::Number, span, false), name, scalar, &distance)?;
             if self.facts[input].is_varying {
