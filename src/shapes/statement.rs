@@ -6,7 +6,7 @@ use camfort_source::Span;
 use camfort_syntax::visit::{walk_indices, walk_subexpressions};
 use camfort_syntax::{
     Argument, ArgumentValue, CaseRange, ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind,
-    Identifier, InputOutput, Name, Reference, StatementId, StatementKind, declarative,
+    Identifier, InputOutput, Name, Reference, StatementId, StatementKind, construct_part, declarative, jump,
 };
 
 use super::collect::{Extents, ObligationCollector};
@@ -111,32 +111,19 @@ impl ObligationCollector {
             }
             Kind::InputOutput(transfer) => self.transfer(point, transfer),
             // These have no expressions, or only ones that rarely have subscripts.
-            Kind::End { .. }
-            | Kind::CrayPointer(_)
+            Kind::CrayPointer(_)
             | Kind::Deallocate { .. }
             | Kind::Nullify(_)
-            | Kind::GoTo(_)
-            | Kind::AssignedGoTo(..)
             | Kind::Assign(..)
             | Kind::Continue
-            | Kind::Cycle(_)
-            | Kind::Exit(_)
             | Kind::Return(_)
             | Kind::Pause(_)
             | Kind::ImageControl { .. }
-            | Kind::Else(_)
-            | Kind::SelectType(_)
-            | Kind::TypeGuard(..)
-            | Kind::SelectRank(_)
-            | Kind::RankCase(..)
-            | Kind::ElseWhere(None, _)
-            | Kind::ForallConstruct(_)
-            | Kind::Block
-            | Kind::Critical(_)
-            | Kind::ChangeTeam { .. }
             | Kind::MacroStatement(_)
             | Kind::Unparsed(_)
-            | declarative!() => {}
+            | declarative!()
+            | jump!()
+            | construct_part!() => {}
         }
     }
 

@@ -7,7 +7,7 @@ use camfort_math::symbolic::Term;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::ProcedureHeading;
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{Intent, StatementKind, UnitId, declarative};
+use camfort_syntax::{Intent, StatementKind, UnitId, construct_part, declarative, jump};
 
 use super::file::UnitAnalysis;
 use super::text;
@@ -159,45 +159,24 @@ fn may_stop(unit: &SymbolicUnit<'_>) -> bool {
     unit.code.flow.statements.iter().any(|&id| match unit.code.tree.statements[id].kind.executed_statement() {
         StatementKind::Stop { .. } | StatementKind::Unparsed(_) | StatementKind::MacroStatement(_) => true,
         StatementKind::Call { .. } => unit.code.calls(id).may_stop(),
-        StatementKind::End { .. }
-        | StatementKind::CrayPointer(_)
+        StatementKind::CrayPointer(_)
         | StatementKind::Assignment { .. }
         | StatementKind::PointerAssignment { .. }
         | StatementKind::Allocate { .. }
         | StatementKind::Deallocate { .. }
         | StatementKind::Nullify(_)
-        | StatementKind::GoTo(_)
-        | StatementKind::ComputedGoTo(..)
-        | StatementKind::AssignedGoTo(..)
         | StatementKind::Assign(..)
-        | StatementKind::ArithmeticIf(..)
         | StatementKind::Continue
-        | StatementKind::Cycle(_)
-        | StatementKind::Exit(_)
         | StatementKind::Return(_)
         | StatementKind::Pause(_)
         | StatementKind::InputOutput(_)
         | StatementKind::ImageControl { .. }
         | StatementKind::If { .. }
-        | StatementKind::IfThen(_)
-        | StatementKind::ElseIf(..)
-        | StatementKind::Else(_)
         | StatementKind::Do { .. }
-        | StatementKind::SelectCase(_)
-        | StatementKind::Case { .. }
-        | StatementKind::SelectType(_)
-        | StatementKind::TypeGuard(..)
-        | StatementKind::SelectRank(_)
-        | StatementKind::RankCase(..)
         | StatementKind::Where { .. }
-        | StatementKind::WhereConstruct(_)
-        | StatementKind::ElseWhere(..)
         | StatementKind::Forall { .. }
-        | StatementKind::ForallConstruct(_)
-        | StatementKind::Associate(_)
-        | StatementKind::Block
-        | StatementKind::Critical(_)
-        | StatementKind::ChangeTeam { .. }
-        | declarative!() => false,
+        | declarative!()
+        | jump!()
+        | construct_part!() => false,
     })
 }

@@ -69,10 +69,6 @@ struct TopLevelVisitor<'v, 't> {
 impl<'t> Visitor<'t> for TopLevelVisitor<'_, 't> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
-        walk_reference(self, reference, access);
-    }
-
     fn expression(&mut self, expression: &'t Expression, _: Access) {
         (self.visit)(expression);
     }
@@ -81,10 +77,6 @@ impl<'t> Visitor<'t> for TopLevelVisitor<'_, 't> {
 impl<'t> StatementVisitor<'t> for TopLevelVisitor<'_, 't> {
     fn names(&self) -> &'t NameTable {
         self.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
     }
 
     fn unparsed_statement(&mut self) {}

@@ -71,19 +71,11 @@ impl<'t> Visitor<'t> for SpellingCollector<'t> {
         reference.parts.iter().for_each(|part| self.name(part.name, access));
         walk_reference(self, reference, access);
     }
-
-    fn expression(&mut self, expression: &'t Expression, access: Access) {
-        walk_expression(self, expression, access);
-    }
 }
 
 impl<'t> StatementVisitor<'t> for SpellingCollector<'t> {
     fn names(&self) -> &'t NameTable {
         &self.tree.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
     }
 
     /// Does nothing, because the names in an unparsed statement are unknown.

@@ -218,19 +218,11 @@ impl<'t> Visitor<'t> for MentionCollector<'t> {
         }
         self.context = outer_context;
     }
-
-    fn expression(&mut self, expression: &'t Expression, access: Access) {
-        walk_expression(self, expression, access);
-    }
 }
 
 impl<'t> StatementVisitor<'t> for MentionCollector<'t> {
     fn names(&self) -> &'t NameTable {
         &self.tree.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
     }
 
     /// Does nothing, because the unit's effects already record that an unparsed statement may change any name in its

@@ -212,10 +212,6 @@ impl<'t> StatementVisitor<'t> for SpanSearch<'t> {
         &self.context.tree.names
     }
 
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
-    }
-
     fn unparsed_statement(&mut self) {}
 }
 

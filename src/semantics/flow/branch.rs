@@ -3,7 +3,9 @@
 
 use std::cmp::Ordering;
 
-use camfort_syntax::{CaseRange, DoControl, Expression, StatementId, StatementKind, Tree, declarative};
+use camfort_syntax::{
+    CaseRange, DoControl, Expression, StatementId, StatementKind, Tree, construct_part, declarative, jump,
+};
 use oxc_index::IndexSlice;
 
 use super::graph::{BlockId, ControlFlow};
@@ -95,12 +97,8 @@ pub(super) fn branch_choice<'t>(
         | Kind::Allocate { .. }
         | Kind::Deallocate { .. }
         | Kind::Nullify(_)
-        | Kind::GoTo(_)
-        | Kind::AssignedGoTo(..)
         | Kind::Assign(..)
         | Kind::Continue
-        | Kind::Cycle(_)
-        | Kind::Exit(_)
         | Kind::Return(_)
         | Kind::Stop { .. }
         | Kind::Pause(_)
@@ -108,24 +106,12 @@ pub(super) fn branch_choice<'t>(
         | Kind::ImageControl { .. }
         | Kind::MacroStatement(_)
         | Kind::Unparsed(_)
-        | Kind::Else(_)
-        | Kind::Case { .. }
-        | Kind::SelectType(_)
-        | Kind::TypeGuard(..)
-        | Kind::SelectRank(_)
-        | Kind::RankCase(..)
         | Kind::Where { .. }
-        | Kind::WhereConstruct(_)
-        | Kind::ElseWhere(..)
         | Kind::Forall { .. }
-        | Kind::ForallConstruct(_)
-        | Kind::Associate(_)
-        | Kind::Block
-        | Kind::Critical(_)
-        | Kind::ChangeTeam { .. }
-        | Kind::End { .. }
         | Kind::CrayPointer(_)
-        | declarative!() => None,
+        | declarative!()
+        | jump!()
+        | construct_part!() => None,
     }
 }
 

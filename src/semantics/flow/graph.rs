@@ -2,7 +2,7 @@
 
 use camfort_syntax::{
     Construct, ConstructId, ConstructKind, DoControl, Name, RankCase, Statement, StatementId, StatementKind, Tree,
-    TypeGuard, declarative,
+    TypeGuard, construct_part, declarative,
 };
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
@@ -320,24 +320,7 @@ impl Successors<'_> {
             | Kind::Where { .. }
             | Kind::Forall { .. } => self.fall_through(position, id),
             // Headers and ends that do not fall through were already handled with their constructs.
-            Kind::IfThen(_)
-            | Kind::ElseIf(..)
-            | Kind::Else(_)
-            | Kind::Do { .. }
-            | Kind::SelectCase(_)
-            | Kind::Case { .. }
-            | Kind::SelectType(_)
-            | Kind::TypeGuard(..)
-            | Kind::SelectRank(_)
-            | Kind::RankCase(..)
-            | Kind::WhereConstruct(_)
-            | Kind::ElseWhere(..)
-            | Kind::ForallConstruct(_)
-            | Kind::Associate(_)
-            | Kind::Block
-            | Kind::Critical(_)
-            | Kind::ChangeTeam { .. }
-            | Kind::End { .. } => self.fall_through(position, id),
+            Kind::Do { .. } | construct_part!() => self.fall_through(position, id),
             // Not executed.
             declarative!() | Kind::CrayPointer(_) => self.fall_through(position, id),
         }

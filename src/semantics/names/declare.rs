@@ -155,39 +155,19 @@ impl DeclarationCollector<'_> {
             | Kind::Allocate { .. }
             | Kind::Deallocate { .. }
             | Kind::Nullify(_)
-            | Kind::GoTo(_)
-            | Kind::ComputedGoTo(..)
-            | Kind::AssignedGoTo(..)
             | Kind::Assign(..)
-            | Kind::ArithmeticIf(..)
             | Kind::Continue
-            | Kind::Cycle(_)
-            | Kind::Exit(_)
             | Kind::Return(_)
             | Kind::Stop { .. }
             | Kind::Pause(_)
             | Kind::InputOutput(_)
             | Kind::ImageControl { .. }
             | Kind::If { .. }
-            | Kind::IfThen(_)
-            | Kind::ElseIf(..)
-            | Kind::Else(_)
             | Kind::Do { .. }
-            | Kind::SelectCase(_)
-            | Kind::Case { .. }
-            | Kind::SelectType(_)
-            | Kind::TypeGuard(..)
-            | Kind::SelectRank(_)
-            | Kind::RankCase(..)
             | Kind::Where { .. }
-            | Kind::WhereConstruct(_)
-            | Kind::ElseWhere(..)
             | Kind::Forall { .. }
-            | Kind::ForallConstruct(_)
-            | Kind::Associate(_)
-            | Kind::Block
-            | Kind::Critical(_)
-            | Kind::ChangeTeam { .. } => self.mark_execution_part(scope),
+            | jump!()
+            | construct_part!() => self.mark_execution_part(scope),
         }
     }
 

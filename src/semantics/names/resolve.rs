@@ -521,10 +521,6 @@ impl<'t> StatementVisitor<'t> for OccurrenceVisitor<'_, 't> {
         &self.resolution.tree.names
     }
 
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
-    }
-
     /// Ignores an unparsed statement. Its names are unknown, and it may declare anything (see [`declare`]).
     fn unparsed_statement(&mut self) {}
 }

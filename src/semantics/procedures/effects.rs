@@ -6,7 +6,7 @@ use camfort_syntax::visit::{
 };
 use camfort_syntax::{
     ArgumentValue, Expression, ExpressionKind, Identifier, InputOutput, Intent, Name, NameTable, Part, Reference,
-    Statement, StatementId, StatementKind, Tree, declarative,
+    Statement, StatementId, StatementKind, Tree, construct_part, declarative, jump,
 };
 
 use super::heading::ProcedureHeading;
@@ -226,43 +226,22 @@ impl<'t> EffectCollector<'t> {
             // The access of each of their names determines what these do.
             Kind::PointerAssignment { .. }
             | Kind::If { .. }
-            | Kind::IfThen(_)
-            | Kind::ElseIf(..)
-            | Kind::SelectCase(_)
             | Kind::Call { .. }
             | Kind::Allocate { .. }
             | Kind::Deallocate { .. }
             | Kind::Nullify(_)
-            | Kind::GoTo(_)
-            | Kind::ComputedGoTo(..)
-            | Kind::AssignedGoTo(..)
             | Kind::Assign(..)
-            | Kind::ArithmeticIf(..)
             | Kind::Continue
-            | Kind::Cycle(_)
-            | Kind::Exit(_)
             | Kind::Stop { .. }
             | Kind::Pause(_)
             | Kind::ImageControl { .. }
             | Kind::MacroStatement(_)
             | Kind::Unparsed(_)
-            | Kind::Else(_)
             | Kind::Do { .. }
-            | Kind::Case { .. }
-            | Kind::SelectType(_)
-            | Kind::TypeGuard(..)
-            | Kind::SelectRank(_)
-            | Kind::RankCase(..)
             | Kind::Where { .. }
-            | Kind::WhereConstruct(_)
-            | Kind::ElseWhere(..)
             | Kind::Forall { .. }
-            | Kind::ForallConstruct(_)
-            | Kind::Associate(_)
-            | Kind::Block
-            | Kind::Critical(_)
-            | Kind::ChangeTeam { .. }
-            | Kind::End { .. } => walk_statement(self, kind),
+            | jump!()
+            | construct_part!() => walk_statement(self, kind),
             // These are not executed; the functions in the bounds of what they declare are called when the unit is
             // entered.
             declarative!() | Kind::CrayPointer(_) => walk_statement(self, kind),

@@ -3,7 +3,9 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_syntax::{Prefix, StatementId, StatementKind, Subprogram, UnitId, UnitKind, declarative};
+use camfort_syntax::{
+    Prefix, StatementId, StatementKind, Subprogram, UnitId, UnitKind, construct_part, declarative, jump,
+};
 
 use super::file::{FileProcedures, ProcedureLocation};
 use super::known::KnownProcedures;
@@ -128,33 +130,14 @@ fn changes_named_variables_only(kind: &StatementKind) -> bool {
         | Kind::Allocate { .. }
         | Kind::Deallocate { .. }
         | Kind::Nullify(_)
-        | Kind::GoTo(_)
-        | Kind::ComputedGoTo(..)
-        | Kind::AssignedGoTo(..)
         | Kind::Assign(..)
-        | Kind::ArithmeticIf(..)
         | Kind::Continue
-        | Kind::Cycle(_)
-        | Kind::Exit(_)
         | Kind::Return(_)
         | Kind::Stop { .. }
         | Kind::Pause(_)
-        | Kind::IfThen(_)
-        | Kind::ElseIf(..)
-        | Kind::Else(_)
         | Kind::Do { .. }
-        | Kind::SelectCase(_)
-        | Kind::Case { .. }
-        | Kind::SelectType(_)
-        | Kind::TypeGuard(..)
-        | Kind::SelectRank(_)
-        | Kind::RankCase(..)
-        | Kind::WhereConstruct(_)
-        | Kind::ElseWhere(..)
-        | Kind::ForallConstruct(_)
-        | Kind::Associate(_)
-        | Kind::Block
-        | Kind::End { .. } => true,
+        | jump!()
+        | construct_part!() => true,
         // These are not executed. ENTRY has been checked before.
         declarative!() => true,
     }

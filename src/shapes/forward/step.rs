@@ -8,7 +8,8 @@ use camfort_semantics::names::{BaseType, PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{namelist_symbols, transferred_namelist};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{
-    Expression, ExpressionKind, InputOutput, Intent, Reference, StatementId, StatementKind, declarative,
+    Expression, ExpressionKind, InputOutput, Intent, Reference, StatementId, StatementKind, construct_part,
+    declarative, jump,
 };
 use smallvec::SmallVec;
 
@@ -146,44 +147,25 @@ impl<'t> SymbolicUnit<'t> {
             StatementKind::Associate(_) => self.associate(old_state, state, execution, kind),
             StatementKind::Block => self.declare_in_block(old_state, state, id),
             // The variables that these define get unknown values.
-            StatementKind::End { .. }
-            | StatementKind::CrayPointer(_)
+            StatementKind::CrayPointer(_)
             | StatementKind::Assignment { .. }
             | StatementKind::Call { .. }
-            | StatementKind::GoTo(_)
-            | StatementKind::ComputedGoTo(..)
-            | StatementKind::AssignedGoTo(..)
             | StatementKind::Assign(..)
-            | StatementKind::ArithmeticIf(..)
             | StatementKind::Continue
-            | StatementKind::Cycle(_)
-            | StatementKind::Exit(_)
             | StatementKind::Return(_)
             | StatementKind::Stop { .. }
             | StatementKind::Pause(_)
             | StatementKind::InputOutput(_)
             | StatementKind::ImageControl { .. }
             | StatementKind::If { .. }
-            | StatementKind::IfThen(_)
-            | StatementKind::ElseIf(..)
-            | StatementKind::Else(_)
             | StatementKind::Do { .. }
-            | StatementKind::SelectCase(_)
-            | StatementKind::Case { .. }
-            | StatementKind::SelectType(_)
-            | StatementKind::TypeGuard(..)
-            | StatementKind::SelectRank(_)
-            | StatementKind::RankCase(..)
             | StatementKind::Where { .. }
-            | StatementKind::WhereConstruct(_)
-            | StatementKind::ElseWhere(..)
             | StatementKind::Forall { .. }
-            | StatementKind::ForallConstruct(_)
-            | StatementKind::Critical(_)
-            | StatementKind::ChangeTeam { .. }
             | StatementKind::MacroStatement(_)
             | StatementKind::Unparsed(_)
-            | declarative!() => {}
+            | declarative!()
+            | jump!()
+            | construct_part!() => {}
         }
         known_scalars
     }

@@ -7,7 +7,7 @@
 use camfort_semantics::names::{ExpressionContext, PartClass, Resolved, ScopeKind, SymbolId};
 use camfort_syntax::{
     ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Identifier, Reference, StatementId,
-    StatementKind, Tree, declarative,
+    StatementKind, Tree, construct_part, declarative, jump,
 };
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -95,42 +95,21 @@ impl<'t> LowerBounds<'t> {
             | StatementKind::Call { .. }
             | StatementKind::Deallocate { .. }
             | StatementKind::Nullify(_)
-            | StatementKind::GoTo(_)
-            | StatementKind::ComputedGoTo(..)
-            | StatementKind::AssignedGoTo(..)
             | StatementKind::Assign(..)
-            | StatementKind::ArithmeticIf(..)
             | StatementKind::Continue
-            | StatementKind::Cycle(_)
-            | StatementKind::Exit(_)
             | StatementKind::Return(_)
             | StatementKind::Stop { .. }
             | StatementKind::Pause(_)
             | StatementKind::InputOutput(_)
             | StatementKind::ImageControl { .. }
-            | StatementKind::IfThen(_)
-            | StatementKind::ElseIf(..)
-            | StatementKind::Else(_)
             | StatementKind::Do { .. }
-            | StatementKind::SelectCase(_)
-            | StatementKind::Case { .. }
-            | StatementKind::SelectType(_)
-            | StatementKind::TypeGuard(..)
-            | StatementKind::SelectRank(_)
-            | StatementKind::RankCase(..)
             | StatementKind::Where { .. }
-            | StatementKind::WhereConstruct(_)
-            | StatementKind::ElseWhere(..)
             | StatementKind::Forall { .. }
-            | StatementKind::ForallConstruct(_)
-            | StatementKind::Associate(_)
-            | StatementKind::Block
-            | StatementKind::Critical(_)
-            | StatementKind::ChangeTeam { .. }
-            | StatementKind::End { .. }
             | StatementKind::CrayPointer(_)
             | StatementKind::MacroStatement(_)
-            | StatementKind::Unparsed(_) => {}
+            | StatementKind::Unparsed(_)
+            | jump!()
+            | construct_part!() => {}
         }
     }
 

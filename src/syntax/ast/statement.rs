@@ -415,14 +415,8 @@ impl StatementKind {
             | Kind::Allocate { .. }
             | Kind::Deallocate { .. }
             | Kind::Nullify(_)
-            | Kind::GoTo(_)
-            | Kind::ComputedGoTo(..)
-            | Kind::AssignedGoTo(..)
             | Kind::Assign(..)
-            | Kind::ArithmeticIf(..)
             | Kind::Continue
-            | Kind::Cycle(_)
-            | Kind::Exit(_)
             | Kind::Return(_)
             | Kind::Stop { .. }
             | Kind::Pause(_)
@@ -442,7 +436,8 @@ impl StatementKind {
             | Kind::Block
             | Kind::Critical(_)
             | Kind::MacroStatement(_)
-            | Kind::Unparsed(_) => StatementContent::Other,
+            | Kind::Unparsed(_)
+            | jump!() => StatementContent::Other,
         }
     }
 }

@@ -291,10 +291,6 @@ impl<'t> StatementVisitor<'t> for NameCollector<'t, '_> {
         self.names
     }
 
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
-    }
-
     fn unparsed_statement(&mut self) {
         self.is_complete = false;
     }

@@ -5,6 +5,7 @@
 
 use crate::ast::statement::{EndKind, StatementKind};
 use crate::ast::tree::{ConstructKind, StatementId, Tree, UnitKind};
+use crate::jump;
 use crate::parse::end::end_ahead;
 use crate::parse::lexical::{Input, ParseContext, ParsedStatements, keyword, word_length};
 
@@ -111,14 +112,8 @@ pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
         | StatementKind::Allocate { .. }
         | StatementKind::Deallocate { .. }
         | StatementKind::Nullify(_)
-        | StatementKind::GoTo(_)
-        | StatementKind::ComputedGoTo(..)
-        | StatementKind::AssignedGoTo(..)
         | StatementKind::Assign(..)
-        | StatementKind::ArithmeticIf(..)
         | StatementKind::Continue
-        | StatementKind::Cycle(_)
-        | StatementKind::Exit(_)
         | StatementKind::Return(_)
         | StatementKind::Stop { .. }
         | StatementKind::Pause(_)
@@ -126,7 +121,8 @@ pub(super) fn block_role(tree: &Tree, id: StatementId) -> BlockRole {
         | StatementKind::ImageControl { .. }
         | StatementKind::If { .. }
         | StatementKind::Where { .. }
-        | StatementKind::Forall { .. } => BlockRole::Plain,
+        | StatementKind::Forall { .. }
+        | jump!() => BlockRole::Plain,
     }
 }
 

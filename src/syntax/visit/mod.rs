@@ -229,19 +229,11 @@ impl<'t> Visitor<'t> for ReferenceWalker<'_, 't> {
         (self.visit)(reference, access);
         walk_reference(self, reference, access);
     }
-
-    fn expression(&mut self, expression: &'t Expression, access: Access) {
-        walk_expression(self, expression, access);
-    }
 }
 
 impl<'t> StatementVisitor<'t> for ReferenceWalker<'_, 't> {
     fn names(&self) -> &'t NameTable {
         self.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
     }
 
     /// An unparsed statement has no known references.
@@ -261,10 +253,6 @@ struct ExpressionWalker<'v, 't> {
 impl<'t> Visitor<'t> for ExpressionWalker<'_, 't> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
-        walk_reference(self, reference, access);
-    }
-
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         (self.visit)(expression);
         walk_expression(self, expression, access);
@@ -274,10 +262,6 @@ impl<'t> Visitor<'t> for ExpressionWalker<'_, 't> {
 impl<'t> StatementVisitor<'t> for ExpressionWalker<'_, 't> {
     fn names(&self) -> &'t NameTable {
         self.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
     }
 
     /// An unparsed statement has no known expressions.
@@ -299,10 +283,6 @@ struct SubexpressionWalker<'v, 't>(&'v mut dyn FnMut(&'t Expression));
 
 impl<'t> Visitor<'t> for SubexpressionWalker<'_, 't> {
     fn name(&mut self, _: Identifier, _: Access) {}
-
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
-        walk_reference(self, reference, access);
-    }
 
     fn expression(&mut self, expression: &'t Expression, access: Access) {
         (self.0)(expression);

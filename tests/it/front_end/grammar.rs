@@ -133,19 +133,11 @@ impl<'t> Visitor<'t> for Accesses<'t> {
         self.name(reference.parts[0].name, access);
         walk_reference(self, reference, access);
     }
-
-    fn expression(&mut self, expression: &'t Expression, access: Access) {
-        walk_expression(self, expression, access);
-    }
 }
 
 impl<'t> StatementVisitor<'t> for Accesses<'t> {
     fn names(&self) -> &'t NameTable {
         self.names
-    }
-
-    fn action(&mut self, action: &'t Statement) {
-        walk_statement(self, &action.kind);
     }
 
     fn unparsed_statement(&mut self) {

@@ -163,19 +163,11 @@ impl<'u> Visitor<'u> for Collector<'_, 'u> {
         }
         visit::walk_reference(self, reference, access);
     }
-
-    fn expression(&mut self, expression: &'u Expression, access: Access) {
-        visit::walk_expression(self, expression, access);
-    }
 }
 
 impl<'u> StatementVisitor<'u> for Collector<'_, 'u> {
     fn names(&self) -> &'u NameTable {
         &self.file.tree.names
-    }
-
-    fn action(&mut self, action: &'u Statement) {
-        visit::walk_statement(self, &action.kind);
     }
 
     /// [`HiddenText`] covers such a statement.

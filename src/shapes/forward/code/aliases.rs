@@ -2,7 +2,7 @@
 
 use camfort_semantics::names::{Properties, SymbolId};
 use camfort_semantics::values::ArrayKey;
-use camfort_syntax::{Expression, Reference, StatementId, StatementKind, declarative};
+use camfort_syntax::{Expression, Reference, StatementId, StatementKind, construct_part, declarative, jump};
 
 use super::unit::UnitCode;
 
@@ -51,45 +51,24 @@ impl<'t> UnitCode<'t> {
                 if is_reshaped { vec![target] } else { Vec::new() }
             }
             // The calls of a statement list the arguments that they reshape.
-            StatementKind::End { .. }
-            | StatementKind::CrayPointer(_)
+            StatementKind::CrayPointer(_)
             | StatementKind::Call { .. }
-            | StatementKind::GoTo(_)
-            | StatementKind::ComputedGoTo(..)
-            | StatementKind::AssignedGoTo(..)
             | StatementKind::Assign(..)
-            | StatementKind::ArithmeticIf(..)
             | StatementKind::Continue
-            | StatementKind::Cycle(_)
-            | StatementKind::Exit(_)
             | StatementKind::Return(_)
             | StatementKind::Stop { .. }
             | StatementKind::Pause(_)
             | StatementKind::InputOutput(_)
             | StatementKind::ImageControl { .. }
             | StatementKind::If { .. }
-            | StatementKind::IfThen(_)
-            | StatementKind::ElseIf(..)
-            | StatementKind::Else(_)
             | StatementKind::Do { .. }
-            | StatementKind::SelectCase(_)
-            | StatementKind::Case { .. }
-            | StatementKind::SelectType(_)
-            | StatementKind::TypeGuard(..)
-            | StatementKind::SelectRank(_)
-            | StatementKind::RankCase(..)
             | StatementKind::Where { .. }
-            | StatementKind::WhereConstruct(_)
-            | StatementKind::ElseWhere(..)
             | StatementKind::Forall { .. }
-            | StatementKind::ForallConstruct(_)
-            | StatementKind::Associate(_)
-            | StatementKind::Block
-            | StatementKind::Critical(_)
-            | StatementKind::ChangeTeam { .. }
             | StatementKind::MacroStatement(_)
             | StatementKind::Unparsed(_)
-            | declarative!() => Vec::new(),
+            | declarative!()
+            | jump!()
+            | construct_part!() => Vec::new(),
         }
     }
 

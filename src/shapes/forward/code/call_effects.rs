@@ -73,53 +73,15 @@ impl<'t> UnitCode<'t> {
     /// Returns whether a function in the condition of a logical IF, or in the bounds of a loop, may change a variable
     /// before the rest of the statement is executed.
     pub fn changes_in_condition(&self, id: StatementId) -> bool {
-        let end = match &self.tree.statements[id].kind {
-            StatementKind::If { condition, .. } => condition.span.end,
-            StatementKind::Do { control: DoControl::Counted { .. }, .. } => u32::MAX,
-            StatementKind::End { .. }
-            | StatementKind::CrayPointer(_)
-            | StatementKind::Assignment { .. }
-            | StatementKind::PointerAssignment { .. }
-            | StatementKind::Call { .. }
-            | StatementKind::Allocate { .. }
-            | StatementKind::Deallocate { .. }
-            | StatementKind::Nullify(_)
-            | StatementKind::GoTo(_)
-            | StatementKind::ComputedGoTo(..)
-            | StatementKind::AssignedGoTo(..)
-            | StatementKind::Assign(..)
-            | StatementKind::ArithmeticIf(..)
-            | StatementKind::Continue
-            | StatementKind::Cycle(_)
-            | StatementKind::Exit(_)
-            | StatementKind::Return(_)
-            | StatementKind::Stop { .. }
-            | StatementKind::Pause(_)
-            | StatementKind::InputOutput(_)
-            | StatementKind::ImageControl { .. }
-            | StatementKind::IfThen(_)
-            | StatementKind::ElseIf(..)
-            | StatementKind::Else(_)
-            | StatementKind::Do { .. }
-            | StatementKind::SelectCase(_)
-            | StatementKind::Case { .. }
-            | StatementKind::SelectType(_)
-            | StatementKind::TypeGuard(..)
-            | StatementKind::SelectRank(_)
-            | StatementKind::RankCase(..)
-            | StatementKind::Where { .. }
-            | StatementKind::WhereConstruct(_)
-            | StatementKind::ElseWhere(..)
-            | StatementKind::Forall { .. }
-            | StatementKind::ForallConstruct(_)
-            | StatementKind::Associate(_)
-            | StatementKind::Block
-            | StatementKind::Critical(_)
-            | StatementKind::ChangeTeam { .. }
-            | StatementKind::MacroStatement(_)
-            | StatementKind::Unparsed(_)
-            | declarative!() => return false,
+        let kind = &self.tree.statements[id].kind;
+        let end = if let StatementKind::If { condition, .. } = kind {
+            condition.span.end
+        } else if let StatementKind::Do { control: DoControl::Counted { .. }, .. } = kind {
+            u32::MAX
+        } else {
+            return false;
         };
+
         self.calls(id).all.iter().filter(|call| call.site.span.start < end).any(|call| {
             changed_arguments_per_callee(call).is_none_or(|changes| changes.concat().contains(&true))
                 || !self.changed_shared(std::slice::from_ref(call)).is_clear()

@@ -51,10 +51,6 @@ impl<'t> OperandCollector<'t> {
 impl<'t> Visitor<'t> for OperandCollector<'t> {
     fn name(&mut self, _: Identifier, _: Access) {}
 
-    fn reference(&mut self, reference: &'t Reference, access: Access) {
-        walk_reference(self, reference, access);
-    }
-
     fn expression(&mut self, expression: &'t Expression, _: Access) {
         self.operands.push(expression);
     }
