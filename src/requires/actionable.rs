@@ -3,7 +3,6 @@
 //! Most failure points of a real program test the status of a library call, or values that the program has computed
 //! itself. The requirements for such points are correct, but nobody can choose an input that satisfies them.
 
-use camfort_project::program::DeclaredArrays;
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical_symbol;
 use camfort_syntax::{Name, NameTable, Reference, StatementId, StatementKind};
@@ -55,9 +54,8 @@ impl GlobalInputs {
         if members.is_empty() && ranks.is_empty() {
             return GlobalInputs::default();
         }
-        let declared_arrays = DeclaredArrays::new(tree, resolved);
         let global_name = |&(id, name): &(StatementId, Name)| {
-            declared_arrays.global_name(tree, resolved, canonical_symbol(resolved, resolved.symbol_at(id, name)?))
+            resolved.global_name(tree, canonical_symbol(resolved, resolved.symbol_at(id, name)?))
         };
         GlobalInputs {
             namelist_variables: members.iter().filter_map(global_name).collect(),

@@ -51,7 +51,7 @@ impl UnitAnalysis<'_> {
     /// to change every argument that they allow it to change.
     fn initial_summary(&self, id: UnitId) -> Option<ProcedureSummary> {
         let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
-        let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, heading, may_be_changed))?;
+        let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, heading, |_, _| true))?;
         for dummy in &mut summary.dummies {
             (dummy.has_explicit_shape, dummy.dimensions) = (false, None);
         }
@@ -91,24 +91,13 @@ impl UnitAnalysis<'_> {
         let resolved = self.context.resolved;
         let mut dummies = Vec::new();
         for (dummy, symbol) in heading.dummies.iter().zip(unit.code.dummies.clone()) {
-            if dummy.name == "*" {
-                dummies.push(DummySummary {
-                    name: "*".to_owned(),
-                    is_changed: true,
-                    is_deferred: false,
-                    type_: None,
-                    has_explicit_shape: false,
-                    dimensions: None,
-                    footprint: Footprint::default(),
-                });
-                continue;
-            }
             let variable = symbol.map(|symbol| resolved.symbol(symbol));
             let key = symbol.map(|symbol| ArrayKey::new(symbol, &[]));
             let has_shape = variable.is_some_and(|variable| variable.shape.is_some());
             let is_explicit = has_shape && symbol.is_some_and(|symbol| self.declared_arrays.has_explicit_shape(symbol));
             let dimensions = key.and_then(|key| unit.entry_dimensions(&key)).map(|dimensions| dimensions.to_vec());
-            let is_changed = symbol.is_none_or(|symbol| is_changed(unit, symbol));
+            let is_changed =
+                symbol.is_none_or(|symbol| !resolved.symbol(symbol).is_input() && is_changed(unit, symbol));
             let type_ = variable.and_then(|variable| variable.type_);
             let is_structure = type_.is_some_and(|type_| type_.derived().is_some());
             dummies.push(DummySummary {
@@ -142,17 +131,9 @@ fn result_extents(unit: &mut SymbolicUnit<'_>, heading: &ProcedureHeading<'_>) -
     unit.entry_dimensions(&key)?.iter().map(|dimension| dimension.extent.clone()).collect()
 }
 
-/// Returns whether the declaration of a dummy argument allows the procedure to change it.
-fn may_be_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
-    let dummy = unit.code.resolved.symbol(symbol);
-    // A VALUE dummy argument is a copy of the actual argument (C859, 15.5.2.4).
-    !dummy.is_value && (dummy.intent != Some(Intent::In) || dummy.is_pointer)
-}
-
-/// Returns whether a procedure may change a dummy argument.
+/// Returns whether a procedure may change a dummy argument that is not an input.
 fn is_changed(unit: &SymbolicUnit<'_>, symbol: SymbolId) -> bool {
-    may_be_changed(unit, symbol)
-        && (unit.code.resolved.symbol(symbol).intent == Some(Intent::Out) || unit.code.may_change(symbol))
+    unit.code.resolved.symbol(symbol).intent == Some(Intent::Out) || unit.code.may_change(symbol)
 }
 
 fn may_stop(unit: &SymbolicUnit<'_>) -> bool {

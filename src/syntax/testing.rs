@@ -2,11 +2,11 @@
 
 use camfort_source::{LogicalStatement, Prescanned, SourceForm, SourceTexts, Span};
 
-use super::ast::expression::{Expression, Reference};
+use super::ast::expression::Expression;
 use super::ast::names::{Identifier, NameTable};
-use super::ast::statement::{Statement, StatementKind};
+use super::ast::statement::StatementKind;
 use super::parse::lexical::{ParseContext, ParsedStatements};
-use super::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
+use super::visit::{Access, StatementVisitor, Visitor, walk_statement};
 
 /// Builds a prescanned file of one statement whose cooked text is its source text.
 pub(crate) fn cooked(form: SourceForm, text: &str) -> Prescanned {

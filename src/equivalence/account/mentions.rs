@@ -58,9 +58,9 @@ impl<'p> Auditor<'_, 'p> {
         }
         let storages = self.files_with(block).flat_map(units).filter_map(|unit| {
             let member = unit.declared(name).filter(|member| member.common_block() == Some(block))?;
-            let (id, _) = member.declaration().common?;
+            let (block, index) = unit.file.names.common_block(member.id)?;
             let meanings = Meanings::new(unit, New, self.primary);
-            let normaliser = meanings.normaliser(id);
+            let normaliser = meanings.normaliser(block.members[index].statement);
             Some((normaliser.offset_in_common(member), normaliser.entity_type(member)))
         });
         BTreeSet::from_iter(storages).len() <= 1

@@ -10,6 +10,7 @@ use camfort_guard::pairing::ElementMap;
 use camfort_interpreter::program::{Declaration, Entity, File, ProgramUnit};
 use camfort_interpreter::{Holder, initial_values};
 use camfort_semantics::names::{BaseType, ScopeKind, SymbolKind, SymbolType};
+use camfort_semantics::procedures::namelist_symbols;
 use camfort_source::limits;
 use camfort_syntax::*;
 use rustc_hash::{FxBuildHasher, FxHasher};
@@ -121,7 +122,7 @@ impl<'m> Normaliser<'_, 'm> {
         }
         if symbol.in_common {
             // A COMMON block in a header changes for all its users alike.
-            let offset = (!is_in_header(variable)).then(|| self.offset_in_common(variable));
+            let offset = (!variable.is_common_in_header()).then(|| self.offset_in_common(variable));
             (variable.common_block(), offset).hash(&mut hasher);
         } else if symbol.use_associated && !symbol.is_doubtful {
             // A procedure that has moved to another module may see a namesake there.
@@ -198,10 +199,11 @@ impl<'m> Normaliser<'_, 'm> {
 
     /// Describes the storage before a member of a COMMON block: a number of bytes, and the members of unknown size.
     pub(crate) fn offset_in_common(&self, member: Entity<'m>) -> String {
-        let members = group_members(member, member.common_block().unwrap_or_default());
+        let members =
+            member.file.names.common_block(member.id).map_or(&[][..], |(block, index)| &block.members[..index]);
         let mut bytes: i64 = 0;
         let mut others = Vec::new();
-        for earlier in members.into_iter().take_while(|earlier| earlier.id != member.id) {
+        for earlier in members.iter().map(|earlier| Entity { id: earlier.symbol, ..member }) {
             match earlier.symbol().byte_size() {
                 Some(size) => bytes = bytes.saturating_add(size),
                 None => others.push((self.entity_type(earlier), self.bounds(earlier.file, &earlier.declaration()))),
@@ -214,7 +216,9 @@ impl<'m> Normaliser<'_, 'm> {
     fn namelist(&self, group: Entity<'m>) -> u64 {
         let mut hasher = FxHasher::default();
         group.name().hash(&mut hasher);
-        for member in group_members(group, group.name()) {
+        let (File { tree, names, .. }, statement) = (group.file, group.declaration().statement);
+        let members = statement.map(|statement| namelist_symbols(tree, names, statement, group.symbol().name));
+        for member in members.into_iter().flatten().map(|id| Entity { id, ..group }) {
             (member.name(), self.entity(member, true), self.contents(member.file, member.symbol().type_))
                 .hash(&mut hasher);
         }
@@ -402,31 +406,6 @@ pub(super) fn declared_entities(kind: &StatementKind) -> (&[Attribute], &[camfor
 /// depend on that bound.
 fn stands_for_assumed_size(array: Entity<'_>) -> bool {
     array.symbol().is_dummy && array.symbol().shape.as_ref().is_some_and(|shape| shape.has_placeholder_bound)
-}
-
-/// Returns whether an included file puts a variable into COMMON.
-pub(super) fn is_in_header(member: Entity<'_>) -> bool {
-    let tree = &member.file.tree;
-    member.declaration().common.is_some_and(|(id, _)| !tree.source.texts.is_in_root(tree.statements[id].span))
-}
-
-/// Returns the members of the COMMON block or the namelist group with a name. `entity` is a member of that block, or
-/// the group itself.
-fn group_members<'p>(entity: Entity<'p>, name: &str) -> Vec<Entity<'p>> {
-    let Entity { file, .. } = entity;
-    let mut members = Vec::new();
-    for &id in entity.owner().map_or(&[][..], ProgramUnit::statements) {
-        let ((StatementKind::Common(groups), true) | (StatementKind::Namelist(groups), false)) =
-            (&file.tree.statements[id].kind, entity.symbol().in_common)
-        else {
-            continue;
-        };
-        let named = groups.iter().filter(|group| group.name.map_or("", |name| file.text(name.name)) == name);
-        let symbols =
-            named.flat_map(|group| &group.entities).filter_map(|member| file.names.symbol_at(id, member.name.name));
-        members.extend(symbols.map(|id| Entity { file, id }));
-    }
-    members
 }
 
 /// Returns the declaration of an entity, with the type from an IMPLICIT statement if it has no other.

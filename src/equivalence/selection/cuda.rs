@@ -108,10 +108,5 @@ impl<'p> DeviceUse<'p> {
 /// Returns the name of the derived type or else of the unit in which a declaration stands.
 fn owner_name(file: &File, id: StatementId) -> Option<&str> {
     let tree = &file.tree;
-    if let Some(construct) = tree.constructs_around(id).next()
-        && let StatementKind::DerivedType { name, .. } = &tree.statements[construct.headers[0]].kind
-    {
-        return Some(file.text(name.name));
-    }
-    Some(file.text(tree.unit_name(tree.unit_of[id]?)?))
+    Some(file.text(file.names.enclosing_type(tree, id).or_else(|| tree.unit_name(tree.unit_of[id]?))?))
 }

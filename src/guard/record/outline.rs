@@ -64,7 +64,7 @@ pub(super) fn record_outlines(tree: &Tree, resolved: &Resolved, file: &str, is_c
                 .filter_map(|&symbol| Designator::new(context, symbol, recorder.array_name(symbol), &[]))
                 .collect(),
             components: outlined_statements.iter().flat_map(|&statement| components(&recorder, statement)).collect(),
-            members: common_members(&recorder, &statements, &used),
+            members: common_members(&recorder, id, &statements, &used),
             statements: body.filter_map(|&statement| writer.outline(statement)).collect(),
             mentions: writer.into_mentions(),
             callees,
@@ -134,6 +134,7 @@ fn components(recorder: &FileRecorder<'_>, id: StatementId) -> Vec<Step> {
 /// Returns the variables in the COMMON statements of a unit. `used` has the symbols that any statement mentions.
 fn common_members(
     recorder: &FileRecorder<'_>,
+    unit: UnitId,
     statements: &[StatementId],
     used: &FxHashSet<SymbolId>,
 ) -> Vec<CommonMember> {
@@ -147,27 +148,16 @@ fn common_members(
     }
 
     let mut members = Vec::new();
-    // The size of each block so far, which is unknown after a member of unknown size.
-    let mut ends = FxHashMap::default();
-    for &id in statements {
-        let StatementKind::Common(groups) = &tree.statements[id].kind else { continue };
-        for (group, entity) in groups.iter().flat_map(|group| group.entities.iter().map(move |entity| (group, entity)))
-        {
-            let Some(symbol) = resolved.symbol_at(id, entity.name.name) else { continue };
-            let end = ends.entry(group.name.map(|name| name.name)).or_insert(Some(0_i64));
-            let start = *end;
-            *end = start.zip(resolved.symbol(symbol).byte_size()).map(|(start, size)| start.saturating_add(size));
-            members.push(CommonMember {
-                name: format!(
-                    "/{}/{}",
-                    group.name.map_or("", |name| recorder.text(name.name)),
-                    recorder.text(entity.name.name)
-                ),
-                bytes: start.zip(*end).map(|(start, end)| start..end),
-                is_used: used.contains(&symbol) || namelist_members.contains(&entity.name.name),
-                provenance: recorder.provenance(entity.name.span),
-            });
-        }
+    for block in resolved.common_blocks(resolved.scope_of_unit(unit)) {
+        members.extend(block.members.iter().map(|member| {
+            let symbol = resolved.symbol(member.symbol);
+            CommonMember {
+                name: format!("/{}/{}", block.text(&tree.names), recorder.text(symbol.name)),
+                bytes: member.offset.zip(symbol.byte_size()).map(|(start, size)| start..start.saturating_add(size)),
+                is_used: used.contains(&member.symbol) || namelist_members.contains(&symbol.name),
+                provenance: recorder.provenance(member.span),
+            }
+        }));
     }
     members
 }

@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use camfort_diagnostics::Location;
 use camfort_source::{LineColumn, is_name_byte};
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use camfort_syntax::{Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference};
+use camfort_syntax::{Identifier, Name, NameTable, Reference, StatementId, Tree};
 use rustc_hash::FxHashMap;
 
 use crate::message::Message;

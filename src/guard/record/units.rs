@@ -14,7 +14,6 @@ use camfort_semantics::names::{
 };
 use camfort_source::Span;
 use camfort_syntax::*;
-use rustc_hash::FxHashMap;
 
 use super::collect::UseCollector;
 use super::definitions::integer_definitions;
@@ -75,26 +74,10 @@ pub(super) fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
     subprogram.dummies.iter().map(name).collect()
 }
 
-/// Maps each COMMON variable, identified by its unit and name, to the name of its block.
-fn common_blocks(tree: &Tree) -> FxHashMap<(UnitId, Name), String> {
-    let mut blocks = FxHashMap::default();
-    for (id, statement) in tree.statements.iter_enumerated() {
-        let (StatementKind::Common(groups), Some(unit)) = (&statement.kind, tree.unit_of[id]) else { continue };
-        for group in groups {
-            let block = group.name.map_or("", |name| tree.names.text(name.name));
-            for entity in &group.entities {
-                blocks.insert((unit, entity.name.name), block.to_owned());
-            }
-        }
-    }
-    blocks
-}
-
 /// The context for recording the statements of a file.
 pub(super) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
-    common_blocks: FxHashMap<(UnitId, Name), String>,
     /// The paths of the file and of its included files, in the order of their texts.
     paths: Vec<Arc<PathBuf>>,
     /// The preprocessor branches of each of these files, which are found on first use.
@@ -114,7 +97,7 @@ impl<'t> FileRecorder<'t> {
         let bounds = Interner::default();
         let paths = tree.source.texts.all().iter().map(|text| Arc::new(text.path.clone())).collect();
         let branches = tree.source.texts.all().iter().map(|_| OnceCell::new()).collect();
-        FileRecorder { tree, resolved, common_blocks: common_blocks(tree), paths, branches, texts, subscripts, bounds }
+        FileRecorder { tree, resolved, paths, branches, texts, subscripts, bounds }
     }
 
     /// Returns the name of the derived type whose definition contains a statement.
@@ -153,16 +136,17 @@ impl<'t> FileRecorder<'t> {
             return format!("{}::{}", origin.module, origin.name);
         }
 
+        if let Some((block, _)) = self.resolved.common_block(id) {
+            return format!("/{}/{name}", block.text(&self.tree.names));
+        }
         let mut scope = Some(symbol.scope);
         let mut block = String::new();
         while let Some(current_scope) = scope {
             match self.resolved.scope_kind(current_scope) {
                 ScopeKind::Unit(unit) => {
-                    return match self.common_blocks.get(&(unit, symbol.name)) {
-                        Some(block) => format!("/{block}/{name}"),
-                        None => format!("{}{block}::{name}", self.declaring_unit(unit, symbol)),
-                    };
+                    return format!("{}{block}::{name}", self.declaring_unit(unit, symbol));
                 }
+
                 ScopeKind::Block(construct) => block = format!("::block {}{block}", self.block_number(construct)),
                 ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
             }

@@ -14,7 +14,7 @@ use super::affine::Atom;
 use super::affine::{
     SymbolicSubscript, SymbolicSum, names_in, names_in_list, plus_scaled, renamed, renamed_text, written_operand,
 };
-use super::{ArgumentPosition, Provenance, subscripts_text};
+use super::{ArgumentPosition, Provenance};
 use crate::message::{Message, message, quoted};
 
 /// The footprints of a program unit, with the facts that are needed to compare them.

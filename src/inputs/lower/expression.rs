@@ -2,8 +2,8 @@
 
 use camfort_project::program::InitialValues;
 use camfort_semantics::names::{
-    BaseType, Bounds, ExpressionContext, PartClass, Resolved, ScopeId, ScopeKind, Shape, Symbol, SymbolId, SymbolKind,
-    SymbolType, TypeId, module_identifier,
+    BaseType, Bounds, CommonMember, ExpressionContext, PartClass, Resolved, ScopeId, ScopeKind, Shape, Symbol,
+    SymbolId, SymbolKind, SymbolType, TypeId, module_identifier,
 };
 use camfort_source::{SourceNote, Span, limits};
 use camfort_syntax::{
@@ -12,8 +12,7 @@ use camfort_syntax::{
 };
 use rustc_hash::FxHashMap;
 
-use super::blocks::CommonBlock;
-use crate::code::{CodeVariable, Owner};
+use crate::code::{BlockLayout, CodeVariable, MemberLayout, Owner};
 use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, converted};
 
 /// The maximum number of expression nodes in a value from a declaration. The limit is needed because a chain of named
@@ -30,8 +29,6 @@ pub(super) struct ExpressionLowerer<'t> {
     pub dummies: FxHashMap<SymbolId, usize>,
     /// The initial values of variables and the values of named constants of this file.
     pub initial_values: &'t InitialValues<'t>,
-    /// The COMMON blocks of the unit.
-    pub common_blocks: &'t [CommonBlock],
     pub variables: Vec<CodeVariable>,
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbol to which each variable belongs, such as `grid` for `grid%nx`.
@@ -56,7 +53,7 @@ impl<'t> ExpressionLowerer<'t> {
         resolved: &'t Resolved,
         scope: ScopeId,
         dummies: FxHashMap<SymbolId, usize>,
-        (initial_values, common_blocks): (&'t InitialValues<'t>, &'t [CommonBlock]),
+        initial_values: &'t InitialValues<'t>,
     ) -> Self {
         let ambiguities =
             tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::AmbiguousInclude { .. }));
@@ -67,7 +64,6 @@ impl<'t> ExpressionLowerer<'t> {
             scope,
             dummies,
             initial_values,
-            common_blocks,
             variables: Vec::new(),
             by_name: FxHashMap::default(),
             root_symbols: Vec::new(),
@@ -106,12 +102,11 @@ impl<'t> ExpressionLowerer<'t> {
         if let Some(&position) = self.dummies.get(&symbol) {
             return (Owner::Dummy(position), String::new());
         }
-        if declaration.in_common
-            && let Some((block, position)) =
-                self.common_blocks.iter().find_map(|block| Some((block, block.position(symbol)?)))
+        if let Some((block, position)) = self.resolved.common_block(symbol).filter(|_| declaration.scope == self.scope)
         {
-            return (Owner::Common(block.name.clone()), position.to_string());
+            return (Owner::Common(block.text(&self.tree.names).to_owned()), position.to_string());
         }
+
         if declaration.use_associated
             && let Some(origin) = self.resolved.origin(self.tree, symbol)
         {
@@ -122,6 +117,25 @@ impl<'t> ExpressionLowerer<'t> {
             Some(module) => (Owner::Module(module), name),
             None => (Owner::Unit(declaration.scope), name),
         }
+    }
+
+    /// Returns the unit's COMMON blocks. Units that declare a block with the same layout share its variables.
+    pub(super) fn common_layouts(&self) -> Vec<(String, BlockLayout)> {
+        let layout = |member: &CommonMember| {
+            let symbol = self.resolved.symbol(member.symbol);
+            let mut bounds = symbol.shape.iter().flat_map(|shape| &shape.bounds);
+            let has_bounds = bounds.all(|bounds| bounds.lower.is_some() && bounds.upper.is_some());
+            match symbol.type_ {
+                Some(type_) if type_.derived().is_none() && has_bounds && !symbol.is_equivalenced => {
+                    MemberLayout::Known(type_, symbol.shape.clone())
+                }
+                _ => MemberLayout::Unknown(self.tree.source.texts.root().path.clone(), member.symbol),
+            }
+        };
+        let blocks = self.resolved.common_blocks(self.scope).iter();
+        blocks
+            .map(|block| (block.text(&self.tree.names).to_owned(), block.members.iter().map(layout).collect()))
+            .collect()
     }
 
     fn declaring_module(&self, symbol: &Symbol) -> Option<String> {

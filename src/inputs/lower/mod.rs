@@ -1,7 +1,6 @@
 //! Lowers the syntax tree of a file to the intermediate form. The entry point is [`lower_file`].
 
 mod assignments;
-mod blocks;
 mod call;
 mod expression;
 mod flow;

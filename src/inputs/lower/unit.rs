@@ -14,7 +14,6 @@ use camfort_semantics::procedures::{FileProcedures, KnownProcedures, ProcedureHe
 use camfort_syntax::{Intent, Name, Statement, StatementId, StatementKind, Tree, UnitId, UnitKind, declarative};
 use rustc_hash::FxHashMap;
 
-use super::blocks::CommonBlocks;
 use super::expression::ExpressionLowerer;
 use crate::code::{CodeLine, CodeNode, CodeNodeId, FileCode, NodeKind, Owner, ProcedureCode};
 use crate::expression::{DataExpression, DataOperator};
@@ -23,13 +22,13 @@ use crate::expression::{DataExpression, DataOperator};
 pub(crate) fn lower_file(view: &FileView<'_>, program: &ProgramCalls, failures: &FailureOptions) -> FileCode {
     let (tree, resolved) = (view.tree(), view.names());
     let calls = FileCalls::new(view, program);
-    let (initial_values, blocks) = (InitialValues::new(tree, resolved), CommonBlocks::new(tree, resolved));
+    let initial_values = InitialValues::new(tree, resolved);
     let paths: Arc<[String]> = tree.source.texts.all().iter().map(|text| text.path.display().to_string()).collect();
     let known_procedures = KnownProcedures { changes_nothing: &|_| false, argument_effects: &|_| None };
     let entries = units_by_entry(tree);
     let path = view.path().display().to_string();
     let mut code = FileCode { path, separate_procedures: separate_procedures(tree), ..FileCode::default() };
-    let file_data = (&initial_values, &blocks, &entries);
+    let file_data = (&initial_values, &entries);
     for (unit, program_unit) in tree.units.iter_enumerated() {
         if program_unit.kind == UnitKind::MainProgram || program_unit.kind.is_subprogram() {
             let effects = calls.procedures.effects_with_known_callees(unit, &known_procedures);
@@ -77,8 +76,8 @@ pub(super) struct EnclosingConstruct {
     pub(super) exit_target: CodeNodeId,
 }
 
-/// The data that the units of a file share: initial values, COMMON blocks and ENTRY statements.
-type SharedFileData<'t> = (&'t InitialValues<'t>, &'t CommonBlocks, &'t FxHashMap<Name, UnitId>);
+/// The data that the units of a file share: initial values and ENTRY statements.
+type SharedFileData<'t> = (&'t InitialValues<'t>, &'t FxHashMap<Name, UnitId>);
 
 /// The state for lowering one program unit.
 pub(super) struct UnitLowerer<'t> {
@@ -115,7 +114,7 @@ pub(super) struct UnitLowerer<'t> {
 impl<'t> UnitLowerer<'t> {
     fn new(
         calls: &'t FileCalls<'t>,
-        (initial_values, blocks, entries): SharedFileData<'t>,
+        (initial_values, entries): SharedFileData<'t>,
         failures: &'t FailureOptions,
         unit: UnitId,
         effects: Effects,
@@ -127,8 +126,7 @@ impl<'t> UnitLowerer<'t> {
         let scope = unit_scope(procedures, unit);
         let dummies = dummy_symbols(tree, resolved, unit).into_iter().enumerate();
         let dummies = dummies.filter_map(|(position, symbol)| Some((symbol?, position))).collect();
-        let mut expressions =
-            ExpressionLowerer::new(tree, resolved, scope, dummies, (initial_values, blocks.for_unit(unit)));
+        let mut expressions = ExpressionLowerer::new(tree, resolved, scope, dummies, initial_values);
         statements.iter().for_each(|&id| expressions.record_statement(id));
         UnitLowerer {
             expressions,
@@ -247,7 +245,7 @@ impl<'t> UnitLowerer<'t> {
             })
         });
         let case_conversion = heading.as_ref().and_then(|heading| self.case_conversion(heading));
-        let blocks = self.expressions.common_blocks;
+        let common_blocks = self.expressions.common_layouts();
         ProcedureCode {
             result,
             case_conversion,
@@ -262,7 +260,7 @@ impl<'t> UnitLowerer<'t> {
             variables: self.expressions.variables,
             dummy_count: heading.map_or(0, |heading| heading.dummies.len()),
             entries: self.statements.iter().filter_map(entry_name).collect(),
-            common_blocks: blocks.iter().map(|block| (block.name.clone(), block.layout.clone())).collect(),
+            common_blocks,
             messages: self.messages,
             unclear_stops: self.unclear_stops,
             has_doubtful_bounds: self.expressions.has_doubtful_bounds,

@@ -129,7 +129,7 @@ fn namelist_read(view: &FileView<'_>, id: StatementId) -> Option<GroupReadSite> 
     let group = resolved.symbol_at(id, reference.as_name()?.name)?;
     // Without NML=, a declared variable in this position is a format.
     let symbol = resolved.symbol(group);
-    let is_undeclared = symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown);
+    let is_undeclared = symbol.may_be_undeclared();
     if !matches!(symbol.kind, SymbolKind::Namelist)
         && transfer.specifier(&tree.names, "nml").is_none()
         && !is_undeclared

@@ -2,7 +2,7 @@
 
 use camfort_project::program::InitialValues;
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::{
@@ -127,13 +127,9 @@ pub(super) fn value_text(tree: &Tree, value: &Expression) -> String {
 /// Returns `module::type` for a statement in the definition of a derived type.
 fn structure_name(view: &FileView<'_>, id: StatementId) -> Option<String> {
     let (tree, resolved) = (view.tree(), view.names());
-    let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id)) else { return None };
-    let construct = &tree.constructs[construct];
-    let StatementKind::DerivedType { name, .. } = &tree.statements[*construct.headers.first()?].kind else {
-        return None;
-    };
-    let module = tree.module_name(construct.unit).map_or("", |module| tree.names.text(module));
-    Some(format!("{module}::{}", tree.names.text(name.name)))
+    let module = tree.module_name(tree.unit_of[id]?).map_or("", |module| tree.names.text(module));
+
+    Some(format!("{module}::{}", tree.names.text(resolved.enclosing_type(tree, id)?)))
 }
 
 fn is_module_variable(view: &FileView<'_>, symbol: SymbolId) -> bool {

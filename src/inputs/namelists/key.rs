@@ -18,13 +18,9 @@ impl EntityKey {
     /// Returns the key of a symbol that a program unit declares or imports.
     pub(super) fn for_symbol(view: &FileView<'_>, symbol: SymbolId) -> Option<Self> {
         let (tree, resolved) = (view.tree(), view.names());
-        if let Some(origin) = resolved.origin(tree, symbol) {
-            return Some(EntityKey { file: origin.file.into(), name: format!("{}::{}", origin.module, origin.name) });
-        }
-        let symbol = resolved.symbol(symbol);
-        let ScopeKind::Unit(unit) = resolved.scope_kind(symbol.scope) else { return None };
-        let name = format!("{}::{}", tree.unit_path(unit), tree.names.text(symbol.name));
-        Some(EntityKey { file: view.path().into(), name })
+        let is_of_unit = matches!(resolved.scope_kind(resolved.symbol(symbol).scope), ScopeKind::Unit(_));
+        let file = resolved.origin(tree, symbol).map(|origin| origin.file).or(is_of_unit.then(|| view.path()))?;
+        Some(EntityKey { file: file.into(), name: resolved.qualified_name(tree, symbol) })
     }
 
     /// Returns the key of a component of a derived type. A type that is not defined in a module can be used only in its

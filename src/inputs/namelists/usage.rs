@@ -53,7 +53,7 @@ impl FileUsage {
         }
         for &id in &symbols {
             let symbol = resolved.symbol(id);
-            if symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown) {
+            if symbol.may_be_undeclared() {
                 usage.defined_variables.insert(tree.names.text(symbol.name).to_owned());
             } else if symbol.use_associated || members.contains(&id) {
                 usage.defined_variables.extend(EntityKey::for_symbol(view, id).map(|key| key.name));

@@ -157,21 +157,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         let file = entity.file;
         let block = entity.common_block().unwrap_or_default();
         let mut position = 0..0_i64;
-        let statements = entity.owner().map_or(&[][..], |owner| owner.statements());
-        let groups = statements.iter().filter_map(|&id| match &file.tree.statements[id].kind {
-            StatementKind::Common(groups) => Some(groups),
-            _ => None,
-        });
-        let block_groups = groups.flatten().filter(|group| group.name.map_or("", |name| file.text(name.name)) == block);
-        for member in block_groups.flat_map(|group| &group.entities) {
-            let symbol = file.names.find(entity.symbol().scope, member.name.name).map(|id| file.names.symbol(id));
-            let Some(size) = symbol.and_then(Symbol::byte_size) else {
-                return self.not_modelled(format!("the size of '{}' in COMMON", file.text(member.name.name)));
+        for member in file.names.common_block(entity.id).map_or(&[][..], |(block, index)| &block.members[..=index]) {
+            let symbol = file.names.symbol(member.symbol);
+            let Some((start, size)) = member.offset.zip(symbol.byte_size()) else {
+                return self.not_modelled(format!("the size of '{}' in COMMON", file.text(symbol.name)));
             };
-            position = position.end..position.end.saturating_add(size);
-            if member.name.name == entity.symbol().name {
-                break;
-            }
+            position = start..start.saturating_add(size);
         }
 
         // Another procedure may have created the same bytes already, under any name.

@@ -141,12 +141,11 @@ impl Program<'_> {
     }
 
     fn may_change_dummies(&self, procedure: ProgramUnit<'_>) -> bool {
-        procedure.dummies().into_iter().flatten().any(|dummy| {
-            let symbol = dummy.symbol();
-            // INTENT(IN) does not protect the target of a pointer.
-            let is_protected = symbol.is_value || symbol.intent == Some(Intent::In) && !symbol.is_pointer;
-            !is_protected && self.may_change(procedure, dummy)
-        })
+        procedure
+            .dummies()
+            .into_iter()
+            .flatten()
+            .any(|dummy| !dummy.symbol().is_input() && self.may_change(procedure, dummy))
     }
 
     /// Returns whether a procedure ends the program on every path.

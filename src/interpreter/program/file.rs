@@ -55,8 +55,6 @@ pub struct Declaration<'p> {
     pub values: &'p [Expression],
     /// Whether the initial values are between slashes, and so are a list as in DATA.
     pub has_value_list: bool,
-    /// The COMMON block that contains the variable, with the statement that says so.
-    pub common: Option<(StatementId, &'p NamedGroup)>,
     /// Whether a DATA statement initialises the variable.
     pub has_data: bool,
     /// Whether the variable is a pointer that starts as null.
@@ -238,13 +236,10 @@ impl File {
                     entities.iter().filter(is_named).for_each(|entity| result.add_entity(entity, &[]))
                 }
                 StatementKind::Common(groups) => {
-                    for group in groups {
-                        if let Some(entity) = group.entities.iter().find(is_named) {
-                            result.add_entity(entity, &[]);
-                            result.common = Some((id, group));
-                        }
-                    }
+                    let entities = groups.iter().flat_map(|group| &group.entities);
+                    entities.filter(is_named).for_each(|entity| result.add_entity(entity, &[]));
                 }
+
                 StatementKind::Parameter(constants) => {
                     let value = constants.iter().find(|(constant, _)| constant.name == name).map(|(_, value)| value);
                     result.values = value.map_or(&[], std::slice::from_ref);

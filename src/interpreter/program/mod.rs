@@ -163,7 +163,15 @@ impl<'p> Entity<'p> {
 
     /// Returns the name of the variable's COMMON block, which is empty for blank COMMON.
     pub fn common_block(self) -> Option<&'p str> {
-        Some(self.symbol().common_block?.text(&self.file.tree.names))
+        Some(self.file.names.common_block(self.id)?.0.text(&self.file.tree.names))
+    }
+
+    /// Returns whether an included file puts the variable into COMMON.
+    pub fn is_common_in_header(self) -> bool {
+        let File { tree, names, .. } = self.file;
+        let statement =
+            names.common_block(self.id).map(|(block, index)| &tree.statements[block.members[index].statement]);
+        statement.is_some_and(|statement| !tree.source.texts.is_in_root(statement.span))
     }
 
     /// Returns the name with its owner: `module::name`, `module::procedure::name` or `/block/name`.
@@ -171,10 +179,7 @@ impl<'p> Entity<'p> {
         if let Some(block) = self.common_block() {
             return format!("/{block}/{}", self.name());
         }
-        match self.file.names.origin(&self.file.tree, self.id) {
-            Some(origin) => format!("{}::{}", origin.module, origin.name),
-            None => format!("{}::{}", self.owner().map(ProgramUnit::path).unwrap_or_default(), self.name()),
-        }
+        self.file.names.qualified_name(&self.file.tree, self.id)
     }
 
     pub(crate) fn key(self) -> EntityKey {

@@ -121,10 +121,7 @@ impl<'p> Machine<'p> {
         offset: i64,
     ) -> Result<SlotId> {
         // A block in a header changes for all its users at once. One in a procedure must keep matching the others.
-        let is_in_header = declaration
-            .common
-            .is_some_and(|(id, _)| !self.file.tree.source.texts.is_in_root(self.file.tree.statements[id].span));
-        let key = if is_in_header {
+        let key = if entity.is_common_in_header() {
             hash_text(entity.qualified_name())
         } else {
             mix(storage_key(&entity.storage()), offset as u64)

@@ -1,8 +1,8 @@
 //! Keys for the variables, arrays and procedures of a file that are the same in every file of the project.
 
 use camfort_semantics::flow::canonical_symbol;
-use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind, SymbolType, TypeId};
-use camfort_syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitId, UnitKind};
+use camfort_semantics::names::{Resolved, SymbolId, SymbolKind, SymbolType, TypeId};
+use camfort_syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitKind};
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
@@ -107,7 +107,7 @@ impl<'t> Identities<'t> {
 
     fn identify(&self, id: SymbolId) -> DataIdentity {
         let (tree, symbol) = (self.tree, self.resolved.symbol(id));
-        let is_missing = symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown);
+        let is_missing = symbol.may_be_undeclared();
         let mut identity = DataIdentity {
             owner: String::new(),
             name: tree.names.text(symbol.name).to_owned(),
@@ -118,7 +118,7 @@ impl<'t> Identities<'t> {
         };
         if let Some(origin) = self.import_origin(id) {
             (identity.owner, identity.name) = origin;
-        } else if let Some(unit) = self.unit_of(id).filter(|_| !is_missing) {
+        } else if let Some(unit) = self.resolved.unit_of_scope(symbol.scope).filter(|_| !is_missing) {
             let texts = &tree.source.texts;
             let unit_text = texts.index_at(tree.statements[tree.units[unit].first].span.start);
             let is_included = symbol.declaration_span.is_some_and(|span| texts.index_at(span.start) != unit_text);
@@ -143,8 +143,7 @@ impl<'t> Identities<'t> {
         if symbol.kind.interface().is_none_or(|interface| interface.is_external) {
             return Some(name.to_owned());
         }
-        let local_definition = || Some((self.tree.unit_path(self.unit_of(id)?), name.to_owned()));
-        self.import_origin(id).or_else(local_definition).map(|(owner, name)| format!("{owner}::{name}"))
+        Some(self.resolved.qualified_name(self.tree, id))
     }
 
     /// Returns the module and the original name of a symbol that comes through USE.
@@ -153,11 +152,5 @@ impl<'t> Identities<'t> {
         let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
         let origin = is_imported.then(|| self.resolved.origin(self.tree, id))??;
         Some((origin.module.to_owned(), origin.name.to_owned()))
-    }
-
-    fn unit_of(&self, symbol: SymbolId) -> Option<UnitId> {
-        let resolved = self.resolved;
-        let mut scopes = std::iter::successors(Some(resolved.symbol(symbol).scope), |&id| resolved.parent_scope(id));
-        scopes.find_map(|id| if let ScopeKind::Unit(unit) = resolved.scope_kind(id) { Some(unit) } else { None })
     }
 }

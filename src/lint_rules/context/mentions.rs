@@ -7,10 +7,8 @@ use camfort_semantics::names::{PartClass, Resolved, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_argument, walk_expression, walk_statement};
-use camfort_syntax::{
-    Argument, Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, Tree, declarative,
-};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_argument, walk_statement};
+use camfort_syntax::{Argument, Identifier, Name, NameTable, Reference, StatementId, Tree, declarative};
 use rustc_hash::FxHashMap;
 
 /// One reference in an executable statement.

@@ -8,7 +8,7 @@ use camfort_source::limits;
 use camfort_syntax::directives::DirectiveApi;
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{DummyArgument, Reference, StatementId, UnitId};
+use camfort_syntax::{Reference, StatementId, UnitId};
 
 use super::file::ParallelFile;
 
@@ -85,12 +85,9 @@ pub(super) fn dummy_write<'f>(
     call: &RegionCall<'_>,
     position: usize,
 ) -> Option<CalleeWrite<'f>> {
-    let (tree, id) = (file.tree, call.unit?);
-    let dummies = &tree.subprogram(id)?.dummies;
-    let name = |dummy: &DummyArgument| if let DummyArgument::Name(name) = dummy { Some(*name) } else { None };
-    let names = dummies.iter().map(|dummy| name(dummy).map_or("*", |name| tree.names.text(name.name)));
-    let index = call.reference.arguments().nth(position)?.dummy_index(position, names, &tree.names)?;
-    let symbol = file.symbol(tree.units[id].last, name(dummies.get(index)?)?)?;
+    let id = call.unit?;
+    let symbol = file.accesses.procedures.dummy_for(id, call.reference.arguments().nth(position)?, position)?;
+
     let unit = file.accesses.unit(id);
     let is_of_dummy = |access: &&DataAccess| access.variable.symbol == symbol && access.variable.components.is_empty();
     let writes = unit.accesses.iter().filter(is_of_dummy).filter(|access| access.kind == AccessKind::Write);

@@ -49,9 +49,7 @@ pub(super) fn actual_argument<'t>(
 
 /// Returns the subroutine of this file to which an access passes its variable, and the dummy argument.
 pub(super) fn receiving_dummy(file: &FileAccesses<'_>, access: &DataAccess) -> Option<(UnitId, SymbolId)> {
-    let (procedures, tree) = (&file.procedures, file.procedures.tree);
     let (symbol, position, actual) = actual_argument(file, access)?;
-    let (unit, dummies) = (procedures.certain_unit(symbol)?, procedures.dummies_of(symbol)?);
-    let (name, _) = dummies.get(actual.dummy_index(position, dummies.iter().map(|&(name, _)| name), &tree.names)?)?;
-    Some((unit, procedures.resolved.symbol_at(tree.units[unit].last, tree.names.get(name)?)?))
+    let unit = file.procedures.certain_unit(symbol)?;
+    Some((unit, file.procedures.dummy_for(unit, actual, position)?))
 }

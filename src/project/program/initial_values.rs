@@ -1,6 +1,6 @@
 //! The initial values in the declarations of a file.
 
-use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, TypeId};
+use camfort_semantics::names::{Resolved, SymbolId, TypeId};
 use camfort_syntax::{Expression, Initializer, StatementId, StatementKind, Tree, UnitKind};
 use rustc_hash::FxHashMap;
 
@@ -25,11 +25,14 @@ impl<'t> InitialValues<'t> {
             #[expect(clippy::wildcard_enum_match_arm, reason = "an initial value that is not found here is unknown")]
             match &statement.kind {
                 StatementKind::TypeDeclaration(declaration) => {
-                    let enclosing_type = enclosing_type_name(tree, resolved, id);
+                    let enclosing_type = resolved.enclosing_type(tree, id);
                     for entity in &declaration.entities {
                         let Some(Initializer::Value(value)) = entity.initial.as_deref() else { continue };
-                        if let Some(enclosing_type) = &enclosing_type {
-                            let key = (enclosing_type.clone(), tree.names.text(entity.name.name).to_owned());
+                        if let Some(enclosing_type) = enclosing_type {
+                            let key = (
+                                tree.names.text(enclosing_type).to_owned(),
+                                tree.names.text(entity.name.name).to_owned(),
+                            );
                             values.components.insert(key, (id, value));
                         } else if let Some(symbol) = resolved.symbol_at(id, entity.name.name) {
                             values.variables.insert(symbol, (id, value));
@@ -82,11 +85,4 @@ impl<'t> InitialValues<'t> {
         let name = resolved.derived_type(type_)?.name.clone();
         self.components.get(&(name, component.to_owned())).copied()
     }
-}
-
-fn enclosing_type_name(tree: &Tree, resolved: &Resolved, id: StatementId) -> Option<String> {
-    let ScopeKind::Type(construct) = resolved.scope_kind(resolved.scope_of(id)) else { return None };
-    let header = *tree.constructs[construct].headers.first()?;
-    let StatementKind::DerivedType { name, .. } = &tree.statements[header].kind else { return None };
-    Some(tree.names.text(name.name).to_owned())
 }

@@ -60,8 +60,7 @@ fn describe_dummy(
             || unit.resolved.symbol(symbol).is_volatile
             || unit.changes.exposed_to_calls.contains(&unit.variables.root(symbol))
     };
-    let is_changeable =
-        variable.is_none_or(|variable| !variable.is_value && (intent != Some(Intent::In) || variable.is_pointer));
+    let is_changeable = variable.is_none_or(|variable| !variable.is_input());
     // The declaration of an array is not at hand in a body that begins with MODULE PROCEDURE, so it may be explicit.
     let first_dimension = symbol.and_then(|symbol| unit.variables.declared_arrays.spec(symbol)?.1.dimensions.first());
     let bounds = variable.and_then(|variable| variable.shape.as_ref()).map(|shape| &shape.bounds);

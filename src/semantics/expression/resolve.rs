@@ -5,7 +5,7 @@ use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Identifier, ImpliedDo, Literal,
-    LiteralKind, NameTable, Reference, Section, Statement, UnaryOperator, intrinsics,
+    LiteralKind, NameTable, Reference, Section, UnaryOperator, intrinsics,
 };
 
 use super::{Form, Operator, ResolvedExpression};

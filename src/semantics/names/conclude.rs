@@ -1,11 +1,9 @@
 //! Classifies names with incomplete declarations by the [evidence](super::evidence) of their uses.
 
-use camfort_syntax::StatementKind;
 use camfort_syntax::{Expression, ExpressionKind, Identifier, intrinsics};
 use rustc_hash::FxHashMap;
 
 use super::resolve::Resolution;
-use super::symbol::CommonBlock;
 use super::symbol::{ScopeId, Shape, Symbol, SymbolId, SymbolKind};
 
 impl Resolution<'_> {
@@ -28,7 +26,6 @@ impl Resolution<'_> {
         }
         self.share_undeclared_arrays();
         self.apply_save_without_list();
-        self.record_common_blocks();
     }
 
     /// Makes the argument of LOC or %LOC volatile, because a Cray pointee may then change it under another name.
@@ -50,21 +47,6 @@ impl Resolution<'_> {
             symbol.is_saved |= self.resolved.scopes.get(symbol.scope).saves_all
                 && matches!(symbol.kind, SymbolKind::Variable)
                 && !(symbol.is_dummy || symbol.is_result || symbol.in_common || symbol.use_associated);
-        }
-    }
-
-    /// Gives each variable in a COMMON statement its block.
-    fn record_common_blocks(&mut self) {
-        for (statement_id, statement) in self.tree.statements.iter_enumerated() {
-            let StatementKind::Common(groups) = &statement.kind else { continue };
-            for group in groups {
-                let block = group.name.map_or(CommonBlock::Blank, |name| CommonBlock::Named(name.name));
-                for member in &group.entities {
-                    if let Some(id) = self.resolved.symbol_at(statement_id, member.name.name) {
-                        self.resolved.symbols[id].common_block = Some(block);
-                    }
-                }
-            }
         }
     }
 

@@ -23,6 +23,7 @@
 mod branches;
 mod chains;
 mod classify;
+mod common;
 mod components;
 mod conclude;
 #[allow(clippy::wildcard_enum_match_arm, reason = "what cannot be evaluated is unknown, whatever it is")]
@@ -60,6 +61,7 @@ mod tests;
 
 pub use branches::merge_branches;
 pub use classify::PartClasses;
+pub use common::{CommonBlock, CommonMember};
 pub use declared::{DeclaredBinding, ModuleSummary, PassedObject, Properties};
 pub use dispatch::SpecificBinding;
 pub use doubt::UnknownReason;
@@ -68,6 +70,7 @@ pub use generic::{SpecificName, SpecificProcedure, Specifics};
 pub use index::ModuleIndex;
 pub use namesakes::{BuildTarget, BuildTargets, nearest_files};
 pub use operators::OperatorName;
+pub use placeholders::declared_arrays;
 pub use resolve::missing_modules;
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;

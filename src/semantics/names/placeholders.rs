@@ -1,8 +1,8 @@
 //! Finds the array bounds that stand for `*`. FORTRAN 66 had no assumed size, so old code writes `x(1)` for `x(*)`.
 
 use camfort_syntax::forms::ShiftedExpression;
-use camfort_syntax::{ArraySpec, DimensionSpec, StatementKind, Tree};
-use rustc_hash::{FxHashMap, FxHashSet};
+use camfort_syntax::{ArraySpec, DimensionSpec, StatementId, Tree};
+use rustc_hash::FxHashSet;
 
 use super::resolved::Resolved;
 use super::scopes::ScopeKind;
@@ -20,13 +20,15 @@ pub(super) fn mark_placeholder_bounds(tree: &Tree, resolved: &mut Resolved) {
     if !resolved.symbols.iter().any(|symbol| last_bounds(symbol).upper == Some(1)) {
         return;
     }
-    let (arrays, last_in_common) = (declared_arrays(tree, resolved), last_in_common(tree, resolved));
-    let old_dummies = arrays.iter().filter(|&&(id, spec)| is_plain_dummy_up_to(resolved.symbol(id), spec, 1));
+    let arrays = declared_arrays(tree, resolved);
+    let old_dummies = arrays.iter().filter(|&&(id, (_, spec))| is_plain_dummy_up_to(resolved.symbol(id), spec, 1));
     let old_procedures = FxHashSet::from_iter(old_dummies.map(|&(id, _)| resolved.symbol(id).scope));
     let is_old_style = old_procedures.len() >= MIN_OLD_STYLE_PROCEDURES;
-    for (id, spec) in arrays {
+    for (id, (_, spec)) in arrays {
+        // Another unit may declare a COMMON block with a larger size.
+        let ends_block = resolved.common_block(id).is_some_and(|(block, index)| index + 1 == block.members.len());
         let array = &mut resolved.symbols[id];
-        let may_extend = array.is_dummy || array.is_equivalenced || last_in_common.contains(&id);
+        let may_extend = array.is_dummy || array.is_equivalenced || ends_block;
         // Old code also writes `x(2)` or `x(n,3)`, so that the compiler accepts these constant subscripts.
         let limit = if spec.dimensions.len() == 1 { MAX_VECTOR_PLACEHOLDER } else { MAX_PLACEHOLDER };
         let is_placeholder =
@@ -57,28 +59,16 @@ fn is_plain_dummy_up_to(array: &Symbol, spec: &ArraySpec, limit: i64) -> bool {
         && (1..=limit).any(|extent| ShiftedExpression::new(upper) == ShiftedExpression::literal(extent))
 }
 
-/// Returns the arrays that a file declares, other than components, with their array specifications.
-fn declared_arrays<'t>(tree: &'t Tree, resolved: &Resolved) -> Vec<(SymbolId, &'t ArraySpec)> {
+/// Returns the arrays that a file declares, other than components, with their specifications and their statements.
+pub fn declared_arrays<'t>(tree: &'t Tree, resolved: &Resolved) -> Vec<(SymbolId, (StatementId, &'t ArraySpec))> {
     let mut arrays = Vec::new();
     for (id, statement) in tree.statements.iter_enumerated() {
         if !matches!(resolved.scope_kind(resolved.scope_of(id)), ScopeKind::Type(_)) {
             let shapes = statement.kind.shapes().into_iter();
-            arrays.extend(shapes.filter_map(|(entity, spec)| Some((resolved.symbol_at(id, entity.name.name)?, spec))));
+            arrays.extend(
+                shapes.filter_map(|(entity, spec)| Some((resolved.symbol_at(id, entity.name.name)?, (id, spec)))),
+            );
         }
     }
     arrays
-}
-
-/// Returns the last member of each COMMON block of each unit. Another unit may declare the block with a larger size.
-fn last_in_common(tree: &Tree, resolved: &Resolved) -> FxHashSet<SymbolId> {
-    let mut last_members = FxHashMap::default();
-    for (id, statement) in tree.statements.iter_enumerated() {
-        let StatementKind::Common(groups) = &statement.kind else { continue };
-        // A later group with the same name continues the block.
-        for group in groups {
-            let member = group.entities.last().and_then(|entity| resolved.symbol_at(id, entity.name.name));
-            last_members.insert((tree.unit_of[id], group.name.map(|block| block.name)), member);
-        }
-    }
-    last_members.into_values().flatten().collect()
 }

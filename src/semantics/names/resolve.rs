@@ -65,6 +65,7 @@ pub(super) fn resolve_tree(tree: &Tree, index: &ModuleIndex) -> Resolved {
         placeholder_types,
         parent_parts: FxHashSet::default(),
         inquiry_parts: FxHashSet::default(),
+        common_blocks: FxHashMap::default(),
     };
     let mut resolution = Resolution {
         tree,
@@ -117,6 +118,7 @@ impl Resolution<'_> {
         self.decide_statement_functions();
         self.resolve_statements();
         self.classify_from_uses();
+        self.resolved.add_common_blocks(self.tree);
         mark_placeholder_bounds(self.tree, &mut self.resolved);
         if self.may_import_twice {
             self.link_repeated_imports();
@@ -261,7 +263,7 @@ impl Resolution<'_> {
             is_result: attributes.result,
             intent: attributes.intent,
             in_common: attributes.in_common,
-            common_block: None,
+            common_place: None,
             use_associated: in_module,
             is_pointer: attributes.pointer,
             is_allocatable: attributes.allocatable,

@@ -5,11 +5,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_source::Span;
-use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, Tree, UnitId};
+use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, StatementKind, Tree, UnitId};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::chains::ScopeIndex;
+use super::common::CommonBlock;
 use super::constant::{Constant, Environment, evaluate, evaluate_real};
 use super::declared::{DeclaredBinding, PassedObject};
 use super::index::{LookupResult, ModuleIndex, UseTarget};
@@ -63,6 +64,7 @@ pub struct Resolved {
     pub(super) parent_parts: FxHashSet<(Name, u32)>,
     /// The parts of references that are type parameter inquiries.
     pub(super) inquiry_parts: FxHashSet<(Name, u32)>,
+    pub(super) common_blocks: FxHashMap<ScopeId, Vec<CommonBlock>>,
 }
 
 impl Resolved {
@@ -360,6 +362,13 @@ impl Resolved {
     pub fn unit_of_scope(&self, scope: ScopeId) -> Option<UnitId> {
         let mut scopes = std::iter::successors(Some(scope), |&scope| self.parent_scope(scope));
         scopes.find_map(|scope| if let ScopeKind::Unit(unit) = self.scope_kind(scope) { Some(unit) } else { None })
+    }
+
+    /// Returns the name of the derived type whose definition contains a statement.
+    pub fn enclosing_type(&self, tree: &Tree, statement: StatementId) -> Option<Name> {
+        let ScopeKind::Type(construct) = self.scope_kind(self.scope_of(statement)) else { return None };
+        let header = &tree.statements[*tree.constructs[construct].headers.first()?].kind;
+        if let StatementKind::DerivedType { name, .. } = header { Some(name.name) } else { None }
     }
 
     /// Returns the origin of a name that the USE statements of one scope import. The name need not have a symbol.

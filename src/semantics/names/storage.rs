@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::resolved::Resolved;
 use super::scopes::ScopeKind;
 use super::summary::module_identifier;
-use super::symbol::{SymbolId, SymbolKind};
+use super::symbol::{Symbol, SymbolId, SymbolType};
 
 /// The memory that a variable occupies, with all its components. All names are in lower case, and units of the same
 /// name count as one.
@@ -43,20 +43,44 @@ impl Resolved {
     pub fn storage(&self, tree: &Tree, id: SymbolId) -> Storage {
         let symbol = self.symbol(id);
         let name = tree.names.text(symbol.name);
-        if symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown) {
+        if symbol.may_be_undeclared() {
             return Storage::Undeclared(name.to_owned());
         }
         if symbol.in_common {
-            return Storage::Common(symbol.common_block.map(|block| block.text(&tree.names).to_owned()));
+            return Storage::Common(self.common_block(id).map(|(block, _)| block.text(&tree.names).to_owned()));
         }
         match self.module_entity(tree, id) {
             Some((module, _)) if symbol.is_equivalenced => Storage::Equivalenced(module),
             Some((module, name)) => Storage::Module(format!("{module}::{name}")),
-            None => {
-                let unit = self.unit_of_scope(symbol.scope).map_or(String::new(), |unit| tree.unit_path(unit));
-                Storage::Local(format!("{unit}::{name}"))
-            }
+            None => Storage::Local(self.qualified_name(tree, id)),
         }
+    }
+
+    /// Returns the name of an entity in the unit that declares it, after the path of that unit: `grid::refine::n`.
+    pub fn qualified_name(&self, tree: &Tree, id: SymbolId) -> String {
+        if let Some(origin) = self.origin(tree, id) {
+            return format!("{}::{}", origin.module, origin.name);
+        }
+        let symbol = self.symbol(id);
+        let unit = self.unit_of_scope(symbol.scope).map_or(String::new(), |unit| tree.unit_path(unit));
+        format!("{unit}::{}", tree.names.text(symbol.name))
+    }
+
+    /// Returns the name by which all units know an entity of a module, `module::name`, or a scalar in COMMON,
+    /// `/block/offset`. A scalar has none unless it and all earlier members are scalars of a default size.
+    pub fn global_name(&self, tree: &Tree, id: SymbolId) -> Option<String> {
+        if !self.symbol(id).in_common {
+            return self.module_entity(tree, id).map(|(module, name)| format!("{module}::{name}"));
+        }
+        let (block, index) = self.common_block(id)?;
+        let is_plain = |variable: &Symbol| {
+            let has_default_size =
+                |type_: SymbolType| type_.kind.is_none() && type_.length.is_none() && type_.bytes().is_some();
+            variable.shape.is_none() && variable.type_.is_some_and(has_default_size)
+        };
+        let offset = block.members[index].offset?;
+        let is_named = block.members[..=index].iter().all(|member| is_plain(self.symbol(member.symbol)));
+        is_named.then(|| format!("/{}/{offset}", block.text(&tree.names)))
     }
 
     /// Returns the module that declares an entity, and the entity's name there. Returns `None` for any other symbol.

@@ -57,8 +57,8 @@ pub struct Symbol {
     pub intent: Option<Intent>,
     /// Whether the variable is in a COMMON block.
     pub in_common: bool,
-    /// The variable's COMMON block, unless the variable is imported from a module.
-    pub common_block: Option<CommonBlock>,
+    /// The index of the variable's [block](super::Resolved::common_block) in its scope, and its own index in the block.
+    pub(super) common_place: Option<(u32, u32)>,
     /// Whether the symbol comes from a module through USE, or is owned by the specification part of a module or
     /// submodule.
     pub use_associated: bool,
@@ -111,25 +111,20 @@ impl Symbol {
         self.is_pointer || self.is_target || self.is_equivalenced
     }
 
+    /// Returns whether the declaration was not found, so that a missing module or include file may have it.
+    pub fn may_be_undeclared(&self) -> bool {
+        self.is_doubtful || matches!(self.kind, SymbolKind::Unknown)
+    }
+
+    /// Returns whether the declaration of a dummy argument keeps its procedure from changing the actual argument.
+    /// INTENT(IN) does not protect the target of a pointer (8.5.10).
+    pub fn is_input(&self) -> bool {
+        self.is_value || self.intent == Some(Intent::In) && !self.is_pointer
+    }
+
     /// Returns whether the upper bound of a dimension, counted from 0, stands for `*` and so is not a limit.
     pub fn is_placeholder_bound(&self, dimension: usize) -> bool {
         self.shape.as_ref().is_some_and(|shape| shape.has_placeholder_bound && dimension + 1 == usize::from(shape.rank))
-    }
-}
-
-/// The name of a COMMON block.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CommonBlock {
-    /// Blank COMMON.
-    Blank,
-    /// A block with a name.
-    Named(Name),
-}
-
-impl CommonBlock {
-    /// Returns the lower-case name, which is empty for blank COMMON.
-    pub fn text(self, names: &NameTable) -> &str {
-        if let CommonBlock::Named(name) = self { names.text(name) } else { "" }
     }
 }
 

@@ -4,11 +4,12 @@ use std::cell::OnceCell;
 use std::path::Path;
 
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{DummyArgument, Name, Part, Reference, StatementId, Subprogram, Tree, Unit, UnitId, UnitKind};
+use camfort_syntax::{Argument, Name, Part, Reference, StatementId, Subprogram, Tree, Unit, UnitId, UnitKind};
 use oxc_index::{IndexSlice, IndexVec};
 use rustc_hash::FxHashMap;
 
 use super::effects::effects_with_known_callees;
+use super::heading::ProcedureHeading;
 use super::known::{KnownProcedures, NonlocalArrays, NonlocalScalars};
 use super::summaries::Summaries;
 use crate::flow::{Effects, FlowPosition, ImplicitEffect, own_statements};
@@ -135,21 +136,10 @@ impl<'t> FileProcedures<'t> {
         self.tree.subprogram(unit).filter(|_| self.tree.units[unit].kind != UnitKind::InterfaceBody)
     }
 
-    /// Returns the dummy arguments of a procedure of this file in order, each as its lower-case name and whether it is
-    /// an array.
-    pub fn dummies_of(&self, symbol: SymbolId) -> Option<Vec<(&'t str, bool)>> {
-        let ProcedureLocation::ThisFile(unit) = self.location(symbol)? else { return None };
-        let (subprogram, &last) = (self.subprogram(unit)?, self.statements_by_unit[unit].last()?);
-        let (tree, resolved) = (self.tree, self.resolved);
-        let dummies = subprogram.dummies.iter().map(|dummy| match dummy {
-            DummyArgument::Name(name) => {
-                let symbol = resolved.symbol_at(last, name.name);
-                let is_array = symbol.is_some_and(|symbol| resolved.symbol(symbol).shape.is_some());
-                (tree.names.text(name.name), is_array)
-            }
-            DummyArgument::Star => ("*", false),
-        });
-        Some(dummies.collect())
+    /// Returns the dummy argument of a procedure that receives the actual argument at a position, counted from 0.
+    pub fn dummy_for(&self, procedure: UnitId, actual: &Argument, position: usize) -> Option<SymbolId> {
+        let dummies = ProcedureHeading::new(self.tree, self.resolved, procedure)?.dummies;
+        dummies.get(actual.dummy_index(position, dummies.iter().map(|dummy| dummy.name), &self.tree.names)?)?.symbol
     }
 
     /// Returns the unit of an internal or module procedure of this file, given the procedure's symbol in its host.

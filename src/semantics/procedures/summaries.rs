@@ -3,7 +3,9 @@
 use std::cell::RefCell;
 use std::hash::Hash;
 
-use rustc_hash::FxHashMap;
+use petgraph::algo::kosaraju_scc;
+use petgraph::graphmap::DiGraphMap;
+use rustc_hash::{FxBuildHasher, FxHashMap};
 
 /// The dependencies of a summary.
 pub enum Dependencies<K, V> {
@@ -17,8 +19,7 @@ pub enum Dependencies<K, V> {
 ///
 /// Each summary is computed once, after the summaries of all keys that it references, and is always cached. The keys of
 /// a cycle get the conservative summary, and keys that reference them build on that. A summary therefore depends only
-/// on the references, not on the order of requests. The search for strongly connected components (Tarjan 1972) is
-/// iterative, so chains of any length work.
+/// on the references, not on the order of requests. Nothing recurses, so chains of any length work.
 #[derive(Debug)]
 pub struct Summaries<K, V> {
     cache: RefCell<FxHashMap<K, V>>,
@@ -30,21 +31,7 @@ impl<K, V> Default for Summaries<K, V> {
     }
 }
 
-/// A key on the current search path.
-struct PendingKey<K> {
-    key: K,
-    references: Vec<K>,
-    /// The number of references visited so far.
-    visited_count: usize,
-    /// The key's index in the stack of unfinished keys.
-    stack_index: usize,
-    /// The lowest index that is reachable from the key (Tarjan's lowlink).
-    lowlink: usize,
-    /// Whether the key is in a dependency cycle.
-    is_in_cycle: bool,
-}
-
-impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
+impl<K: Copy + Ord + Hash, V: Clone> Summaries<K, V> {
     /// Returns the summary of a key. `dependencies_of` returns all keys on which a summary may depend. `summarise`
     /// computes the summary from the key and those dependencies. It may request the summaries of the dependencies,
     /// which are already known by then.
@@ -58,61 +45,33 @@ impl<K: Copy + Eq + Hash, V: Clone> Summaries<K, V> {
         if let Some(cached_summary) = self.cached(key) {
             return cached_summary;
         }
-        let mut path: Vec<PendingKey<K>> = Vec::new();
-        // The keys that may still be in a cycle with a key on the path, in the order of discovery.
-        let mut stack: Vec<K> = Vec::new();
-        let mut stack_positions: FxHashMap<K, usize> = FxHashMap::default();
-        let mut next = Some(key);
-        loop {
-            if let Some(key) = next.take() {
-                match dependencies_of(key) {
-                    Dependencies::None(summary) => self.store(key, summary),
-                    Dependencies::Keys(dependencies) => {
-                        let (stack_index, lowlink) = (stack.len(), stack.len());
-                        stack.push(key);
-                        stack_positions.insert(key, stack_index);
-                        path.push(PendingKey {
-                            key,
-                            references: dependencies,
-                            visited_count: 0,
-                            stack_index,
-                            lowlink,
-                            is_in_cycle: false,
-                        });
-                    }
-                }
-            }
-            let Some(step) = path.last_mut() else { break };
-            if let Some(&dependency) = step.references.get(step.visited_count) {
-                step.visited_count += 1;
-                match stack_positions.get(&dependency) {
-                    Some(&stack_position) => {
-                        step.is_in_cycle |= stack_position == step.stack_index;
-                        step.lowlink = step.lowlink.min(stack_position);
-                    }
-                    None if self.cached(dependency).is_none() => next = Some(dependency),
-                    None => {}
-                }
+        let mut graph = DiGraphMap::<K, (), FxBuildHasher>::default();
+        let (mut open_keys, mut pending) = (FxHashMap::default(), vec![key]);
+        while let Some(next) = pending.pop() {
+            if open_keys.contains_key(&next) || self.cached(next).is_some() {
                 continue;
             }
-            let Some(finished_step) = path.pop() else { break };
-            if finished_step.lowlink < finished_step.stack_index {
-                if let Some(parent) = path.last_mut() {
-                    parent.lowlink = parent.lowlink.min(finished_step.lowlink);
+            match dependencies_of(next) {
+                Dependencies::None(summary) => self.store(next, summary),
+                Dependencies::Keys(dependencies) => {
+                    graph.add_node(next);
+                    graph.extend(dependencies.iter().map(|&dependency| (next, dependency)));
+                    pending.extend(&dependencies);
+                    open_keys.insert(next, dependencies);
                 }
-                continue;
-            }
-            // All keys that lead back to this key come after it.
-            let cycle = stack.split_off(finished_step.stack_index);
-            for &key in &cycle {
-                stack_positions.remove(&key);
-                self.store(key, fallback.clone());
-            }
-            if cycle.len() == 1 && !finished_step.is_in_cycle {
-                let summary = summarise(finished_step.key, &finished_step.references);
-                self.store(finished_step.key, summary);
             }
         }
+        // Each strongly connected component comes after those on which it depends.
+        for component in kosaraju_scc(&graph) {
+            let Some(dependencies) = open_keys.get(&component[0]) else { continue };
+            component.iter().for_each(|&member| self.store(member, fallback.clone()));
+            if let [member] = component[..]
+                && !dependencies.contains(&member)
+            {
+                self.store(member, summarise(member, dependencies));
+            }
+        }
+
         self.cached(key).unwrap_or_else(|| fallback.clone())
     }
 

@@ -17,7 +17,7 @@ use smallvec::SmallVec;
 use super::nest;
 use crate::parse::lexical::{ParseContext, ParsedStatements};
 use crate::parse::statement::statement;
-use crate::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use crate::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference};
 use crate::{
     Expression, ExpressionKind, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, Tree,
     TypeSpecKind, UnitId, UnitKind,

@@ -23,7 +23,7 @@ pub use visitor::{StatementVisitor, Visitor};
 
 use super::ast::expression::{Expression, Reference};
 use super::ast::names::{Identifier, NameTable};
-use super::ast::statement::{Statement, StatementKind};
+use super::ast::statement::StatementKind;
 use action::*;
 use declaration::*;
 

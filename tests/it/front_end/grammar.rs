@@ -11,8 +11,8 @@ use camfort_semantics::procedures::effects;
 use camfort_source::{FormChoice, PrescanOptions, Prescanned, prescan};
 use camfort_syntax::parse::lexical::{ParseContext, ParsedStatements};
 use camfort_syntax::parse::statement::statement;
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
-use camfort_syntax::{Expression, Identifier, NameTable, Reference, Statement, StatementId, nesting};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
+use camfort_syntax::{Identifier, NameTable, Reference, StatementId, nesting};
 use serde::Deserialize;
 
 /// The contents of `grammar/fortran.toml`.

@@ -8,7 +8,6 @@ use camfort_syntax::{Intent, StatementId};
 
 use super::collect::Collector;
 use super::{Aspect, Fact, Initial};
-use crate::changes::declarations::is_in_header;
 use crate::changes::meaning::Meanings;
 
 impl<'p> Collector<'_, 'p> {
@@ -138,7 +137,7 @@ impl<'p> Collector<'_, 'p> {
         fact.subject.word = Some(block.to_owned());
 
         let mut place = self.normaliser(id).offset_in_common(member);
-        if is_in_header(member) {
+        if member.is_common_in_header() {
             self.add(Aspect::CommonOffset, member.name(), id, (block, place)).subject.word = Some(block.to_owned());
             place = member.name().to_owned();
         }

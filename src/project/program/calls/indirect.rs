@@ -9,12 +9,11 @@ use std::path::PathBuf;
 
 use camfort_semantics::flow::names_in_text;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::procedures::dummy_symbols;
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_source::limits;
-use camfort_syntax::{
-    Binding, DummyArgument, Expression, ExpressionKind, Initializer, Name, StatementId, StatementKind, UnitId,
-};
+use camfort_syntax::{Binding, Expression, ExpressionKind, Initializer, Name, StatementId, StatementKind, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
@@ -274,8 +273,9 @@ pub(super) fn procedure_variable(procedures: &FileProcedures<'_>, id: SymbolId) 
     if symbol.is_pointer || procedures.statements(unit).iter().any(is_entry) {
         return None;
     }
-    let is_symbol = |dummy: &DummyArgument| matches!(dummy, DummyArgument::Name(name) if name.name == symbol.name);
-    let position = procedures.subprogram(unit)?.dummies.iter().position(is_symbol)?;
+    procedures.subprogram(unit)?;
+    let position = dummy_symbols(tree, resolved, unit).iter().position(|&dummy| dummy == Some(id))?;
+
     Some(ProcedureVariable::Dummy(unit_procedure_id(procedures, unit)?, position))
 }
 

@@ -41,7 +41,7 @@ pub(super) fn type_name(name: &str) -> Option<&str> {
 pub fn data_class(tree: &Tree, resolved: &Resolved, symbol: SymbolId, components: &[Name]) -> DataClass {
     let variable = resolved.symbol(symbol);
     let Some((&last, parents)) = components.split_last() else {
-        if variable.is_doubtful || matches!(variable.kind, SymbolKind::Unknown) {
+        if variable.may_be_undeclared() {
             return DataClass::Unresolved;
         }
         if !variable.use_associated || !matches!(variable.kind, SymbolKind::Variable) {

@@ -183,11 +183,10 @@ impl Collector<'_, '_> {
     /// Returns the initial value of a shared variable that a statement declares or lists, if `hash` finds one.
     fn initial_value(&self, id: StatementId, name: Name, hash: impl FnOnce() -> Option<u64>) -> Option<Change> {
         let (tree, resolved) = (self.scan.tree, self.scan.resolved);
-        let (variable, symbol) = if let ScopeKind::Type(type_) = resolved.scope_kind(resolved.scope_of(id)) {
-            let module = tree.module_name(tree.unit_of[id]?)?;
-            let header = &tree.statements[tree.constructs[type_].headers[0]].kind;
-            let StatementKind::DerivedType { name: type_, .. } = header else { return None };
-            let [module, type_, name] = [module, type_.name, name].map(|name| tree.names.text(name));
+        let (variable, symbol) = if let ScopeKind::Type(_) = resolved.scope_kind(resolved.scope_of(id)) {
+            let names = [tree.module_name(tree.unit_of[id]?)?, resolved.enclosing_type(tree, id)?, name];
+            let [module, type_, name] = names.map(|name| tree.names.text(name));
+
             (Variable::component(module, type_, name), None)
         } else {
             let symbol = resolved.symbol_at(id, name)?;
@@ -213,8 +212,7 @@ impl Collector<'_, '_> {
             return;
         }
         record.changes.extend(self.structure_changes(write));
-        let (name, is_doubtful) =
-            (scan.tree.names.text(last.name.name), symbol.is_doubtful || matches!(symbol.kind, SymbolKind::Unknown));
+        let (name, is_doubtful) = (scan.tree.names.text(last.name.name), symbol.may_be_undeclared());
         let is_component =
             reference.parts.len() > 1 && (is_doubtful || symbol.type_.is_none_or(|type_| type_.intrinsic().is_none()));
         let (subject, is_reliable) = match components(scan.tree, scan.resolved, symbol.type_, reference).pop() {

@@ -1,10 +1,8 @@
 //! The names by which all files know a shared variable.
 
 use camfort_semantics::names::{Resolved, Symbol, SymbolId, SymbolKind, SymbolType};
-use camfort_syntax::{NamedGroup, Reference, StatementKind, Tree};
+use camfort_syntax::{Reference, Tree};
 use serde::{Deserialize, Serialize};
-
-use crate::program::variable_name;
 
 /// A module variable, a variable in a named COMMON block, or a component of a module's type. Modules of the same name
 /// count as one.
@@ -33,26 +31,18 @@ impl Variable {
     pub fn of(tree: &Tree, resolved: &Resolved, id: SymbolId) -> Option<Variable> {
         let symbol = Some(resolved.symbol(id)).filter(|symbol| matches!(symbol.kind, SymbolKind::Variable))?;
         if symbol.use_associated {
-            let path = variable_name(tree, resolved, id)?;
-            let (module, name) = path.split_once("::")?;
-            return Some(Variable { owner: Owner::Module(module.to_owned()), name: name.to_owned() });
+            let (module, name) = resolved.module_entity(tree, id)?;
+            return Some(Variable { owner: Owner::Module(module), name: name.to_owned() });
         }
-        if !symbol.in_common {
-            return None;
-        }
+        let (block, index) = resolved.common_block(id)?;
+        let statement = &tree.statements[block.members[index].statement];
 
-        let has_symbol = |group: &&NamedGroup| group.entities.iter().any(|member| member.name.name == symbol.name);
-        let (statement, group) = tree.statements.iter_enumerated().find_map(|(id, statement)| {
-            let StatementKind::Common(groups) = &statement.kind else { return None };
-            let group = groups.iter().find(has_symbol)?;
-            (resolved.scope_of(id) == symbol.scope).then_some((statement, group))
-        })?;
         let (texts, text) = (&tree.source.texts, |name| tree.names.text(name).to_owned());
         let layout = match texts.text_at(statement.span.start).path.file_name() {
             Some(header) if !texts.is_in_root(statement.span) => header.to_string_lossy().into_owned(),
-            _ => Vec::from_iter(group.entities.iter().map(|member| text(member.name.name))).join(","),
+            _ => Vec::from_iter(block.members.iter().map(|member| text(resolved.symbol(member.symbol).name))).join(","),
         };
-        Some(Variable { owner: Owner::Common { block: text(group.name?.name), layout }, name: text(symbol.name) })
+        Some(Variable { owner: Owner::Common { block: text(block.name?), layout }, name: text(symbol.name) })
     }
 
     /// Returns a component, given the lower-case names of its type's module, its type and itself.

@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use camfort_semantics::flow::ImplicitEffect;
 use camfort_semantics::names::{BaseType, ScopeKind, Storage, Symbol, SymbolId, SymbolKind};
-use camfort_semantics::procedures::{FileProcedures, namelist_symbols, transferred_namelist};
-use camfort_syntax::{Attribute, DummyArgument, Intent, StatementId, StatementKind, UnitId, dummy_index};
+use camfort_semantics::procedures::{FileProcedures, dummy_symbols, namelist_symbols, transferred_namelist};
+use camfort_syntax::{Attribute, Intent, StatementId, StatementKind, UnitId, dummy_index};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -102,7 +102,7 @@ impl FileEffects {
         let mut effects = direct_effects(scan, scan.tree.statements.indices(), implicit_effects, is_shared);
 
         let is_undeclared = |write: &&VariableWrite<'_>| {
-            scan.written_symbol(write).is_none_or(|symbol| !is_declared(scan.resolved.symbol(symbol)))
+            scan.written_symbol(write).is_none_or(|symbol| scan.resolved.symbol(symbol).may_be_undeclared())
         };
         let undeclared_writes = Vec::from_iter(scan.text.writes.iter().filter(is_undeclared).filter_map(|write| {
             UnresolvedWrite::new(scan.tree, scan.selector(write.statement, &write.reference).1, &write.kind)
@@ -192,10 +192,6 @@ fn unnamed_changes(scan: &FileScan<'_>, id: StatementId) -> Option<Vec<SymbolId>
     }
 }
 
-fn is_declared(variable: &Symbol) -> bool {
-    !variable.is_doubtful && !matches!(variable.kind, SymbolKind::Unknown)
-}
-
 /// Converts a write to an unresolved name into a change of every module variable with that name. Returns `None` for a
 /// write to a component.
 fn unresolved_change(write: &UnresolvedWrite) -> Option<VariableChange> {
@@ -211,13 +207,9 @@ fn passed_argument<'w>(write: &'w VariableWrite<'_>) -> Option<&'w PassedArgumen
 
 /// Returns the effects of a procedure on its dummy arguments, unless it does not repeat its interface.
 pub(crate) fn dummy_effects(scan: &FileScan<'_>, unit: UnitId) -> Option<Vec<DummyEffect>> {
-    let effect = |dummy: &DummyArgument| match dummy {
-        DummyArgument::Name(name) => {
-            scan.resolved.symbol_at(scan.tree.units[unit].last, name.name).map(|symbol| dummy_effect(scan, symbol))
-        }
-        DummyArgument::Star => None,
-    };
-    Some(scan.tree.subprogram(unit)?.dummies.iter().map(|dummy| effect(dummy).unwrap_or_default()).collect())
+    scan.tree.subprogram(unit)?;
+    let effect = |symbol: Option<SymbolId>| symbol.map(|symbol| dummy_effect(scan, symbol)).unwrap_or_default();
+    Some(dummy_symbols(scan.tree, scan.resolved, unit).into_iter().map(effect).collect())
 }
 
 fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
@@ -231,7 +223,7 @@ fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
         is_reshaped: (variable.is_allocatable || variable.is_pointer) && variable.intent != Some(Intent::In),
         ..DummyEffect::default()
     };
-    if variable.is_value || variable.intent == Some(Intent::In) && !variable.is_pointer {
+    if variable.is_input() {
         return dummy;
     }
     let Some(writes) = scan.writes_of(symbol).filter(|_| variable.intent != Some(Intent::Out)) else {

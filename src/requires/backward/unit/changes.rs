@@ -48,9 +48,10 @@ impl<'u> UnitChanges<'u> {
         callees: &'u dyn CalleeLookup,
         changed_by_internal: &BTreeSet<SymbolId>,
     ) -> Self {
-        let UnitVariables { tree, resolved, flow, declared_arrays, .. } = *variables;
+        let UnitVariables { tree, resolved, flow, .. } = *variables;
         let pointer_targets = pointer_targets(variables);
-        let exposed_symbols = changed_by_internal.iter().chain(declared_arrays.common_variables(flow.unit));
+        let members = resolved.common_blocks(resolved.scope_of_unit(flow.unit)).iter().flat_map(|block| &block.members);
+        let exposed_symbols = changed_by_internal.iter().chain(members.map(|member| &member.symbol));
         let exposed_roots = exposed_symbols.map(|&symbol| variables.root(symbol)).filter(|root| !root.is_shared());
         let exposed_to_calls = pointer_targets.iter().cloned().chain(exposed_roots).collect();
         let mut calls: FxHashMap<StatementId, Vec<Callee<'u>>> = FxHashMap::default();

@@ -69,7 +69,7 @@ impl<'u> UnitVariables<'u> {
         if let Some(position) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return VariableRoot::Dummy(position as u32);
         }
-        if let Some(name) = self.declared_arrays.global_name(self.tree, self.resolved, symbol) {
+        if let Some(name) = self.resolved.global_name(self.tree, symbol) {
             return VariableRoot::Global(Arc::from(name));
         }
         let variable = self.resolved.symbol(symbol);

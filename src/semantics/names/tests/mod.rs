@@ -6,7 +6,7 @@ mod typing;
 mod unseen;
 
 use camfort_source::{PrescanOptions, prescan};
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
 use camfort_syntax::{
     Expression, Identifier, Name, NameTable, Reference, Statement, StatementId, StatementKind, nesting,
 };

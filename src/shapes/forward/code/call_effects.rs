@@ -7,7 +7,7 @@ use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
-use camfort_syntax::{DoControl, Intent, StatementId, StatementKind, declarative};
+use camfort_syntax::{DoControl, Intent, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
 
 use super::called::{ProcedureCall, StatementCalls};

@@ -162,8 +162,7 @@ impl<'t> UnitCode<'t> {
         if let Some(position) = self.dummies.iter().position(|dummy| *dummy == Some(symbol)) {
             return EntryVariable::Dummy(position);
         }
-        let name = self.declared_arrays.global_name(self.tree, self.resolved, symbol);
-        name.map_or(EntryVariable::Local, EntryVariable::Global)
+        self.resolved.global_name(self.tree, symbol).map_or(EntryVariable::Local, EntryVariable::Global)
     }
 
     /// Returns the symbol of the variable with a program-wide name, if this unit mentions the variable.

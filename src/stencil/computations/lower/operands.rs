@@ -2,10 +2,8 @@
 //! arguments of a CALL.
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
-use camfort_syntax::{
-    Expression, Identifier, NameTable, Reference, Statement, StatementId, StatementKind, Tree, declarative,
-};
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_statement};
+use camfort_syntax::{Expression, Identifier, NameTable, Statement, StatementId, StatementKind, Tree, declarative};
 
 use super::alignment::{Alignment, Alignments};
 use super::dimension::SectionRange;

@@ -132,13 +132,11 @@ impl Lowering<'_, '_> {
             // 15.5.5.2).
             SymbolKind::Generic { .. } => DummyRank::Scalar,
             _ => {
-                let Some(dummies) = self.unit.functions.procedures.dummies_of(function) else {
-                    return DummyRank::Unknown;
-                };
-                let names = dummies.iter().map(|(name, _)| *name);
-                let dummy =
-                    actual.dummy_index(position, names, &context.tree.names).and_then(|index| dummies.get(index));
-                dummy.map_or(DummyRank::Unknown, |&(_, is_array)| classify_dummy(is_array))
+                let procedures = &self.unit.functions.procedures;
+                let unit = procedures.location(function).and_then(|location| location.unit_in_this_file());
+                let dummy = unit.and_then(|unit| procedures.dummy_for(unit, actual, position));
+
+                dummy.map_or(DummyRank::Unknown, |dummy| classify_dummy(context.resolved.symbol(dummy).shape.is_some()))
             }
         }
     }
