@@ -7,10 +7,8 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::correspondence::{Correspondence, StaleMember};
-use crate::align::disambiguate;
-use crate::align::matching;
-use crate::align::{AlignedVersions, StatementPairs};
-use crate::footprint::{self, FootprintComparison};
+use crate::align::{AlignedVersions, StatementPairs, disambiguate, matching};
+use crate::footprint::{self, FootprintChange};
 use crate::layout::agreement::ShapeComparer;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
 use crate::layout::callee_allocations::{inline_allocations, report_indirect_allocations};
@@ -24,10 +22,10 @@ use crate::layout::mentions::report_mentions;
 use crate::layout::new_dimensions::NewDimensions;
 use crate::layout::scalars::FormerScalars;
 use crate::layout::statement::ComparedStatement;
-use crate::layout::{ChangedArrays, allocations};
+use crate::layout::{ChangedArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
-use crate::snapshot::{ArrayUse, Snapshot, unqualified_name};
+use crate::snapshot::{ArrayUse, Snapshot, host_name, unqualified_name};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
@@ -44,8 +42,8 @@ pub struct ProgramComparison {
     pub(crate) matched_units: usize,
     /// The number of unparsed statements in the new program.
     pub(crate) unparsed_statements: usize,
-    /// The reads and ranges that differ.
-    pub(crate) footprints: FootprintComparison,
+    /// The reads, ranges and formulas that differ, for each changed unit that both versions have.
+    pub(crate) footprints: Vec<Vec<FootprintChange>>,
 }
 
 impl ProgramComparison {
@@ -61,7 +59,7 @@ impl ProgramComparison {
 
     /// Returns the number of changed procedures whose reads, ranges and formulas were compared.
     pub fn changed_procedure_count(&self) -> usize {
-        self.footprints.changes.len()
+        self.footprints.len()
     }
 
     /// Returns whether the uses of some array have to change.
@@ -191,7 +189,7 @@ fn has_lost_global_bounds(old: &Snapshot, new: &Snapshot) -> bool {
             program.units.iter().flat_map(|unit| &unit.arrays).map(|declaration| (declaration.array.as_str(), None));
         let allocations =
             program.units.iter().flat_map(allocations).map(|(allocation, bounds)| (&*allocation.array, Some(bounds)));
-        let is_global = |array: &str| array.rsplit_once("::").is_none_or(|(scope, _)| !procedures.contains(scope));
+        let is_global = |array: &str| !procedures.contains(host_name(array));
         FxHashSet::from_iter(declarations.chain(allocations).filter(|(array, _)| is_global(array)))
     });
     !old_bounds.is_subset(&new_bounds)
@@ -207,10 +205,7 @@ fn report_redefined_bounds(
 ) {
     let mut reported_names = FxHashSet::default();
     for unit in &versions.new.units {
-        let declarations = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
-        let allocations =
-            allocations(unit).map(|(allocation, bounds)| (&*allocation.array, bounds, &allocation.provenance));
-        for (array, bounds, location) in declarations.chain(allocations) {
+        for (array, bounds, location) in all_bounds(unit) {
             // The uses of a changed array are compared, but only a changed file has all of them recorded.
             if changes.is_changed(array) && unit.footprints.is_some() {
                 continue;

@@ -20,7 +20,7 @@ use crate::rules::{RANGE_CHANGED, READS_CHANGED};
 use crate::scope::Scope;
 use crate::snapshot::affine::{SymbolicSubscript, names_in, names_in_list, names_in_sum, renamed_text};
 use crate::snapshot::written::WrittenBounds;
-use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, UseKind, plain_name, unqualified_name};
+use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, UseKind, host_name, plain_name, unqualified_name};
 
 /// An edit that may explain many findings.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -185,7 +185,7 @@ impl IndexChanges {
     fn add_arrays(&mut self, arrays: &BTreeMap<&str, IndexChange>, program: &Snapshot) {
         let procedures = program.units.iter().filter(|unit| unit.kind != UnitKind::Module);
         let procedures = FxHashMap::from_iter(procedures.map(|unit| (unit.name.as_str(), unit)));
-        let owner = |array: &str| procedures.get(array.rsplit_once("::")?.0);
+        let owner = |array: &str| procedures.get(host_name(array));
         for (array, change) in arrays {
             match owner(array) {
                 Some(unit) => self.add_unit(unit, change),
@@ -262,7 +262,7 @@ fn allocation_counts<'s>(units: &[&'s UnitSnapshot]) -> BTreeMap<&'s str, usize>
 
 /// Returns whether G008 or G009 reports a statement of a unit. These rules also follow renamed units and arrays.
 fn has_other_reads(unit: &UnitSnapshot, comparison: &ProgramComparison) -> bool {
-    let changes = comparison.footprints.changes.iter().flatten();
+    let changes = comparison.footprints.iter().flatten();
     changes.filter(|change| [&READS_CHANGED, &RANGE_CHANGED].contains(&change.rule)).any(|change| {
         unit.statements.iter().map(|statement| &statement.provenance).any(|statement| {
             (statement.start..=statement.end).contains(&change.location.start)

@@ -117,7 +117,7 @@ impl Scope {
         syntax_errors.retain(is_in_named_file);
         footprints.retain(is_in_named_file);
         unused_suppressions.retain(is_in_named_file);
-        comparison.footprints.changes.retain(|unit| unit.iter().all(|change| is_named(&change.location.path)));
+        comparison.footprints.retain(|unit| unit.iter().all(|change| is_named(&change.location.path)));
         if !has_named_cause {
             comparison.arrays.retain(|array| array.uses.iter().any(|array_use| is_named(&array_use.location.path)));
             groups.retain(|group| comparison.arrays.iter().any(|array| array.array == group.array));

@@ -84,10 +84,10 @@ impl<'p> World<'p> for Console {
 impl<'p> Machine<'p, Console> {
     /// Executes a statement of a whole program, which may only write to standard output or to a string.
     fn print(&mut self, statement: &'p InputOutput) -> Result<()> {
-        let (unit, is_internal) = self.unit_of(&self.specifiers(statement))?;
+        let (unit, is_internal) = self.unit_of(statement)?;
         let mut format = None;
         let mut advances = true;
-        for (keyword, value) in self.specifiers(statement) {
+        for (keyword, value) in statement.specifiers(&self.file.tree.names) {
             match keyword {
                 "unit" => {}
                 "fmt" if self.namelist(value).is_none() => format = Some(self.format_text(value)?),

@@ -24,14 +24,16 @@
 //! - *Summaries cross files in dependency order.* An analysis such as `shapes` declares the files on which each file
 //!   depends. It then summarises each file once, after its dependencies (`workspace/order.rs`). Within a dependency
 //!   cycle, a call chain is analysed across only a few files.
-//! - *Calls are resolved once.* `shapes`, `requires` and `inputs` take every call from `FileCalls` (see
-//!   `docs/design/calls.md`); `tests/it/consistency/call_forms.rs` tests each form of call with each of these commands.
-//!   The rules about calls also use `FileCalls`. The stencil analyses and the file-local rules use the simpler lookup
-//!   of `FileProcedures`.
-//! - *Side effects are known at two levels.* `ProgramEffects` is solved on the call graph before any unit is analysed,
-//!   so it covers cycles and calls that are dispatched at run time. The second level is the procedure contracts that
-//!   the symbolic engines compute, file by file in the order of `workspace/order.rs`. Contracts also cover values,
-//!   COMMON blocks and host variables. A call is assumed to change a variable only if both levels say that it may.
+//! - *Calls are resolved once*, in [`program::calls`] (see `docs/design/calls.md`). `shapes`, `requires`, `inputs` and
+//!   L007 take every call from `FileCalls`; `tests/it/consistency/call_forms.rs` tests each form of call with each of
+//!   the three commands. `guard` selects overloads with `call_site`, which reads no other file, and the interpreter
+//!   applies the same rules to dynamic types. The stencil analyses and the file-local rules follow only calls of a
+//!   specific name or of a static binding, and look these up in `FileProcedures`.
+//! - *Side effects are added up along the call graph once*, in [`program::effects`], before any unit is analysed. The
+//!   summaries therefore cover cycles and calls that are dispatched at run time, and hold in all configurations. The
+//!   contracts of `shapes` and `requires` add what one configuration does to the values of the arguments.
+//! - *The model can be lazy.* `ProgramModel::for_files` reads some files and their callees. It reads the other files
+//!   only for a question that depends on them, such as the bounds with which a module's array is allocated.
 
 pub mod analysis;
 pub mod program;

@@ -253,9 +253,7 @@ impl<'a, 'p> Auditor<'a, 'p> {
             None if statements.is_empty() && item.text.starts_with("include") => Reason::Dependents,
             None if statements.is_empty() && is_template_line => Reason::Template,
             None => {
-                let judge = |&id: &StatementId| {
-                    Some(self.judge_code(inclusion.reading, ProgramUnit { file, id: file.tree.unit_of[id]? }, Some(id)))
-                };
+                let judge = |&id: &StatementId| Some(self.judge_code(inclusion.reading, file.unit_of(id)?, Some(id)));
                 statements.iter().map(|id| judge(id).unwrap_or(Reason::Unread)).max().unwrap_or(Reason::NoCode)
             }
         }

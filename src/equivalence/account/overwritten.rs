@@ -8,7 +8,7 @@ use camfort_project::workspace::Side::New;
 use camfort_semantics::flow::FirstAccess;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_source::{contains_word, is_conditional_line};
-use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::visit::Access;
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
@@ -110,11 +110,7 @@ impl Search<'_> {
         let mut may_read =
             matches!(kind, StatementKind::Unparsed(_) | StatementKind::MacroStatement(_)) || file.has_implicit_call(id);
         let mut assigns = false;
-        walk_references(&file.tree.names, kind, &mut |reference, access| {
-            let Some(entity) = file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id })
-            else {
-                return;
-            };
+        file.walk_entities(id, |entity, reference, access| {
             let symbol = entity.symbol();
             if entity.qualified_name() == wanted && access != Access::Initialized {
                 let is_assigned = access == Access::Assigned && reference.as_name().is_some();

@@ -10,6 +10,7 @@ use camfort_syntax::*;
 use super::declarations::{MAX_DECLARATION_DEPTH, typed_declaration};
 use super::meaning::Declared;
 use super::normaliser::Normaliser;
+use super::types::named_components;
 use crate::term::{Operator, Term, fingerprint};
 
 impl<'m> Normaliser<'_, 'm> {
@@ -89,9 +90,8 @@ impl<'m> Normaliser<'_, 'm> {
         if type_.kind != TypeKind::Unknown || type_.category == TypeCategory::Character {
             return Some(type_);
         }
-        if let [name] = &reference.parts[..] {
-            return self
-                .variable_type(Entity { file: self.file, id: self.file.names.symbol_at(self.id, name.name.name)? });
+        if reference.parts.len() == 1 {
+            return self.variable_type(self.file.entity_at(self.id, reference)?);
         }
 
         let Some((component, owner)) = self.last_component(reference) else { return Some(type_) };
@@ -117,8 +117,7 @@ impl<'m> Normaliser<'_, 'm> {
         Some(self.with_default_kind(type_, Declared::Entity(entity.file.id, entity.id, false), || {
             let home = self.program().home(Entity { id: canonical_symbol(&entity.file.names, entity.id), ..entity });
             let is_data = matches!(home.symbol().kind, SymbolKind::Variable | SymbolKind::Parameter(_));
-            let is_imported = home.symbol().use_associated && home.symbol().declaration_span.is_none();
-            (is_data && !is_imported).then(|| typed_declaration(home))
+            (is_data && !home.is_imported()).then(|| typed_declaration(home))
         }))
     }
 
@@ -149,23 +148,14 @@ impl<'m> Normaliser<'_, 'm> {
 
     /// Returns the component that ends a reference, with the type that declares it.
     fn last_component(&self, reference: &Reference) -> Option<(&'m TypeComponent, &'m DerivedTypeTable)> {
-        let names = &self.file.names;
-        let mut type_ = names.symbol(names.symbol_at(self.id, reference.parts[0].name.name)?).type_;
-        let mut last = None;
-        for part in &reference.parts[1..] {
-            let (component, owner) = names.component_with_owner(type_?.derived()?, self.file.text(part.name.name))?;
-            type_ = component.type_;
-            last = Some((component, owner));
-        }
-        last
+        named_components(self.file.entity_at(self.id, reference)?, reference).last()?
     }
 
     /// Returns whether a reference is to a whole allocatable variable or component.
     pub(crate) fn is_allocatable(&self, reference: &Reference) -> bool {
-        let names = &self.file.names;
         match &reference.parts[..] {
             [.., last] if !last.lists.is_empty() => false,
-            [name] => names.symbol_at(self.id, name.name.name).is_some_and(|id| names.symbol(id).is_allocatable),
+            [_] => self.file.entity_at(self.id, reference).is_some_and(|variable| variable.symbol().is_allocatable),
             _ => self.last_component(reference).is_some_and(|(component, _)| component.attributes.allocatable),
         }
     }

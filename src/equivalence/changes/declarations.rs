@@ -7,7 +7,7 @@ use std::hash::{BuildHasher, Hash, Hasher};
 use std::ops::Range;
 
 use camfort_guard::pairing::ElementMap;
-use camfort_interpreter::program::{Declaration, Entity, File, ProgramUnit};
+use camfort_interpreter::program::{Declaration, Entity, File, ProgramUnit, declared_entities};
 use camfort_interpreter::{Holder, initial_values};
 use camfort_semantics::names::{BaseType, ScopeKind, SymbolKind, SymbolType};
 use camfort_semantics::procedures::namelist_symbols;
@@ -111,7 +111,7 @@ impl<'m> Normaliser<'_, 'm> {
             {
                 *last = "1:*".to_owned();
             }
-            (symbol.shape.as_ref().map(|shape| shape.rank), bounds).hash(&mut hasher);
+            (variable.rank(), bounds).hash(&mut hasher);
         }
         (symbol.is_pointer, symbol.is_allocatable, symbol.is_value, symbol.is_result).hash(&mut hasher);
         (symbol.intent == Some(Intent::Out)).hash(&mut hasher);
@@ -162,9 +162,8 @@ impl<'m> Normaliser<'_, 'm> {
 
     /// Returns the terms for the initialiser and the DATA statements of a variable, or of the value of a constant.
     pub(super) fn initialisers(&self, entity: Entity<'m>) -> Vec<Term> {
-        let Entity { file, .. } = entity;
-        let statements = file.declaring_statements(entity.symbol().scope, entity.symbol().name);
-        statements.iter().flat_map(|&id| self.inside(file, id).initialisers_of(entity.name())).collect()
+        let statements = entity.declaring_statements();
+        statements.iter().flat_map(|&id| self.inside(entity.file, id).initialisers_of(entity.name())).collect()
     }
 
     /// Returns the terms for the values that the normaliser's statement gives a name.
@@ -230,17 +229,16 @@ impl<'m> Normaliser<'_, 'm> {
         let Entity { file, id } = procedure;
         let symbol = procedure.symbol();
         let is_external = symbol.kind.interface().is_none_or(|interface| interface.is_external);
-        let origin = file.names.origin(&file.tree, id);
         if symbol.is_dummy {
             return FxBuildHasher.hash_one("dummy");
         }
         if is_external {
             // If its source was added or deleted, one version links another procedure of that name.
-            let name = origin.map_or(procedure.name(), |origin| origin.name);
+            let name = procedure.original_name();
             let may_be_one_sided = self.meanings.pair.surroundings.changed_names.contains(name);
             return FxBuildHasher.hash_one((name, may_be_one_sided && self.program().external(file, name).is_some()));
         }
-        let is_internal = origin.is_none() && procedure.owner().is_some_and(is_procedure);
+        let is_internal = file.names.origin(&file.tree, id).is_none() && procedure.owner().is_some_and(is_procedure);
         FxBuildHasher.hash_one((!is_internal).then(|| procedure.qualified_name()))
     }
 
@@ -356,10 +354,9 @@ impl<'m> Normaliser<'_, 'm> {
             let bounds = shape.iter().filter(|_| layouts[position].is_none()).flat_map(|shape| &shape.bounds);
             if steps.contains(&position) {
                 bounds.for_each(|bounds| bounds.hash(&mut hasher));
-                [is_dynamic]
-                    .iter()
-                    .filter(|attributes| attributes.0 || attributes.1)
-                    .for_each(|attributes| attributes.hash(&mut hasher));
+                if is_dynamic != (false, false) {
+                    is_dynamic.hash(&mut hasher);
+                }
             }
         }
         if steps.start == 0 {
@@ -379,26 +376,6 @@ impl<'m> Normaliser<'_, 'm> {
             (self.type_parameters(file, &declaration), written_bounds).hash(&mut hasher);
         }
         hasher.finish()
-    }
-}
-
-/// Returns the declaration of one entity in a type declaration, without the others.
-pub(crate) fn declaration_of(declaration: &TypeDeclaration, entity: &camfort_syntax::Entity) -> TypeDeclaration {
-    TypeDeclaration {
-        type_spec: declaration.type_spec.clone(),
-        attributes: declaration.attributes.clone(),
-        entities: vec![entity.clone()],
-    }
-}
-
-/// Returns the attributes that a statement gives, and the entities that get them.
-#[expect(clippy::wildcard_enum_match_arm, reason = "no other statement has a list of attributes and one of entities")]
-pub(super) fn declared_entities(kind: &StatementKind) -> (&[Attribute], &[camfort_syntax::Entity]) {
-    match kind {
-        StatementKind::TypeDeclaration(declaration) => (&declaration.attributes, &declaration.entities),
-        StatementKind::ProcedureDeclaration { attributes, entities, .. } => (attributes, entities),
-        StatementKind::AttributeStatement { attribute, entities, .. } => (std::slice::from_ref(attribute), entities),
-        _ => (&[], &[]),
     }
 }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use camfort_interpreter::program::Entity;
 use camfort_project::program::calls::{Overload, accepts_derived, assignment_overloads};
 use camfort_semantics::names::{SymbolKind, SymbolType};
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
@@ -56,8 +55,7 @@ impl Normaliser<'_, '_> {
 
         let mut objects = Vec::new();
         walk_references(&self.file.tree.names, kind, &mut |reference, access| {
-            let Some(id) = self.file.names.symbol_at(self.id, reference.parts[0].name.name) else { return };
-            let entity = Entity { file: self.file, id };
+            let Some(entity) = self.file.entity_at(self.id, reference) else { return };
             if let SymbolKind::Namelist = entity.symbol().kind {
                 hashes.push(self.entity(entity, true));
             } else if STORAGE_FUNCTIONS.contains(&entity.name()) {
@@ -99,9 +97,8 @@ impl Normaliser<'_, '_> {
             return transfer.items.iter().map(|item| length(item).or_else(|| self.kind_size(item))).collect();
         }
         if let StatementKind::Call { procedure, .. } = statement
-            && let Some(id) = self.file.names.symbol_at(self.id, procedure.parts[0].name.name)
-            && let SymbolKind::Subroutine { interface: None } | SymbolKind::ExternalProcedure =
-                self.file.names.symbol(id).kind
+            && let Some(callee) = self.file.entity_at(self.id, procedure)
+            && let SymbolKind::Subroutine { interface: None } | SymbolKind::ExternalProcedure = callee.symbol().kind
         {
             return procedure.arguments().map(|argument| self.kind_size(argument.expression()?)).collect();
         }
@@ -115,9 +112,8 @@ impl Normaliser<'_, '_> {
     fn type_of(&self, operand: &Expression) -> Option<SymbolType> {
         let reference = forms::as_reference(operand)?;
         // A procedure that is passed may have the type of its first letter, which says nothing about it.
-        let name = reference.as_name().and_then(|name| self.file.names.symbol_at(self.id, name.name));
-        if let Some(SymbolKind::ExternalProcedure | SymbolKind::ProcedurePointer) =
-            name.map(|id| &self.file.names.symbol(id).kind)
+        let name = reference.as_name().and_then(|_| self.file.entity_at(self.id, reference));
+        if let Some(SymbolKind::ExternalProcedure | SymbolKind::ProcedurePointer) = name.map(|name| &name.symbol().kind)
         {
             return None;
         }

@@ -6,7 +6,7 @@
 use std::cell::{Cell, RefCell};
 use std::hash::{Hash, Hasher};
 
-use camfort_interpreter::program::{Entity, FileId, ProgramUnit};
+use camfort_interpreter::program::{FileId, ProgramUnit};
 use camfort_project::workspace::Side;
 use camfort_semantics::flow::{Jumps, may_jump};
 use camfort_semantics::names::{SymbolId, TypeId};
@@ -105,15 +105,9 @@ impl<'m> Meanings<'m> {
     pub(crate) fn names(&self, id: StatementId) -> FxHashSet<(&'m str, u64)> {
         let file = self.unit.file;
         let mut names = FxHashSet::default();
-        visit::walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
-            if let (Some(symbol), Some(last)) =
-                (file.names.symbol_at(id, reference.parts[0].name.name), reference.parts.last())
-            {
-                names.insert((
-                    file.text(last.name.name),
-                    self.normaliser(id).declarations(Entity { file, id: symbol }, reference),
-                ));
-            }
+        file.walk_entities(id, |entity, reference, _| {
+            let declarations = self.normaliser(id).declarations(entity, reference);
+            names.extend(reference.parts.last().map(|last| (file.text(last.name.name), declarations)));
         });
         names
     }
@@ -179,8 +173,5 @@ fn control_numbers(unit: ProgramUnit<'_>) -> impl Iterator<Item = u32> {
             StatementKind::InputOutput(statement) => Some(&statement.control),
             _ => None,
         });
-    lists.flatten().filter_map(|control| match control.value.as_ref()?.kind {
-        ExpressionKind::Literal(Literal { kind: LiteralKind::Integer(value), .. }) => u32::try_from(value?).ok(),
-        _ => None,
-    })
+    lists.flatten().filter_map(|control| forms::as_label(control.value.as_ref()?))
 }

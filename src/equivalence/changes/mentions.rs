@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_semantics::names::SymbolKind;
-use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::visit::Access;
 use camfort_syntax::{Reference, StatementId};
 
 /// A reference that starts with a known name.
@@ -21,9 +21,8 @@ pub(crate) struct Mention<'p> {
 pub(crate) fn mentions<'p>(file: &'p File, range: &Range<StatementId>) -> Vec<Mention<'p>> {
     let mut mentions = Vec::new();
     for statement in (range.start.index()..range.end.index()).map(StatementId::new) {
-        walk_references(&file.tree.names, &file.tree.statements[statement].kind, &mut |reference, access| {
-            let symbol = file.names.symbol_at(statement, reference.parts[0].name.name);
-            mentions.extend(symbol.map(|id| Mention { entity: Entity { file, id }, statement, reference, access }));
+        file.walk_entities(statement, |entity, reference, access| {
+            mentions.push(Mention { entity, statement, reference, access })
         });
     }
     mentions

@@ -7,9 +7,8 @@
 //! pairs the units. `signature`, `moves` and `layouts` pair the arguments, variables and elements.
 //! `statements` aligns the executable statements by their `meaning`, and finds their changed `operands`. A meaning is
 //! the term that the `normaliser` builds from `constants`, `moved` entities, and the `declarations`, `types` and
-//! `resolution` of names. `facts` compares all other statements.
-//! `liveness` knows which statements cannot affect a result, `mentions` lists the names that they use, and `literals`
-//! finds the constants that may have been rounded.
+//! `callees` of names. `facts` compares all other statements. `mentions` lists the names that statements use, and
+//! `literals` finds the constants that may have been rounded.
 
 pub(super) mod callees;
 mod conditions;

@@ -29,7 +29,7 @@ impl<'m> Normaliser<'_, 'm> {
             entity.symbol().kind,
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
         );
-        let name = self.file.names.origin(&self.file.tree, entity.id).map_or(entity.name(), |origin| origin.name);
+        let name = entity.original_name();
         if !is_procedure || entity.symbol().is_dummy || !pair.surroundings.moved_procedures.contains(name) {
             return None;
         }
@@ -105,8 +105,8 @@ impl<'m> Normaliser<'_, 'm> {
     }
 
     fn designator(&self, reference: &Reference) -> Option<Designator> {
-        let id = self.file.names.symbol_at(self.id, reference.parts[0].name.name)?;
-        Designator::new(self.context(), id, Entity { file: self.file, id }.qualified_name(), &reference.parts[1..])
+        let entity = self.file.entity_at(self.id, reference)?;
+        Designator::new(self.context(), entity.id, entity.qualified_name(), &reference.parts[1..])
     }
 
     /// Returns whether an actual argument is the whole variable that both versions know by this name.

@@ -2,7 +2,7 @@
 
 use camfort_guard::pairing::{Correspondence, Lifetime, Place, Step, VariablePair, text_of};
 use camfort_interpreter::hash::hash_text;
-use camfort_interpreter::program::{File, Program, ProgramUnit};
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
 use camfort_interpreter::{Holder, Move, initial_values};
 use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::FxHashMap;
@@ -52,13 +52,7 @@ pub(crate) fn check_initial_values(
 fn holders<'p>(program: &'p Program<'p>, files: &[&'p File]) -> FxHashMap<String, Vec<Holder<'p>>> {
     let mut holders: FxHashMap<String, Vec<Holder<'p>>> = FxHashMap::default();
     for unit in files.iter().flat_map(|&file| units(file)) {
-        for name in unit
-            .file
-            .names
-            .symbols()
-            .filter(|symbol| symbol.scope == unit.scope())
-            .map(|symbol| unit.file.text(symbol.name))
-        {
+        for name in unit.file.entities().filter(|entity| entity.symbol().scope == unit.scope()).map(Entity::name) {
             let Some(entity) = unit.declared(name) else { continue };
             match program.derived_type(unit.file, unit.scope(), name) {
                 Some(type_) => holders.entry(name.to_owned()).or_default().push(Holder::Type(type_)),

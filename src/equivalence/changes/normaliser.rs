@@ -237,13 +237,12 @@ impl<'m> Normaliser<'_, 'm> {
 
     pub(crate) fn reference(&self, reference: &Reference) -> Term {
         let first = &reference.parts[0];
-        let Some(id) = self.file.names.symbol_at(self.id, first.name.name) else {
+        let Some(entity @ Entity { id, .. }) = self.file.entity_at(self.id, reference) else {
             let names =
                 Vec::from_iter(reference.parts.iter().map(|part| (self.file.text(part.name.name), part.lists.len())));
             let lists = reference.parts.iter().flat_map(Part::all_lists);
             return lists.fold(Term::call(names, Vec::new()), |term, list| self.called(term, list));
         };
-        let entity = Entity { file: self.file, id };
         if let Some((function, arguments)) = self.context().intrinsic(reference) {
             return self.intrinsic(function, reference, arguments);
         }

@@ -104,8 +104,7 @@ struct Operands<'o, 't> {
 
 impl<'t> Operands<'_, 't> {
     fn context(&self) -> ExpressionContext<'t> {
-        let file = self.meanings.unit.file;
-        ExpressionContext { tree: &file.tree, resolved: &file.names, statement: self.id }
+        self.meanings.unit.file.context(self.id)
     }
 
     /// Adds the innermost changed operands of a changed node. Adds the node if it has none, or is not a plain value.

@@ -107,7 +107,7 @@ impl<'p> Signature<'p> {
     fn are_alike(&self, positions: [usize; 2]) -> bool {
         let [old, new] = [Old, New].map(|side| self.dummies[side][positions[side]]);
         let has_layout = new.is_some_and(|dummy| self.pair.surroundings.layouts.of(New, dummy).is_some());
-        old.map(type_name) == new.map(type_name) && (old.map(rank) == new.map(rank) || has_layout)
+        old.map(type_name) == new.map(type_name) && (old.map(Entity::rank) == new.map(Entity::rank) || has_layout)
     }
 
     /// Decides on a dummy argument that has no partner.
@@ -178,7 +178,7 @@ impl<'p> Signature<'p> {
     fn position(&self, side: Side, name: &str) -> Option<usize> {
         let is_it = |dummy: Entity<'_>| {
             dummy.name() == name
-                && rank(dummy).is_none()
+                && dummy.rank().is_none()
                 && dummy.symbol().type_.is_some_and(|type_| type_.is_integer())
         };
         self.dummies[side].iter().position(|dummy| dummy.is_some_and(is_it))
@@ -220,7 +220,8 @@ impl<'p> Signature<'p> {
     /// inputs, with that entity if the new version has it.
     pub(crate) fn mismatch(&self) -> Option<(String, Option<Entity<'p>>)> {
         let [old, new] = [Old, New].map(|side| self.pair.programs[side].signature(self.units[side]).result());
-        if old.map(|result| (type_name(result), rank(result))) != new.map(|result| (type_name(result), rank(result))) {
+        if old.map(|result| (type_name(result), result.rank())) != new.map(|result| (type_name(result), result.rank()))
+        {
             return Some(("its result has another type or rank".to_owned(), new));
         }
 
@@ -299,8 +300,4 @@ fn type_name(entity: Entity<'_>) -> Option<String> {
         Some(intrinsic) => Some(intrinsic.category.to_string()),
         None => Some(entity.file.names.derived_type(type_.derived()?)?.name.clone()),
     }
-}
-
-fn rank(entity: Entity<'_>) -> Option<u8> {
-    entity.symbol().shape.as_ref().map(|shape| shape.rank)
 }

@@ -5,7 +5,7 @@ use std::mem::discriminant;
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
-use camfort_interpreter::program::{Entity, File, ProgramUnit};
+use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_project::program::calls::call_site;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_semantics::names::SymbolKind;
@@ -98,14 +98,14 @@ impl UnitChanges {
         let ids = [Old, New].map(|side| {
             let changed = diff.changed_positions(side).map(|(position, _)| diff.ids[side][position]);
             let mut ids = Vec::from_iter(changed.filter_map(|id| responsible_statement(units[side], id)));
-            ids.extend(diff.regrouping_headers(&meanings, side));
+            ids.extend(diff.regrouping_headers(side));
             ids.sort_unstable();
             ids.dedup();
             ids
         });
         let counts = [Old, New].map(|side| OperandCounts::new(&meanings[side], &ids[side]));
-        let statements = [Old, New]
-            .map(|side| diff.changed_statements(&meanings, side, &ids[side], [&counts[side], &counts[side.other()]]));
+        let statements =
+            [Old, New].map(|side| diff.changed_statements(side, &ids[side], [&counts[side], &counts[side.other()]]));
 
         let signature = Signature::new(pair, units);
         let layouts = || {
@@ -144,7 +144,8 @@ impl UnitChanges {
 }
 
 /// The alignment of the statements of two versions of a unit.
-struct StatementDiff {
+struct StatementDiff<'d, 'm> {
+    meanings: &'d [Meanings<'m>; 2],
     /// The statements that make up the control flow of each version, and the hashes of their meanings.
     ids: [Vec<StatementId>; 2],
     hashes: [Vec<u64>; 2],
@@ -153,8 +154,8 @@ struct StatementDiff {
     matches: Vec<[StatementId; 2]>,
 }
 
-impl StatementDiff {
-    fn new(meanings: &[Meanings<'_>; 2]) -> Self {
+impl<'d, 'm> StatementDiff<'d, 'm> {
+    fn new(meanings: &'d [Meanings<'m>; 2]) -> Self {
         let ids = meanings.each_ref().map(|meanings| control_statements(meanings.unit));
         let hashes = [Old, New].map(|side| Vec::from_iter(ids[side].iter().map(|&id| meanings[side].statement(id))));
         let operations = capture_diff_slices(Algorithm::Myers, &hashes[Old], &hashes[New]);
@@ -163,7 +164,7 @@ impl StatementDiff {
         let equal = operations.iter().filter(|operation| operation.tag() == DiffTag::Equal);
         let positions = equal.flat_map(|operation| operation.old_range().zip(operation.new_range()));
         let matches = positions.map(|(old, new)| [ids[Old][old], ids[New][new]]).collect();
-        StatementDiff { ids, hashes, hunks, matches }
+        StatementDiff { meanings, ids, hashes, hunks, matches }
     }
 
     fn changed_positions(&self, side: Side) -> impl Iterator<Item = (usize, &[Range<usize>; 2])> {
@@ -172,13 +173,13 @@ impl StatementDiff {
 
     /// Returns the unchanged conditions of one version that control other statements than in the other: those before
     /// an ELSE that is added or removed, and those of a branch that a statement has left or entered.
-    fn regrouping_headers(&self, meanings: &[Meanings<'_>; 2], side: Side) -> Vec<StatementId> {
-        let [tree, other_tree] = [side, side.other()].map(|version| &*meanings[version].unit.file.tree);
+    fn regrouping_headers(&self, side: Side) -> Vec<StatementId> {
+        let [tree, other_tree] = [side, side.other()].map(|version| &*self.meanings[version].unit.file.tree);
         let mut headers = Vec::new();
         for (position, hunk) in self.changed_positions(side) {
             let id = self.ids[side][position];
             // A statement that was edited in place is still in the same branch.
-            if self.counterpart(meanings, side, position, hunk).is_some() {
+            if self.counterpart(side, position, hunk).is_some() {
                 continue;
             }
             let copies = Vec::from_iter(self.copies(side, position).map(|(copy, _)| copy));
@@ -212,13 +213,12 @@ impl StatementDiff {
     /// Describes the statements `ids` of one version, which are responsible for its changed positions.
     fn changed_statements(
         &self,
-        meanings: &[Meanings<'_>; 2],
         side: Side,
         ids: &[StatementId],
         counts: [&OperandCounts; 2],
     ) -> Vec<ChangedStatement> {
-        let unit = meanings[side].unit;
-        let mut statements = ChangedStatement::all(&meanings[side], ids, counts);
+        let unit = self.meanings[side].unit;
+        let mut statements = ChangedStatement::all(&self.meanings[side], ids, counts);
         let mut displaced = Vec::new();
         for (position, hunk) in self.changed_positions(side) {
             let id = self.ids[side][position];
@@ -227,11 +227,11 @@ impl StatementDiff {
             else {
                 continue;
             };
-            statements[index].place = Some(self.place(meanings[side.other()].unit, side.other(), hunk));
+            statements[index].place = Some(self.place(side.other(), hunk));
             if ids[index] == id {
-                statements[index].partner = self.partner(meanings, side, position, hunk);
-                statements[index].counterpart = self.counterpart(meanings, side, position, hunk);
-                statements[index].crossed = self.crossed(unit, side, position);
+                statements[index].partner = self.partner(side, position, hunk);
+                statements[index].counterpart = self.counterpart(side, position, hunk);
+                statements[index].crossed = self.crossed(side, position);
                 statements[index].has_copy = self.copies(side, position).next().is_some();
             } else {
                 displaced.push(index);
@@ -255,27 +255,15 @@ impl StatementDiff {
     }
 
     /// See [`ChangedStatement::counterpart`].
-    fn counterpart(
-        &self,
-        meanings: &[Meanings<'_>; 2],
-        side: Side,
-        position: usize,
-        hunk: &[Range<usize>; 2],
-    ) -> Option<StatementId> {
+    fn counterpart(&self, side: Side, position: usize, hunk: &[Range<usize>; 2]) -> Option<StatementId> {
         let ids = |side: Side| &self.ids[side][hunk[side].clone()];
-        let frames = |side: Side| ids(side).iter().map(move |&id| meanings[side].frame(id));
+        let frames = |side: Side| ids(side).iter().map(move |&id| self.meanings[side].frame(id));
         frames(Old).eq(frames(New)).then(|| ids(side.other())[position - hunk[side].start])
     }
 
     /// See [`ChangedStatement::partner`].
-    fn partner(
-        &self,
-        meanings: &[Meanings<'_>; 2],
-        side: Side,
-        position: usize,
-        hunk: &[Range<usize>; 2],
-    ) -> Option<StatementId> {
-        if let Some(counterpart) = self.counterpart(meanings, side, position, hunk) {
+    fn partner(&self, side: Side, position: usize, hunk: &[Range<usize>; 2]) -> Option<StatementId> {
+        if let Some(counterpart) = self.counterpart(side, position, hunk) {
             return Some(counterpart);
         }
         if let Some((copy, _)) = self.copies(side, position).next() {
@@ -287,19 +275,17 @@ impl StatementDiff {
         if replaced.len() == 1 && hunk[side].len() == 1 {
             return Some(replaced[0]);
         }
-        let statement = (meanings[side].unit.file, self.ids[side][position]);
-        most_similar(statement, meanings[side.other()].unit.file, replaced.iter().take(MAX_PARTNERS).copied())
+        let statement = (self.meanings[side].unit.file, self.ids[side][position]);
+        most_similar(statement, self.meanings[side.other()].unit.file, replaced.iter().take(MAX_PARTNERS).copied())
     }
 
     /// Returns the first statement of a hunk in one version. If it has none, returns a CONTINUE at its place, or else
     /// the next statement.
-    fn place(&self, unit: ProgramUnit<'_>, side: Side, hunk: &[Range<usize>; 2]) -> StatementId {
+    fn place(&self, side: Side, hunk: &[Range<usize>; 2]) -> StatementId {
+        let unit = self.meanings[side].unit;
         let tree = &unit.file.tree;
         let start = hunk[side].start;
-        let next = self.ids[side]
-            .get(start)
-            .copied()
-            .unwrap_or(tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last));
+        let next = self.ids[side].get(start).copied().unwrap_or(unit.end());
         let is_filler = |id: &StatementId| {
             matches!(tree.statements[*id].kind, StatementKind::Continue)
                 && (start == 0 || self.ids[side][start - 1] < *id)
@@ -312,8 +298,8 @@ impl StatementDiff {
     }
 
     /// See [`ChangedStatement::crossed`].
-    fn crossed(&self, unit: ProgramUnit<'_>, side: Side, position: usize) -> Vec<StatementId> {
-        let file = unit.file;
+    fn crossed(&self, side: Side, position: usize) -> Vec<StatementId> {
+        let file = self.meanings[side].unit.file;
         let id = self.ids[side][position];
         let Some(place) =
             self.copies(side, position).map(|(_, hunk)| hunk[side].start).min_by_key(|start| start.abs_diff(position))
@@ -455,22 +441,20 @@ pub(crate) fn called_names(procedure: ProgramUnit<'_>) -> FxHashSet<&str> {
 /// Returns the names that a statement calls, or may call.
 pub(crate) fn callees_at(file: &File, id: StatementId) -> Vec<&str> {
     let mut names = Vec::new();
-    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
-        let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
+    file.walk_entities(id, |entity, reference, access| {
         let overloads = call_site(file.context(id), reference).into_iter().flat_map(|site| site.overloads);
         let specifics = overloads.flat_map(|overload| overload.procedures).flatten();
         names.extend(specifics.map(|specific| specific.name.text(&file.tree, &file.names)));
-        match &file.names.symbol(symbol).kind {
+        match &entity.symbol().kind {
             // Unless it is called, a generic name denotes the specific procedure of that name.
             SymbolKind::Generic { .. } if access != Access::Called && reference.as_name().is_some() => {
-                names.push(Entity { file, id: symbol }.name())
+                names.push(entity.name())
             }
 
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
                 if access != Access::Declared =>
             {
-                let origin = file.names.origin(&file.tree, symbol);
-                names.push(origin.map_or(Entity { file, id: symbol }.name(), |origin| origin.name));
+                names.push(entity.original_name())
             }
             _ => {}
         }

@@ -51,18 +51,14 @@ impl<'m> Normaliser<'_, 'm> {
     /// Hashes the declaration of each component in a reference. The first entry is for the second part.
     pub(super) fn components(&self, variable: Entity<'m>, reference: &Reference) -> Vec<u64> {
         let Entity { file, .. } = variable;
-        let mut type_ = variable.symbol().type_;
         let mut hashes = Vec::new();
-        for part in &reference.parts[1..] {
-            let name = file.text(part.name.name);
-            let found = type_.and_then(|parent| file.names.component_with_owner(parent.derived()?, name));
-            type_ = found.and_then(|(component, _)| component.type_);
+        for (part, found) in reference.parts[1..].iter().zip(named_components(variable, reference)) {
             hashes.push(match found {
                 Some((component, owner)) if self.definition(file, owner).is_some() => {
                     self.component(file, owner, component)
                 }
                 _ if file.names.binding_of(&file.tree, self.id, reference).is_some() => 0,
-                _ => FxBuildHasher.hash_one(self.changed(name)),
+                _ => FxBuildHasher.hash_one(self.changed(file.text(part.name.name))),
             });
         }
         hashes
@@ -102,4 +98,18 @@ impl<'m> Normaliser<'_, 'm> {
         functions.sort_unstable();
         FxBuildHasher.hash_one((self.type_text(file, type_), self.contents(file, type_), functions))
     }
+}
+
+/// Returns the component that each part of a reference after its variable names, with the type that declares it.
+pub(super) fn named_components<'m>(
+    variable: Entity<'m>,
+    reference: &Reference,
+) -> impl Iterator<Item = Option<(&'m TypeComponent, &'m DerivedTypeTable)>> {
+    let file = variable.file;
+    let mut type_ = variable.symbol().type_;
+    reference.parts[1..].iter().map(move |part| {
+        let found = file.names.component_with_owner(type_?.derived()?, file.text(part.name.name));
+        type_ = found.and_then(|(component, _)| component.type_);
+        found
+    })
 }

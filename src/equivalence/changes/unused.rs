@@ -57,7 +57,7 @@ impl<'p> Argument<'p> {
         let StatementKind::Call { procedure: call, .. } = file.tree.statements[id].kind.executed_statement() else {
             return None;
         };
-        let name = Entity { file, id: file.names.symbol_at(id, call.parts[0].name.name)? };
+        let name = file.entity_at(id, call)?;
         let is_direct = matches!(name.symbol().kind, SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure);
         if !is_direct || name.symbol().is_dummy || name.symbol().is_doubtful {
             return None;

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use camfort_guard::pairing::UnitPair;
 use camfort_interpreter::program::{Entity, ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_semantics::names::ExpressionContext;
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
 
@@ -72,13 +71,10 @@ impl<'p> Variant<'p> {
         let file = unit.file;
         let kind = unit.file.tree.statements[id].kind.executed_statement();
         if let StatementKind::Assignment { target, value } = kind {
-            let is_shared = file
-                .names
-                .symbol_at(id, target.parts[0].name.name)
-                .is_some_and(|symbol| file.names.symbol(symbol).use_associated);
+            let is_shared = file.entity_at(id, target).is_some_and(|variable| variable.symbol().use_associated);
             return is_shared
                 && self.is_dynamic_only_here(side, unit, id, target) == Some(true)
-                && is_constant(ExpressionContext { tree: &file.tree, resolved: &file.names, statement: id }, value);
+                && is_constant(file.context(id), value);
         }
 
         let StatementKind::Call { procedure, .. } = kind else { return false };
@@ -114,8 +110,7 @@ impl<'p> Variant<'p> {
         id: StatementId,
         object: &Reference,
     ) -> Option<bool> {
-        let symbol = unit.file.names.symbol_at(id, object.parts[0].name.name)?;
-        let variable = self.pair.programs[side].home(Entity { file: unit.file, id: symbol });
+        let variable = self.pair.programs[side].home(unit.file.entity_at(id, object)?);
         let other = self.counterpart(side, variable.owner()?)?.declared(variable.name());
         let is_dynamic = |entity: Entity<'_>| entity.symbol().is_allocatable || entity.symbol().is_pointer;
         Some(object.parts.len() == 1 && is_dynamic(variable) && !other.is_some_and(is_dynamic))
@@ -160,7 +155,6 @@ impl<'p> Variant<'p> {
 
     /// Returns the unit that contains a statement of `side`.
     pub(crate) fn unit_at(&self, side: Side, site: Site) -> Option<ProgramUnit<'p>> {
-        let file = self.pair.programs[side].file(site.file)?;
-        Some(ProgramUnit { file, id: file.tree.unit_of[site.statement]? })
+        self.pair.programs[side].file(site.file)?.unit_of(site.statement)
     }
 }

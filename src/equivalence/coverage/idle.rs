@@ -60,8 +60,8 @@ impl<'p> IdleStatements<'p> {
 fn is_pure(program: &Program<'_>, unit: ProgramUnit<'_>, id: StatementId, function: &Reference) -> bool {
     let file = unit.file;
     let [part] = &function.parts[..] else { return false };
-    let symbol = file.names.symbol_at(id, part.name.name).map(|symbol| file.names.symbol(symbol));
-    if symbol.and_then(|symbol| symbol.kind.interface()).is_some_and(|interface| interface.is_pure) {
+    let entity = file.entity_at(id, function);
+    if entity.and_then(|entity| entity.symbol().kind.interface()).is_some_and(|interface| interface.is_pure) {
         return true;
     }
     let body = program.procedure(file, file.names.scope_of(id), file.text(part.name.name));

@@ -17,7 +17,7 @@ use camfort_interpreter::program::{File, Program, ProgramUnit, Site};
 use camfort_interpreter::trace::Trace;
 use camfort_project::workspace::Side::{self, New};
 use camfort_semantics::names::SymbolId;
-use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::visit::Access;
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -302,13 +302,12 @@ fn read_and_written(file: &File, id: StatementId) -> [Vec<SymbolId>; 2] {
     use Access::{Allocated, Argument, Assigned, Input, Output, PointerAssigned, Read, Selector};
     let mut read = Vec::new();
     let mut written = Vec::new();
-    walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, access| {
-        let Some(symbol) = file.names.symbol_at(id, reference.parts[0].name.name) else { return };
+    file.walk_entities(id, |entity, _, access| {
         if matches!(access, Read | Output | Argument | Selector) {
-            read.push(symbol);
+            read.push(entity.id);
         }
         if matches!(access, Assigned | PointerAssigned | Allocated | Argument | Input) {
-            written.push(symbol);
+            written.push(entity.id);
         }
     });
     [read, written]

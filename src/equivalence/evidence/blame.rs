@@ -9,11 +9,9 @@ use camfort_interpreter::trace::Trace;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::{SourceForm, Span};
 use camfort_syntax::print::{Style, statement_text};
-use camfort_syntax::visit::walk_references;
-use camfort_syntax::{ConstructKind, StatementId, StatementKind};
+use camfort_syntax::{ConstructKind, StatementId, StatementKind, TypeDeclaration};
 use rustc_hash::FxHashSet;
 
-use crate::changes::declarations::declaration_of;
 use crate::changes::meaning::Meanings;
 use crate::changes::statements::{ChangedStatement, most_similar, running_units, statement_words};
 use crate::changes::variant::Variant;
@@ -216,9 +214,8 @@ impl<'v> Edit<'v> {
         let [old, new] = [Old, New].map(|side| {
             let (file, id) = statements[side];
             let mut names = Vec::new();
-            walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
-                let entity = file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id });
-                names.extend(entity.map(|entity| (entity.name(), describe(&self.pair.programs[side], entity, id))));
+            file.walk_entities(id, |entity, _, _| {
+                names.push((entity.name(), describe(&self.pair.programs[side], entity, id)))
             });
             names
         });
@@ -226,7 +223,7 @@ impl<'v> Edit<'v> {
         // An implicit type that is made explicit has another text, but the same meaning.
         let [old_meanings, new_meanings] = [Old, New].map(|side| {
             let (file, id) = statements[side];
-            Some(Meanings::new(ProgramUnit { file, id: file.tree.unit_of[id]? }, side, self.pair).names(id))
+            Some(Meanings::new(file.unit_of(id)?, side, self.pair).names(id))
         });
         let kept_meanings = &old_meanings? & &new_meanings?;
         let is_kept = |name: &str| kept_meanings.iter().any(|&(kept, _)| kept == name);
@@ -285,13 +282,13 @@ fn describe<'p>(program: &'p Program<'p>, entity: Entity<'p>, user: StatementId)
         StatementKind::TypeDeclaration(declaration) => {
             // `real :: a, b, c` is reduced to the one entity, which shortening might otherwise cut off.
             let declared = declaration.entities.iter().find(|declared| declared.name.name == home.symbol().name)?;
-            let alone = StatementKind::TypeDeclaration(Box::new(declaration_of(declaration, declared)));
+            let alone = TypeDeclaration { entities: vec![declared.clone()], ..TypeDeclaration::clone(declaration) };
+            let alone = StatementKind::TypeDeclaration(Box::new(alone));
             Some(format!("`{}`", shortened(&statement_text(&alone, &home.file.tree.names, Style::Fortran), 0)))
         }
         _ => Some(format!("`{}`", excerpt(home.file, id))),
     };
-    let statements = home.file.declaring_statements(home.symbol().scope, home.symbol().name);
-    let texts = Vec::from_iter(statements.iter().filter_map(text));
+    let texts = Vec::from_iter(home.declaring_statements().iter().filter_map(text));
     let place = match home.qualified_name() {
         name if symbol.use_associated || symbol.in_common => format!("'{name}'"),
         _ if symbol.is_dummy => "an argument".to_owned(),

@@ -230,12 +230,9 @@ impl Witness<'_> {
     fn is_new_constant(&self, site: Site) -> bool {
         let file = self.file(New, site);
         let StatementKind::Assignment { target, .. } = &file.tree.statements[site.statement].kind else { return false };
-        let is_new =
-            |name: camfort_syntax::Identifier| self.runner.variant.units[Old].declared(file.text(name.name)).is_none();
-        let is_scalar = |name: &camfort_syntax::Identifier| {
-            file.names.symbol_at(site.statement, name.name).is_some_and(|id| file.names.symbol(id).shape.is_none())
-        };
-        self.runs[New].executed.get(&site) == Some(&1) && target.as_name().filter(is_scalar).is_some_and(is_new)
+        let Some(variable) = target.as_name().and(file.entity_at(site.statement, target)) else { return false };
+        let is_new = self.runner.variant.units[Old].declared(variable.name()).is_none();
+        self.runs[New].executed.get(&site) == Some(&1) && variable.rank().is_none() && is_new
     }
 
     /// Returns the first assignment on the way to a value that has an exact value of the old version with other bits,

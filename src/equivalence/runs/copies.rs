@@ -50,7 +50,7 @@ impl<'p> CopiedIntegers<'p> {
             return;
         };
         for (position, argument) in procedure.arguments().enumerate() {
-            let actual = argument.reference().and_then(|actual| file.names.symbol_at(id, actual.parts[0].name.name));
+            let actual = argument.reference().and_then(|actual| Some(file.entity_at(id, actual)?.id));
             if !variables.iter().any(|variable| Some(variable.id) == actual) {
                 continue;
             }
@@ -82,7 +82,7 @@ fn sources(ProgramUnit { file, .. }: ProgramUnit<'_>, id: StatementId) -> Vec<En
     if matches!(kind, StatementKind::Assignment { target, .. } if is_integer(target)) {
         walk_references(&file.tree.names, kind, &mut |reference, access| {
             if access == Access::Read && is_integer(reference) {
-                sources.extend(file.names.symbol_at(id, reference.parts[0].name.name).map(|id| Entity { file, id }));
+                sources.extend(file.entity_at(id, reference));
             }
         });
     }

@@ -186,8 +186,6 @@ impl<'p> OtherVersion<'p> {
             return Some(!self.variant.pair.surroundings.correspondence.is_unshared_member(self.side, &name));
         }
         let other = self.variant.counterpart(self.side, variable.owner()?)?.declared(variable.name())?;
-        let rank = |entity: Entity<'_>| entity.symbol().shape.as_ref().map(|shape| shape.rank);
-
         let symbol = other.symbol();
         let is_local = !variable.symbol().use_associated;
         let is_variable = matches!(symbol.kind, SymbolKind::Variable | SymbolKind::ProcedurePointer);
@@ -201,7 +199,9 @@ impl<'p> OtherVersion<'p> {
                 self.layout(variable.file, &name).is_some() && initial_values(variable) != initial_values(other);
             !(has_other_table || is_reordered && other.declaration().is_initialised())
         };
-        Some(is_variable && is_alike && (rank(variable) == rank(other) || self.layout(variable.file, &name).is_some()))
+        Some(
+            is_variable && is_alike && (variable.rank() == other.rank() || self.layout(variable.file, &name).is_some()),
+        )
     }
 }
 
@@ -234,7 +234,7 @@ fn initial_values(variable: Entity<'_>) -> Vec<String> {
     let tree = &variable.file.tree;
     let values = variable.declaration().values.iter();
     let mut texts = Vec::from_iter(values.map(|value| expression_text(value, &tree.names, Style::Fortran)));
-    for &id in variable.file.declaring_statements(variable.symbol().scope, variable.symbol().name) {
+    for &id in variable.declaring_statements() {
         if let kind @ StatementKind::Data(_) = &tree.statements[id].kind {
             texts.push(statement_text(kind, &tree.names, Style::Fortran));
         }

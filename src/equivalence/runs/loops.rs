@@ -1,6 +1,6 @@
 //! Recognises the kinds of loops that runs treat specially.
 
-use camfort_interpreter::program::{File, ProgramUnit};
+use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_semantics::expression::ResolvedExpression;
 use camfort_syntax::visit::{walk_indices, walk_references};
 use camfort_syntax::{Argument, DoControl, StatementId, StatementKind, forms};
@@ -26,8 +26,7 @@ pub(super) fn repeats_work(file: &File, header: StatementId) -> bool {
     let mut is_subscript = false;
     for id in statements_of(file, header) {
         walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
-            let symbol = file.names.symbol_at(id, reference.parts[0].name.name).map(|symbol| file.names.symbol(symbol));
-            let is_array = reference.parts.len() > 1 || symbol.is_some_and(|symbol| symbol.shape.is_some());
+            let is_array = reference.parts.len() > 1 || file.entity_at(id, reference).and_then(Entity::rank).is_some();
             walk_indices(reference, &mut |index| is_subscript |= is_array && forms::as_name(index) == Some(counter));
         });
     }

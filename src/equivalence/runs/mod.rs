@@ -227,14 +227,14 @@ impl<'p> Runner<'p> {
 
     /// Adds goals for the callees that a run has reached for the first time, if only their callers can test them.
     fn cover_reached_callees(&mut self, side: Side) {
-        for (&(file, id), &inlining) in self.environments[side].decisions.borrow().iter() {
+        for (&key, &inlining) in self.environments[side].decisions.borrow().iter() {
             if inlining != Inlining::Dependent {
                 continue;
             }
-            let Some(file) = self.program(side).file(file) else { continue };
-            let is_new = self.tested_callees[side].insert((file.id, id));
+            let Some(callee) = self.program(side).unit(key) else { continue };
+            let is_new = self.tested_callees[side].insert(key);
             if is_new {
-                self.coverage[side].add_unit(&self.variant, side, ProgramUnit { file, id });
+                self.coverage[side].add_unit(&self.variant, side, callee);
             }
         }
     }

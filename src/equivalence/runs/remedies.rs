@@ -124,14 +124,10 @@ impl Runner<'_> {
     }
 
     /// Stops inlining a callee of `side`, in both versions. `reason` is a clause.
-    fn make_opaque(&mut self, side: Side, (file, id): UnitKey, reason: &str) {
-        let callee = self.program(side).file(file).map(|file| ProgramUnit { file, id });
-        let paths = Vec::from_iter(
-            callee
-                .into_iter()
-                .chain(callee.and_then(|unit| self.variant.counterpart(side, unit)))
-                .map(ProgramUnit::path),
-        );
+    fn make_opaque(&mut self, side: Side, key: UnitKey, reason: &str) {
+        let Some(callee) = self.program(side).unit(key) else { return };
+        let paths =
+            Vec::from_iter([callee].into_iter().chain(self.variant.counterpart(side, callee)).map(ProgramUnit::path));
         for environment in &mut self.environments {
             environment.opaque.extend(paths.iter().map(|path| (path.clone(), reason.to_owned())));
             environment.decisions.get_mut().clear();

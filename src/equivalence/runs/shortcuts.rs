@@ -5,8 +5,7 @@
 use camfort_interpreter::program::{File, ProgramUnit, Site};
 use camfort_interpreter::{Environment, Execution};
 use camfort_project::workspace::Side::{self, New, Old};
-use camfort_semantics::names::ExpressionContext;
-use camfort_syntax::visit::{walk_expressions, walk_references};
+use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::*;
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -73,16 +72,9 @@ fn has_other_integer_kinds(variant: &Variant<'_>) -> bool {
         let file = variant.units[side].file;
         let mut kinds = FxHashMap::default();
         for id in variant.changed_ids(side) {
-            walk_references(&file.tree.names, &file.tree.statements[id].kind, &mut |reference, _| {
-                let type_ = file
-                    .names
-                    .symbol_at(id, reference.parts[0].name.name)
-                    .and_then(|symbol| file.names.symbol(symbol).type_);
-                kinds.extend(
-                    type_
-                        .filter(|type_| type_.is_integer())
-                        .map(|type_| (file.text(reference.parts[0].name.name), type_.bytes())),
-                );
+            file.walk_entities(id, |entity, _, _| {
+                let type_ = entity.symbol().type_.filter(|type_| type_.is_integer());
+                kinds.extend(type_.map(|type_| (entity.name(), type_.bytes())));
             });
         }
         kinds
@@ -111,7 +103,7 @@ fn has_limit(variant: &Variant<'_>) -> bool {
 fn numbers_above(limit: i64, file: &File, statements: impl Iterator<Item = StatementId>) -> FxHashSet<(String, i64)> {
     let mut numbers = FxHashSet::default();
     for statement in statements {
-        let context = ExpressionContext { tree: &file.tree, resolved: &file.names, statement };
+        let context = file.context(statement);
         walk_expressions(&file.tree.names, &file.tree.statements[statement].kind, &mut |expression| {
             let value = match &expression.kind {
                 ExpressionKind::Literal(literal) => {

@@ -51,7 +51,7 @@ impl<'p> DeviceUse<'p> {
         let (file, tree) = (unit.file, &unit.file.tree);
         let bounds = &tree.units[unit.id];
         // The procedures of a module have verdicts of their own, unlike internal procedures and interface bodies.
-        let end = if is_procedure(unit) { bounds.last } else { bounds.contains.unwrap_or(bounds.last) };
+        let end = if is_procedure(unit) { bounds.last } else { unit.end() };
         let statements = (bounds.first.index()..end.index()).map(StatementId::new).chain([end, bounds.last]);
         let statements = BTreeSet::from_iter(statements);
         let lines = Vec::from_iter(tree.cuda_lines().filter(|line| statements.contains(&line.next_statement)));

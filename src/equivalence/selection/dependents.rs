@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use camfort_interpreter::program::{Entity, File, Program};
+use camfort_interpreter::program::{File, Program};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Driver, FileView, Project};
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::SymbolKind;
 use camfort_source::{Configuration, is_name_byte};
 use camfort_syntax::{StatementKind, UseItem};
 use rustc_hash::FxHashSet;
@@ -235,9 +235,8 @@ impl<'p> DependentSearch<'_, 'p> {
         });
 
         let program = &self.primary[side];
-        let entities = (0..file.names.symbols().count()).map(|index| Entity { file, id: SymbolId::from_usize(index) });
         let mut pending = Vec::from_iter(
-            entities.filter(|entity| words.contains(entity.name()) && !other_words.contains(entity.name())),
+            file.entities().filter(|entity| words.contains(entity.name()) && !other_words.contains(entity.name())),
         );
         let mut seen = FxHashSet::default();
         let mut paths = BTreeSet::new();
@@ -248,8 +247,7 @@ impl<'p> DependentSearch<'_, 'p> {
             }
             let constant = program.home(entity);
             let symbol = constant.symbol();
-            let statements = constant.file.declaring_statements(symbol.scope, symbol.name);
-            let names = statement_words(constant.file, statements.iter().copied());
+            let names = statement_words(constant.file, constant.declaring_statements().iter().copied());
             pending.extend(names.iter().filter_map(|name| program.entity_named(constant.file, symbol.scope, name)));
 
             let source = &constant.file.tree.source;

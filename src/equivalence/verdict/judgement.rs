@@ -5,7 +5,7 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::hash::hash_text;
 use camfort_interpreter::inputs::Assumption;
-use camfort_interpreter::program::{ProgramUnit, Site, UnitKey};
+use camfort_interpreter::program::{ProgramUnit, Site};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::join_with_and;
 use rustc_hash::FxHashSet;
@@ -211,15 +211,15 @@ fn add_runs(result: &mut ProcedureResult, search: &mut Search<'_>) {
 
     result.tested_callees.extend(tested_callees(runner));
     for (side, reached) in Side::enumerate(&mut result.reached) {
-        let path = |&(file, id): &UnitKey| Some(ProgramUnit { file: runner.program(side).file(file)?, id }.path());
-        reached.extend(runner.tested_callees[side].iter().filter_map(path));
+        reached
+            .extend(runner.tested_callees[side].iter().filter_map(|&key| Some(runner.program(side).unit(key)?.path())));
     }
 }
 
 /// Returns the [tested callees](ProcedureResult::tested_callees) of a finished search.
 fn tested_callees(runner: &Runner<'_>) -> Vec<(String, Vec<Position>)> {
-    let callees = runner.tested_callees[New].iter().filter_map(|&(file, id)| {
-        let callee = ProgramUnit { file: runner.program(New).file(file)?, id };
+    let callees = runner.tested_callees[New].iter().filter_map(|&key| {
+        let callee = runner.program(New).unit(key)?;
         let old_callee = runner.variant.counterpart(New, callee)?;
         Some((callee.path(), disabled_statements(runner, [old_callee, callee])))
     });

@@ -244,25 +244,15 @@ pub(crate) fn deduce_layout(
     }
     let candidates = mappings.into_iter().map(|mapping| LayoutChange::between([old, new], mapping));
 
-    // With a new halo, an extent differs only by a constant.
-    let similar_extents = |layout: &LayoutChange| {
-        let is_similar = |&(old_dimension, new_dimension): &(usize, usize)| {
-            let extents = extent(&old[old_dimension]).zip(extent(&new[new_dimension]));
-            extents.is_some_and(|(old, new)| old.has_same_terms(&new))
-        };
-        layout.common_dimensions().into_iter().filter(is_similar).count()
+    let count = |layout: &LayoutChange, is_alike: fn(&SymbolicSubscript, &SymbolicSubscript) -> bool| {
+        layout.common_dimensions().into_iter().filter(|&(from, to)| is_alike(&old[from], &new[to])).count()
     };
-    let extents = |layout: &LayoutChange| {
-        layout
-            .common_dimensions()
-            .iter()
-            .filter(|&&(old_dimension, new_dimension)| has_same_extent(&old[old_dimension], &new[new_dimension]))
-            .count()
-    };
+
     // `a(n,n)` looks the same after a swap, so the uses decide where the extents do not. Otherwise the simplest change
     // is the most likely.
     let best_layout = candidates.max_by_key(|layout| {
-        (similar_extents(layout), extents(layout), count_votes(layout), std::cmp::Reverse(complexity(layout, old)))
+        let matching_extents = [count(layout, has_similar_extent), count(layout, has_same_extent)];
+        (matching_extents, count_votes(layout), std::cmp::Reverse(complexity(layout, old)))
     });
     // The mapping by extents is always a candidate.
     let mut best_layout = best_layout.unwrap_or_else(|| LayoutChange::identity(new.len()));
@@ -374,4 +364,9 @@ pub(crate) fn extent(bounds: &SymbolicSubscript) -> Option<SymbolicSum> {
 /// Returns whether two dimensions have the same extent, judging by the text of their bounds.
 pub(crate) fn has_same_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
     extent(old).is_some_and(|old_extent| Some(old_extent) == extent(new))
+}
+
+/// Returns whether the extents of two dimensions differ at most by a constant, as they do after a new halo.
+fn has_similar_extent(old: &SymbolicSubscript, new: &SymbolicSubscript) -> bool {
+    extent(old).zip(extent(new)).is_some_and(|(old, new)| old.has_same_terms(&new))
 }

@@ -13,7 +13,7 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name};
+use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, outermost_name, unit_and_hosts};
 
 /// Returns the file whose path shares the most directories with `target`. In a tie, the first file wins.
 pub(crate) fn nearest_file<'f, F: AsRef<str>>(files: impl IntoIterator<Item = &'f F>, target: &str) -> Option<&'f F> {
@@ -50,7 +50,7 @@ pub(crate) fn disambiguate_units(old: &mut Snapshot, new: &mut Snapshot) {
 
     // The components of a type in such a module are ambiguous too.
     for (snapshot, owners) in [&*old, &*new].into_iter().zip(&mut owners) {
-        for unit in snapshot.units.iter().filter(|unit| unit.kind == UnitKind::Module) {
+        for unit in snapshot.modules() {
             if !in_several.contains(&unit.name) {
                 continue;
             }
@@ -163,10 +163,7 @@ fn rename_uses(unit: &mut UnitSnapshot, names: &ArrayRenamings) {
 /// lists the matched units.
 pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot, pairs: &[(usize, usize)]) {
     let old_of: FxHashMap<usize, usize> = pairs.iter().map(|&(old, new)| (new, old)).collect();
-    let bounds = |unit: &UnitSnapshot, array: &str| {
-        let declaration = unit.arrays.iter().find(|declaration| declaration.array == array)?;
-        Some(declaration.written_bounds.text.to_string())
-    };
+    let bounds = |unit: &UnitSnapshot, array: &str| Some(unit.declaration(array)?.written_bounds.text.to_string());
     // Find the old declaration of each array, by its new declaration and for each unit.
     let mut groups: FxHashMap<String, FxHashSet<String>> = FxHashMap::default();
     let mut group_by_new_bounds: FxHashMap<(String, String), String> = FxHashMap::default();
@@ -208,8 +205,7 @@ pub(crate) fn disambiguate_common_blocks(old: &mut Snapshot, new: &mut Snapshot,
         groups.get(array)?;
         let group_of = [&old_group_by_member, &new_group_by_member][version];
         // An internal procedure uses the declarations of its host.
-        let mut scopes = std::iter::successors(Some(unit.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
-        let group = scopes.find_map(|scope| group_of.get(&(scope.to_owned(), array.to_owned())))?;
+        let group = unit_and_hosts(&unit.name).find_map(|scope| group_of.get(&(scope.to_owned(), array.to_owned())))?;
         let (block, array_name) = array.strip_prefix('/')?.rsplit_once('/')?;
         Some(format!("/{block} {group}/{array_name}"))
     };

@@ -14,13 +14,14 @@ use camfort_diagnostics::edit::differences;
 use camfort_diagnostics::fingerprint::fnv1a;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashMap;
 use similar::{Algorithm, DiffOp};
 
+use super::Renamings;
 use super::correspondence::{Correspondence, UnitPair};
 use super::disambiguate::without_file;
 use crate::snapshot::affine::renamed_text;
-use crate::snapshot::{Snapshot, StatementSnapshot, UnitSnapshot, UseKind, plain_name, unqualified_name};
+use crate::snapshot::{ArrayUse, Snapshot, StatementSnapshot, UnitSnapshot, UseKind, plain_name, unqualified_name};
 
 /// Returns the indices of the matching program units as (old, new), in the order of the new units.
 pub(crate) fn match_units(old: &Snapshot, new: &Snapshot, correspondence: &Correspondence) -> Vec<(usize, usize)> {
@@ -191,31 +192,44 @@ impl<'s> StatementMatching<'s> {
 
     /// Pairs the old and new statements that are still unmatched and have equal keys, in order.
     fn pair_unmatched<K: Hash + Eq>(&mut self, key: impl Fn(&'s StatementSnapshot, &FxHashMap<String, String>) -> K) {
-        let mut by_key: FxHashMap<K, VecDeque<usize>> = FxHashMap::default();
-        for &old_index in &self.old_unmatched {
-            by_key.entry(key(&self.old[old_index], self.renamings)).or_default().push_back(old_index);
-        }
         let no_names = FxHashMap::default();
-        let previous_count = self.pairs.len();
-        for new in std::mem::take(&mut self.new_unmatched) {
-            match by_key.get_mut(&key(&self.new[new], &no_names)).and_then(VecDeque::pop_front) {
-                Some(old) => self.pairs.push((old, new)),
-                None => self.new_unmatched.push(new),
-            }
-        }
-        let paired_indices: FxHashSet<usize> = self.pairs[previous_count..].iter().map(|&(old, _)| old).collect();
-        self.old_unmatched.retain(|old_index| !paired_indices.contains(old_index));
+        let key =
+            |side: Side, &index: &usize| key(&[self.old, self.new][side][index], [self.renamings, &no_names][side]);
+        self.pairs.extend(take_equal_pairs(&mut self.old_unmatched, &mut self.new_unmatched, key));
     }
+}
+
+/// Removes and pairs, in order, the old and new items that have equal keys.
+pub(crate) fn take_equal_pairs<T, K: Hash + Eq>(
+    old: &mut Vec<T>,
+    new: &mut Vec<T>,
+    key: impl Fn(Side, &T) -> K,
+) -> Vec<(T, T)> {
+    let mut candidates: FxHashMap<K, VecDeque<_>> = FxHashMap::default();
+    for (position, item) in old.drain(..).enumerate() {
+        candidates.entry(key(Old, &item)).or_default().push_back((position, item));
+    }
+    let mut pairs = Vec::new();
+    for item in std::mem::take(new) {
+        match candidates.get_mut(&key(New, &item)).and_then(VecDeque::pop_front) {
+            Some((_, partner)) => pairs.push((partner, item)),
+            None => new.push(item),
+        }
+    }
+    let mut leftovers = Vec::from_iter(candidates.into_values().flatten());
+    leftovers.sort_unstable_by_key(|&(position, _)| position);
+    old.extend(leftovers.into_iter().map(|(_, item)| item));
+    pairs
 }
 
 /// Pairs the array uses of two matched statements. The uses of each array are paired in source order.
 pub(crate) fn match_uses(
     old: &StatementSnapshot,
     new: &StatementSnapshot,
-    new_name: &dyn Fn(&str) -> String,
+    renamings: &Renamings,
 ) -> Vec<(usize, usize)> {
-    let old_keys: Vec<_> =
-        old.uses.iter().map(|array_use| (new_name(&array_use.array), kind_group(&array_use.role))).collect();
+    let old_key = |array_use: &ArrayUse| (renamings.current_name(&array_use.array), kind_group(&array_use.role));
+    let old_keys = Vec::from_iter(old.uses.iter().map(old_key));
     let new_keys: Vec<_> =
         new.uses.iter().map(|array_use| (array_use.array.to_string(), kind_group(&array_use.role))).collect();
     let operations = differences(Algorithm::Myers, &old_keys, &new_keys);

@@ -86,7 +86,7 @@ impl Renamings {
 
     /// Returns the old and the new version of each use that two matched statements share.
     pub(super) fn matched_uses<'s>(&self, [old, new]: [&'s StatementSnapshot; 2]) -> Vec<[&'s ArrayUse; 2]> {
-        let pairs = matching::match_uses(old, new, &|array| self.current_name(array));
+        let pairs = matching::match_uses(old, new, self);
         pairs.into_iter().map(|(old_use, new_use)| [&old.uses[old_use], &new.uses[new_use]]).collect()
     }
 
@@ -183,7 +183,7 @@ impl<'s> AlignedVersions<'s> {
         let Some(subscripts) = &array_use.subscripts else { return (array, None) };
         let has_rank = |layout: &&LayoutChange| subscripts.len() == [layout.old_rank, layout.rank()][side];
         let Some(layout) = layouts.get(&array).filter(has_rank) else {
-            return (array, Some(subscripts_text(Some(subscripts))));
+            return (array, Some(subscripts_text(subscripts)));
         };
 
         let texts = layout.old_dimensions.iter().enumerate().map(|(new, &old)| match (side, old) {

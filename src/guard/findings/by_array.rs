@@ -66,7 +66,7 @@ impl<'a> ArrayRecord<'a> {
     fn new(report: &'a ArrayReport, speller: Speller<'_>, location: &Location) -> Self {
         let declaration = |declaration: &'a ArrayDeclaration| DeclarationRecord {
             name: speller.respell(&declaration.array, location),
-            bounds: speller.respell(&subscripts_text(Some(&declaration.bounds)), location),
+            bounds: speller.respell(&subscripts_text(&declaration.bounds), location),
             kind: declaration.kind.name(),
             type_: speller.print(&type_phrase(declaration), location),
         };
@@ -132,44 +132,29 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
 /// Describes the change of an array.
 fn headline(array: &ArrayReport) -> Message {
     let name = &array.array;
+    let shape = |declaration: &ArrayDeclaration| fortran(&subscripts_text(&declaration.bounds));
+    let change = |old: Message, new: Message| message!(quoted(&name), " changed from ", old, " to ", new);
     if let (None, Some(declaration)) = (&array.old_declaration, &array.new_declaration) {
-        return message!(
-            quoted(&name),
-            " changed from a scalar to ",
-            fortran(&subscripts_text(Some(&declaration.bounds)))
-        );
+        return change(message!("a scalar"), shape(declaration));
     }
     let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
         return message!(quoted(&name), " is declared as before");
     };
-    let shape = |declaration: &ArrayDeclaration| subscripts_text(Some(&declaration.bounds));
     let mut clauses = Vec::new();
     if old_declaration.array != new_declaration.array {
         clauses.push(message!(quoted(&name), " replaces ", quoted(&old_declaration.array)));
     }
     if old_declaration.bounds != new_declaration.bounds {
-        clauses.push(message!(
-            quoted(&name),
-            " changed from ",
-            fortran(&shape(old_declaration)),
-            " to ",
-            fortran(&shape(new_declaration))
-        ));
+        clauses.push(change(shape(old_declaration), shape(new_declaration)));
     }
     if let Some(ChangedAllocation { old_bounds, new_bounds, .. }) = &array.allocation {
-        clauses.push(message!(quoted(&name), " changed from ", fortran(&old_bounds), " to ", fortran(&new_bounds)));
+        clauses.push(change(fortran(old_bounds), fortran(new_bounds)));
     }
     if old_declaration.kind != new_declaration.kind {
-        clauses.push(message!(quoted(&name), " changed from ", old_declaration.kind, " to ", new_declaration.kind));
+        clauses.push(change(message!(old_declaration.kind.name()), message!(new_declaration.kind.name())));
     }
     if old_declaration.type_ != new_declaration.type_ {
-        clauses.push(message!(
-            quoted(&name),
-            " changed from ",
-            type_phrase(old_declaration),
-            " to ",
-            type_phrase(new_declaration)
-        ));
+        clauses.push(change(type_phrase(old_declaration), type_phrase(new_declaration)));
     }
     if array.is_changed() {
         let description = array.layout.description();
@@ -259,7 +244,7 @@ pub(super) fn changed_footprints(
     suppressions: &mut Suppressions,
 ) -> Vec<Finding> {
     let mut groups: BTreeMap<_, BTreeMap<&Location, Finding>> = BTreeMap::new();
-    let changes = comparison.footprints.changes.iter().flatten();
+    let changes = comparison.footprints.iter().flatten();
     let mut reported = BTreeSet::new();
     for change in changes {
         let finding = change.finding(speller);

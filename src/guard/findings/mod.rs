@@ -49,7 +49,7 @@ pub fn compare_versions(
 ) -> GuardOutcome {
     let comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
     let checker = CommentChecker { driver, program, options };
-    let mut comment_findings = checker.out_of_date_findings(&recordings.project, &recordings.new.snapshot, &comparison);
+    let mut comments = checker.out_of_date_findings(&recordings.project, &recordings.new.snapshot, &comparison);
 
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let mut groups = findings_by_array(&comparison, speller);
@@ -59,25 +59,16 @@ pub fn compare_versions(
     let suppressions = &mut recordings.new.suppressions;
     let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
     syntax_errors.retain(|finding| !suppressions.suppress(finding, None));
-    comment_findings.retain(|finding| !suppressions.suppress(finding, None));
+    comments.retain(|finding| !suppressions.suppress(finding, None));
     let mut groups = Vec::from_iter(groups.into_iter().map(|group| group.without_suppressed(suppressions)));
     let causes = Causes::new(&comparison.arrays, speller);
     causes.remove_suppressed(&mut groups, suppressions);
-    let mut footprint_findings = changed_footprints(&comparison, speller, suppressions);
-    sort_findings(&mut footprint_findings);
+    let footprints = changed_footprints(&comparison, speller, suppressions);
 
     // The rules that need an option cannot be judged yet.
     let unused_suppressions =
         suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME) && rule.options.is_empty()).collect();
-    GuardOutcome {
-        comparison,
-        groups,
-        causes,
-        footprints: footprint_findings,
-        comments: comment_findings,
-        syntax_errors,
-        unused_suppressions,
-    }
+    GuardOutcome { comparison, groups, causes, footprints, comments, syntax_errors, unused_suppressions }
 }
 
 /// Compares only the layouts of two versions. Returns the findings that no comment suppresses, without any fixes.

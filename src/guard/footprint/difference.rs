@@ -249,9 +249,9 @@ fn compare_ranges(old: &Footprint, new: &Footprint) -> Option<FootprintChange> {
     let conditions = if old.region_hash == new.region_hash { "" } else { ", under other conditions" };
     let remark = message!(
         "was ",
-        fortran(&subscripts_text(Some(&old_range))),
+        fortran(&subscripts_text(&old_range)),
         ", now ",
-        fortran(&subscripts_text(Some(&new_range))),
+        fortran(&subscripts_text(&new_range)),
         conditions
     );
     let [old_texts, new_texts] = [old_range, new_range]
@@ -336,7 +336,7 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
     };
 
     let text = |read: &ElementRead| {
-        format!("{}{}", read.name, subscripts_text(Some(&displayed_indices(new, &read.name, &read.indices))))
+        format!("{}{}", read.name, subscripts_text(&displayed_indices(new, &read.name, &read.indices)))
     };
     let sides = [("no longer", &lost_reads), (if lost_reads.is_empty() { "now also" } else { "now" }, &gained)];
     let sides = sides.iter().filter(|(_, reads)| !reads.is_empty());
@@ -432,8 +432,8 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
                 quoted(&reader.target),
                 " reads"
             );
-            let written_range = subscripts_text(Some(&displayed_indices(first, array, &first.range)));
-            let read = subscripts_text(Some(&displayed_indices(reader, array, &read_range)));
+            let written_range = subscripts_text(&displayed_indices(first, array, &first.range));
+            let read = subscripts_text(&displayed_indices(reader, array, &read_range));
             let remark = message!("written for ", fortran(&written_range), ", read for ", fortran(&read));
             let change = FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
             let change = change.with_citations(first.loops[dimension].iter(), "the range comes from this loop");

@@ -32,30 +32,22 @@ use crate::align::disambiguate::without_file;
 use crate::layout::ChangedArrays;
 use crate::layout::calls::ProceduresByName;
 use crate::rules::FORMULA_CHANGED;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::new_name;
 use crate::snapshot::affine::{
-    SymbolicSubscript, SymbolicSum, names_in, names_in_list, plus_scaled, renamed_text, shifted,
+    Atom, SymbolicSubscript, SymbolicSum, last_index, names_in, names_in_list, new_name, plus_scaled, renamed_text,
+    shifted,
 };
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintKind, UnitFootprints, inquiry_atom, substituted_subscript,
 };
 use crate::snapshot::{UnitSnapshot, unqualified_name};
 
-/// The differences between the footprints of two programs.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct FootprintComparison {
-    /// The differences in each unit that exists in both versions with different statements or formulas.
-    pub changes: Vec<Vec<FootprintChange>>,
-}
-
-/// Compares the footprints of the units that changed.
+/// Returns the differences between the footprints of each unit whose statements or formulas changed.
 pub(crate) fn compare(
     versions: &AlignedVersions<'_>,
     arrays: &ChangedArrays<'_>,
     calls: &ProceduresByName<'_, '_>,
-) -> FootprintComparison {
-    let mut result = FootprintComparison::default();
+) -> Vec<Vec<FootprintChange>> {
+    let mut result = Vec::new();
     for units in versions.units.iter().map(|&(old, new)| [&versions.old.units[old], &versions.new.units[new]]) {
         let [Some(old), Some(new)] = units.map(|unit| unit.footprints.as_deref()) else { continue };
         // The formulas of an unchanged unit may still use a named constant or a function that changed.
@@ -79,7 +71,7 @@ pub(crate) fn compare(
                 .changes();
         changes.retain(|change| !has_same_text || change.rule == &FORMULA_CHANGED);
         if !has_same_text || !changes.is_empty() {
-            result.changes.push(changes);
+            result.push(changes);
         }
     }
     result
@@ -217,9 +209,7 @@ impl UnitVersions<'_, '_> {
                 let SymbolicSubscript::Section(Some(lower), upper, _) = range else { continue };
                 let [lbound, ubound, size] =
                     ["lbound", "ubound", "size"].map(|name| inquiry_atom(name, array, dimension));
-                let upper = upper
-                    .clone()
-                    .unwrap_or_else(|| plus_scaled(&shifted(lower, -1), 1, &SymbolicSum::atom(size.clone())));
+                let upper = upper.clone().unwrap_or_else(|| last_index(lower, &SymbolicSum::atom(size.clone())));
                 let extent = plus_scaled(&shifted(&upper, 1), -1, lower);
                 if bounds.len() == 1 {
                     values.insert(Atom::intrinsic_call("size", [Atom::variable(array)]), extent.clone());

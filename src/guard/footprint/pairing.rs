@@ -1,12 +1,12 @@
 //! Pairs the old and new footprints of one target. Text and order are poor guides, because a refactoring changes both.
 
 use std::cmp::Reverse;
-use std::collections::VecDeque;
 use std::hash::Hash;
 
 use camfort_source::limits;
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
+use crate::align::matching::take_equal_pairs;
 use crate::snapshot::affine::SymbolicSubscript;
 use crate::snapshot::footprints::{Footprint, FootprintFormula, FootprintKind, contiguous_union};
 
@@ -95,7 +95,7 @@ impl TargetFootprints {
 
     /// Removes and pairs, in source order, the footprints that agree and whose regions `region` maps to the same key.
     fn take_equal(&mut self, region: &dyn Fn(u64) -> Option<u64>, agreement: Agreement) -> Vec<(Footprint, Footprint)> {
-        let key = |footprint: &Footprint| {
+        take_equal_pairs(&mut self.old, &mut self.new, |_, footprint| {
             let reads = Vec::from_iter(footprint.reads_for_comparison(footprint).into_keys());
             let details = match agreement {
                 Agreement::Reads => None,
@@ -105,23 +105,7 @@ impl TargetFootprints {
                 }
             };
             (region(footprint.region_hash), footprint.range.clone(), reads, details)
-        };
-        let mut candidates: FxHashMap<_, VecDeque<_>> = FxHashMap::default();
-        for (position, old) in self.old.drain(..).enumerate() {
-            candidates.entry(key(&old)).or_default().push_back((position, old));
-        }
-        let mut pairs = Vec::new();
-        for new in std::mem::take(&mut self.new) {
-            match candidates.get_mut(&key(&new)).and_then(VecDeque::pop_front) {
-                Some((_, old)) => pairs.push((old, new)),
-                None => self.new.push(new),
-            }
-        }
-
-        let mut leftovers: Vec<_> = candidates.into_values().flatten().collect();
-        leftovers.sort_unstable_by_key(|&(position, _)| position);
-        self.old.extend(leftovers.into_iter().map(|(_, footprint)| footprint));
-        pairs
+        })
     }
 }
 

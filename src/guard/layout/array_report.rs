@@ -210,13 +210,9 @@ impl ArrayReport {
 
     /// Returns whether the array changed or has a faulty use.
     pub(crate) fn is_reported(&self) -> bool {
-        let signature = |declaration: &Option<ArrayDeclaration>| {
-            declaration.as_ref().map(|declaration| {
-                (subscripts_text(Some(&declaration.bounds)), declaration.kind, declaration.type_.clone())
-            })
-        };
+        let signature = |array: &ArrayDeclaration| (subscripts_text(&array.bounds), array.kind, array.type_.clone());
         self.is_changed()
-            || signature(&self.old_declaration) != signature(&self.new_declaration)
+            || self.old_declaration.as_ref().map(signature) != self.new_declaration.as_ref().map(signature)
             || !self.uses.is_empty()
     }
 }

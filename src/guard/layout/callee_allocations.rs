@@ -15,8 +15,7 @@ use super::calls::{Procedures, find_callee, procedures_by_name};
 use crate::align::Renamings;
 use crate::align::dimensions::deduce_layout;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, names_in_list, variable_of};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, names_in_list, variable_of};
 use crate::snapshot::footprints::{ResolvedCall, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, Snapshot, UnitSnapshot, UseKind, unqualified_name};
 

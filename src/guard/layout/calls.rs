@@ -11,6 +11,7 @@ use crate::align::disambiguate::nearest_file;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::{
     ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, plain_name, subscripts_text,
+    unit_and_hosts,
 };
 
 /// The procedures of one version that have dummy arguments, by their plain names.
@@ -63,7 +64,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
     pub(super) fn may_start_sequence(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
         let UseKind::Argument(procedure, _) = &array_use.role else { return false };
         array_use.spanned_dimensions == 0
-            && (self.callee(unit, procedure).is_none() || dummy_declaration(&self.new, unit, array_use).is_some())
+            && (self.callee(unit, procedure).is_none() || self.dummy(unit, array_use).is_some())
     }
 
     /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
@@ -83,8 +84,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
         for (dummy, body_dummy) in procedure.dummies.iter().zip(&body.dummies) {
             let dummy_array = format!("{}::{dummy}", procedure.name);
             let body_array = format!("{}::{body_dummy}", body.name);
-            let declaration = body.arrays.iter().find(|declaration| declaration.array == body_array);
-            let Some(declaration) = declaration else { continue };
+            let Some(declaration) = body.declaration(&body_array) else { continue };
             let [layout, body_layout] =
                 [&dummy_array, &body_array].map(|array| self.changes.layout(array, declaration.bounds.len()));
             // The two units may have different names for their bounds.
@@ -93,7 +93,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
                 || layout.moves_storage() && !body_layout.moves_storage()
             {
                 let reason = message!(
-                    quoted(&format!("{body_dummy}{}", subscripts_text(Some(&declaration.bounds)))),
+                    quoted(&format!("{body_dummy}{}", subscripts_text(&declaration.bounds))),
                     " in this interface body does not match the new layout of ",
                     quoted(&dummy),
                     " in ",
@@ -107,12 +107,12 @@ impl<'a, 's> ProceduresByName<'a, 's> {
 
     /// Returns whether a use is passed to a dummy array that takes only its elements, and not its bounds.
     pub(super) fn passes_elements(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> bool {
-        dummy_declaration(&self.new, unit, array_use).is_some_and(|(_, dummy)| !dummy.has_deferred_shape())
+        self.dummy(unit, array_use).is_some_and(|(_, dummy)| !dummy.has_deferred_shape())
     }
 
     /// Returns the layout of the dummy array that a use is passed to.
     pub(crate) fn dummy_layout(&self, unit: &UnitSnapshot, array_use: &ArrayUse) -> Option<LayoutChange> {
-        Some(self.changes.layout(&dummy_declaration(&self.new, unit, array_use)?.1.array, 0))
+        Some(self.changes.layout(&self.dummy(unit, array_use)?.1.array, 0))
     }
 }
 
@@ -136,7 +136,7 @@ pub(super) fn dummy_declaration<'s>(
 
 fn dummy_at<'s>(unit: &'s UnitSnapshot, position: &ArgumentPosition) -> Option<Dummy<'s>> {
     let qualified_name = format!("{}::{}", unit.name, unit.dummy_at(position)?);
-    Some((unit, unit.arrays.iter().find(|declaration| declaration.array == qualified_name)?))
+    Some((unit, unit.declaration(&qualified_name)?))
 }
 
 /// Looks up a procedure in the innermost host scope, or else in the file whose path is closest.
@@ -146,8 +146,7 @@ pub(super) fn find_callee<'s>(
     procedure: &str,
 ) -> Option<&'s UnitSnapshot> {
     let units = procedures.get(procedure)?;
-    let mut scopes = std::iter::successors(Some(caller.name.as_str()), |&scope| Some(scope.rsplit_once("::")?.0));
-    let contained_unit = scopes.find_map(|scope| {
+    let contained_unit = unit_and_hosts(&caller.name).find_map(|scope| {
         let qualified_name = format!("{scope}::{procedure}");
         units.iter().find(|unit| unit.name == qualified_name && unit.kind != UnitKind::InterfaceBody)
     });

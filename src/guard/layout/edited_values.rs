@@ -22,8 +22,8 @@ use crate::align::AlignedVersions;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{names_in, names_in_list};
 use crate::snapshot::{
-    ArrayDeclaration, IntegerDefinition, LoopBounds, MentionKind, Snapshot, Target, UnitSnapshot, host_name,
-    plain_name, unqualified_name,
+    ArrayDeclaration, IntegerDefinition, LoopBounds, Snapshot, Target, UnitSnapshot, host_name, plain_name,
+    unqualified_name,
 };
 
 /// A variable of the new program.
@@ -105,8 +105,7 @@ impl<'s> Dependents<'s> {
 
     /// Adds the dummy arguments of the procedures that a unit passes on or renames. Any unknown call may define them.
     fn add_indirect_calls(&mut self, unit: &UnitSnapshot, calls: &ProceduresByName<'_, 's>) {
-        let indirect_procedures = unit.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure);
-        for callee in indirect_procedures.filter_map(|mention| calls.callee(unit, &mention.name)) {
+        for callee in unit.indirect_callees().filter_map(|procedure| calls.callee(unit, procedure)) {
             for name in &callee.dummies {
                 self.add(Variable::UNKNOWN_DUMMY, Variable { unit: &callee.name, name, is_assigned: false });
             }
@@ -238,9 +237,8 @@ fn definition_keys<'s>(
 
 /// Returns the definitions in the specification parts of modules, for the names that have only one.
 fn module_definitions(program: &Snapshot) -> FxHashSet<&IntegerDefinition> {
-    let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
     let mut by_target: FxHashMap<&Target, FxHashSet<&IntegerDefinition>> = FxHashMap::default();
-    for definition in modules.flat_map(|module| &module.definitions) {
+    for definition in program.modules().flat_map(|module| &module.definitions) {
         by_target.entry(&definition.target).or_default().insert(definition);
     }
     by_target.into_values().filter(|definitions| definitions.len() == 1).flatten().collect()
@@ -361,8 +359,7 @@ impl<'s> EditedValues<'s> {
 
     /// Returns whether the definition of a variable was replaced that other files of a program may use.
     pub(crate) fn redefines_global(&self, program: &Snapshot) -> bool {
-        let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
-        let modules: FxHashSet<&str> = modules.map(|unit| unit.name.as_str()).collect();
+        let modules: FxHashSet<&str> = program.modules().map(|unit| unit.name.as_str()).collect();
         self.redefined_variables.iter().any(|variable| variable.unit.is_empty() || modules.contains(variable.unit))
     }
 

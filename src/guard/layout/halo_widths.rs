@@ -6,8 +6,7 @@ use std::sync::Arc;
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{ArrayUse, Snapshot, Target, UnitSnapshot, subscripts_text};
@@ -27,7 +26,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
     for unit in old.units.iter_mut().chain(&mut new.units) {
         for array in unit.arrays.iter_mut().filter(|array| has_width(&array.written_bounds)) {
             array.bounds = substitute(&array.bounds, &array.written_bounds);
-            array.written_bounds.text = subscripts_text(Some(&array.bounds)).into();
+            array.written_bounds.text = subscripts_text(&array.bounds).into();
         }
 
         // Both versions may share the statements, which are copied only if an allocation has to change.
@@ -42,7 +41,7 @@ pub(crate) fn substitute_widths(old: &mut Snapshot, new: &mut Snapshot) {
                 for bounds in [&mut *subscripts, values].into_iter().flatten() {
                     *bounds = substitute(bounds, written);
                 }
-                written.text = subscripts_text(subscripts.as_deref()).into();
+                written.text = subscripts.as_deref().map(subscripts_text).unwrap_or_default().into();
             }
         }
     }

@@ -9,8 +9,7 @@ use super::array_report::{ArrayReport, Cause, UseClass};
 use super::loops::UnitLoops;
 use super::subscripts::LoopChange;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, plus_scaled, written};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, plus_scaled, written};
 use crate::snapshot::{ArrayUse, LoopBounds};
 
 /// The subscripts that have the variable of one loop.

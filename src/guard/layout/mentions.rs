@@ -10,7 +10,9 @@ use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
 use crate::align::dimensions::LayoutChange;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::{Mention, MentionKind, Snapshot, UnitSnapshot, plain_name, unqualified_name};
+use crate::snapshot::{
+    Mention, MentionKind, Snapshot, UnitSnapshot, host_name, is_within, plain_name, qualifier, unqualified_name,
+};
 
 /// Reports each mention that may concern a changed array.
 pub(crate) fn report_mentions(
@@ -21,8 +23,7 @@ pub(crate) fn report_mentions(
     let units: FxHashMap<&str, &UnitSnapshot> = program.units.iter().map(|unit| (unit.name.as_str(), unit)).collect();
     let mut by_name: FxHashMap<String, Vec<ChangedArray<'_>>> = FxHashMap::default();
     for (array, layout) in changes.changed_arrays() {
-        let scope = array.rsplit_once("::").map(|(scope, _)| scope);
-        let changed_array = ChangedArray { array, layout, unit: scope.and_then(|scope| units.get(scope).copied()) };
+        let changed_array = ChangedArray { array, layout, unit: units.get(host_name(array)).copied() };
         changed_array.names().into_iter().for_each(|name| by_name.entry(name).or_default().push(changed_array));
     }
 
@@ -54,8 +55,7 @@ struct ChangedArray<'a> {
 impl ChangedArray<'_> {
     /// Returns the name of the array's COMMON block, derived type or unit.
     fn owner(&self) -> &str {
-        let qualifier = &self.array[..self.array.len() - unqualified_name(self.array).len()];
-        plain_name(qualifier.trim_matches(['/', '%', ':']))
+        plain_name(qualifier(self.array).trim_matches(['/', '%', ':']))
     }
 
     /// Returns the array's name as a mention has it.
@@ -74,8 +74,7 @@ impl ChangedArray<'_> {
 
     /// Returns whether the array's name may be accessible in a unit.
     fn may_be_visible_in(&self, unit: &UnitSnapshot) -> bool {
-        let is_host = |host: &UnitSnapshot| format!("{}::", unit.name).starts_with(&format!("{}::", host.name));
-        self.unit.is_none_or(|owner| owner.kind == UnitKind::Module || is_host(owner))
+        self.unit.is_none_or(|owner| owner.kind == UnitKind::Module || is_within(&unit.name, &owner.name))
     }
 
     /// Returns whether a mention may give a shifted array bounds that are not those of its ALLOCATE statements.
@@ -92,7 +91,7 @@ impl ChangedArray<'_> {
         let is_named = *mention.name == *self.mentioned_name() && self.may_be_visible_in(unit);
         let is_owner = *mention.name == *owner;
         let is_reshaped = self.layout.moves_dimensions() || self.layout.is_resized();
-        let is_dummy = self.unit.is_some_and(|unit| unit.dummies.iter().any(|dummy| dummy == name));
+        let is_dummy = self.unit.is_some_and(|unit| unit.has_dummy(name));
         let block_of = |array: &str| Some(array.strip_prefix('/')?.split([' ', '/']).next()?.to_owned());
         let has_changed_member = || {
             let mut members = unit.arrays.iter().filter(|member| block_of(&member.array).as_deref() == Some(owner));

@@ -33,7 +33,7 @@ mod subscripts;
 
 pub(crate) use self::changes::ChangedArrays;
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
 
 /// The old and the new bounds of an array.
 pub(super) type BoundsPair<'s> = [&'s [SymbolicSubscript]; 2];
@@ -43,4 +43,10 @@ pub(super) fn allocations(unit: &UnitSnapshot) -> impl Iterator<Item = (&ArrayUs
     unit.uses()
         .filter(|array_use| array_use.role == UseKind::Allocate)
         .filter_map(|array_use| Some((array_use, array_use.subscripts.as_deref()?)))
+}
+
+/// Returns the declarations of a unit and then its allocations, each as the array, its bounds and their location.
+pub(super) fn all_bounds(unit: &UnitSnapshot) -> impl Iterator<Item = (&str, &[SymbolicSubscript], &Provenance)> {
+    let declared = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
+    declared.chain(allocations(unit).map(|(array_use, bounds)| (&*array_use.array, bounds, &array_use.provenance)))
 }

@@ -10,8 +10,7 @@ use super::loops::UnitLoops;
 use super::subscripts::UseVerdict;
 use crate::align::dimensions::has_same_extent;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, is_offset_from};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, is_offset_from};
 use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 
 /// How the old statements of a unit now index each new dimension. The keys are an array and a dimension.

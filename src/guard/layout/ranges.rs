@@ -1,8 +1,7 @@
 //! The indices that a subscript runs through in its loops, and their distance from the bounds.
 
 use crate::snapshot::LoopBounds;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::affine::{Atom, SymbolicSubscript};
 use crate::snapshot::footprints::{range_ends, swept_range};
 
 /// Returns the indices that a subscript takes in some loops, which are listed outermost first.

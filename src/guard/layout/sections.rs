@@ -8,8 +8,7 @@ use std::sync::Arc;
 use super::array_report::{Doubt, UseClass};
 use super::subscripts::{UseMessage, UsePair, UseVerdict};
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, last_index, minus, plus_scaled};
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
 use crate::snapshot::{ArrayUse, LoopBounds};
 
@@ -87,7 +86,7 @@ fn section_axis(pair: UsePair<'_>, old_dimension: usize) -> Option<SectionAxis> 
     let size = SymbolicSum::atom(inquiry_atom("size", &pair.new.name, new_dimension));
     let upper = bounds.and_then(SymbolicSubscript::upper).cloned();
     let has_known_start = first.is_some() || upper.is_some();
-    let last = last.clone().or(upper).unwrap_or_else(|| plus_scaled(&shifted(&lower, -1), 1, &size));
+    let last = last.clone().or(upper).unwrap_or_else(|| last_index(&lower, &size));
     let first = first.clone().unwrap_or(lower);
     let length = minus(&last, &first);
     Some(SectionAxis { old_dimension, new_dimension, first, has_known_start, length, stride: stride.clone() })

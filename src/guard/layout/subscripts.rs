@@ -11,8 +11,9 @@ use super::array_report::{Cause, Doubt, UseClass};
 use super::repair::NewSubscript;
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum};
+use crate::snapshot::affine::{
+    Atom, SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum,
+};
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind};
 
@@ -259,10 +260,7 @@ impl<'s> UsePair<'s> {
         let shift = &self.layout.bounds[dimension].shift;
         Some(match self.old.role {
             UseKind::Reshape => old,
-            UseKind::Allocate if !is_zero(shift) => {
-                SymbolicSubscript::Section(Some(old.lower()), old.upper().cloned(), None)
-                    .map(&|bound| plus_scaled(bound, 1, shift))
-            }
+            UseKind::Allocate if !is_zero(shift) => old.with_lower_bound().map(&|bound| plus_scaled(bound, 1, shift)),
             UseKind::Allocate => old,
             _ => old.map(&|index| self.loop_change.expected_index(index, shift)),
         })

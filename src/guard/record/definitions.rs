@@ -78,8 +78,7 @@ pub(super) fn integer_definitions(
         StatementKind::Namelist(groups) => {
             for member in groups.iter().flat_map(|group| &group.entities) {
                 recorder.add_opaque(recorder.variable(member.name.name));
-                let symbol = file.resolved.symbol_at(id, member.name.name);
-                recorder.add_opaque_components(symbol.and_then(|symbol| file.resolved.symbol(symbol).type_));
+                recorder.add_opaque_components(file.symbol(id, member.name.name).and_then(|symbol| symbol.type_));
             }
         }
         StatementKind::Case { .. } => {
@@ -130,7 +129,7 @@ impl DefinitionRecorder<'_, '_> {
         let tables =
             type_.into_iter().flat_map(|type_| resolved.contained_types(type_)).flat_map(|id| resolved.ancestors(id));
         for component in tables.flat_map(|table| &table.components) {
-            self.add_opaque(Some(Target::Global(self.file.texts.intern(format!("%{}", component.name)))));
+            self.add_opaque(Some(self.component(&component.name)));
         }
     }
 
@@ -171,8 +170,7 @@ impl DefinitionRecorder<'_, '_> {
         let type_ = resolved.type_of(tree, self.id, constructor).and_then(|type_| type_.derived());
         for component in type_.into_iter().flat_map(|id| resolved.ancestors(id)).flat_map(|table| &table.components) {
             if component.type_.is_some_and(|type_| type_.is_integer()) {
-                let target = Target::Global(self.file.texts.intern(format!("%{}", component.name)));
-                self.add_span(Some(target), constructor.span());
+                self.add_span(Some(self.component(&component.name)), constructor.span());
             }
         }
     }
@@ -222,15 +220,12 @@ impl DefinitionRecorder<'_, '_> {
 
         if access == Access::Input {
             self.add_opaque_components(file.resolved.type_of(file.tree, self.id, reference));
+            self.add_opaque(self.designator(reference));
         } else if access == Access::Called && callee_name(file, self.id, reference, access).is_none() {
             // An intrinsic subroutine, such as MOVE_ALLOC, may define any argument.
             for argument in reference.arguments().filter_map(Argument::reference) {
                 self.add_opaque(self.designator(argument));
             }
-        }
-
-        if access == Access::Input {
-            self.add_opaque(self.designator(reference));
         } else if access == Access::Assigned
             && let Some((_, value, _)) = assignment_of(&statement.kind)
             && let Some(target) = self.designator(reference)
@@ -269,13 +264,15 @@ impl DefinitionRecorder<'_, '_> {
         let type_ = self.file.resolved.type_of(self.file.tree, self.id, reference);
         match reference.parts.as_slice() {
             [part] => self.variable(part.name.name),
-            [.., part] if type_.is_none_or(|type_| type_.is_integer()) => Some(self.component(part.name.name)),
+            [.., part] if type_.is_none_or(|type_| type_.is_integer()) => {
+                Some(self.component(self.file.text(part.name.name)))
+            }
             _ => None,
         }
     }
 
-    fn component(&self, name: Name) -> Target {
-        Target::Global(self.file.texts.intern(format!("%{}", self.file.text(name))))
+    fn component(&self, name: &str) -> Target {
+        Target::Global(self.file.texts.intern(format!("%{name}")))
     }
 
     /// Returns the variable with a name, unless it cannot be an integer.
@@ -283,7 +280,7 @@ impl DefinitionRecorder<'_, '_> {
         let file = self.file;
         let text = self.file.texts.intern(self.file.text(name));
         if file.defined_type(self.id).is_some() {
-            return Some(self.component(name));
+            return Some(self.component(&text));
         }
         let id = file.resolved.symbol_at(self.id, name)?;
         let symbol = file.resolved.symbol(id);

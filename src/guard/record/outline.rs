@@ -120,15 +120,10 @@ fn components(recorder: &FileRecorder<'_>, id: StatementId) -> Vec<Step> {
     let context = recorder.context(id);
     let resolved = recorder.resolved;
     let StatementKind::DerivedType { name, .. } = &recorder.tree.statements[id].kind else { return Vec::new() };
-    let type_ = resolved.symbol_at(id, name.name).and_then(|symbol| resolved.symbol(symbol).type_?.derived());
+    let type_ = recorder.symbol(id, name.name).and_then(|symbol| symbol.type_?.derived());
     let Some(table) = type_.and_then(|type_| resolved.derived_type(type_)) else { return Vec::new() };
 
-    let mut steps = Vec::new();
-    for component in &table.components {
-        let name = format!("{}%{}", table.name, component.name);
-        steps.push(Step::new(context, name, component.type_, component.shape.as_ref()));
-    }
-    steps
+    table.components.iter().map(|component| Step::component(context, &table.name, component)).collect()
 }
 
 /// Returns the variables in the COMMON statements of a unit. `used` has the symbols that any statement mentions.

@@ -125,6 +125,16 @@ impl<'t> FileRecorder<'t> {
         self.tree.names.text(name)
     }
 
+    /// Returns the names in some parts of a reference, without their subscripts: `grid%t`.
+    pub(super) fn path(&self, parts: &[Part]) -> String {
+        Vec::from_iter(parts.iter().map(|part| self.text(part.name.name))).join("%")
+    }
+
+    /// Returns the entity that a name denotes in a statement.
+    pub(super) fn symbol(&self, id: StatementId, name: Name) -> Option<&'t Symbol> {
+        Some(self.resolved.symbol(self.resolved.symbol_at(id, name)?))
+    }
+
     /// Returns the qualified name of the array that a symbol denotes.
     pub(super) fn array_name(&self, id: SymbolId) -> String {
         let symbol = self.resolved.symbol(id);
@@ -158,18 +168,14 @@ impl<'t> FileRecorder<'t> {
     /// Returns the name of the unit that declares a symbol. The declaring unit may differ from `unit`: the dummy
     /// arguments of a separate module procedure are declared in the module (Fortran standard, 15.6.2.5).
     fn declaring_unit(&self, unit: UnitId, symbol: &Symbol) -> String {
-        let program_unit = &self.tree.units[unit];
-        if program_unit.kind != UnitKind::ModuleProcedure || symbol.declaration_span.is_some() {
-            return self.tree.unit_path(unit);
-        }
-        let module = program_unit.parent.and_then(|host| {
-            let Some(StatementKind::Submodule { ancestor, .. }) = self.tree.opening(host) else {
-                return self.tree.module_name(host);
-            };
-            Some(ancestor.name)
-        });
         let path = self.tree.unit_path(unit);
-        module.map_or(path.clone(), |module| format!("{}::{}", self.text(module), plain_name(&path)))
+        if self.tree.units[unit].kind == UnitKind::ModuleProcedure
+            && symbol.declaration_span.is_none()
+            && let Some(module) = self.tree.owning_module(unit)
+        {
+            return format!("{}::{}", self.text(module), plain_name(&path));
+        }
+        path
     }
 
     /// Returns the number of a BLOCK construct within its unit, from 1.
@@ -280,8 +286,7 @@ impl<'t> FileRecorder<'t> {
         if unit.variables.contains(variable) {
             return;
         }
-        let symbol = self.tree.names.get(variable).and_then(|name| self.resolved.symbol_at(id, name));
-        let Some(symbol) = symbol.map(|symbol| self.resolved.symbol(symbol)) else { return };
+        let Some(symbol) = self.tree.names.get(variable).and_then(|name| self.symbol(id, name)) else { return };
         // An undeclared name may be a macro that the build defines.
         let is_declared = symbol.declaration_span.is_some() || symbol.use_associated;
         if matches!(symbol.kind, SymbolKind::Variable) && is_declared && !symbol.is_doubtful {
@@ -308,7 +313,7 @@ impl<'t> FileRecorder<'t> {
         }
         let has_shape = uses.iter().any(|array_use| array_use.spanned_dimensions != 0);
         Arc::make_mut(&mut unit.statements).push(StatementSnapshot {
-            head: self.texts.intern(statement_head(&statement.kind, &self.tree.names)),
+            head: self.texts.intern(statement_head(&statement.kind, self)),
             hash: fnv1a(&self.unmasked_text(id, masked_spans)) as u64,
             branch: self.branch_at(statement.span.start),
             blocks: if has_shape { self.blocks_around(id) } else { Blocks::default() },
@@ -373,11 +378,8 @@ fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> DeclarationKind {
 
 /// Returns a short description of a statement, such as `b=`, `call step` or `do`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
-pub(super) fn statement_head(kind: &StatementKind, names: &NameTable) -> String {
-    let path = |reference: &Reference| {
-        let identifiers: Vec<&str> = reference.parts.iter().map(|part| names.text(part.name.name)).collect();
-        identifiers.join("%")
-    };
+pub(super) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> String {
+    let path = |reference: &Reference| file.path(&reference.parts);
     match kind {
         StatementKind::Assignment { target, .. } => format!("{}=", path(target)),
         StatementKind::PointerAssignment { target, .. } => format!("{}=>", path(target)),
@@ -385,9 +387,9 @@ pub(super) fn statement_head(kind: &StatementKind, names: &NameTable) -> String 
         StatementKind::Allocate { objects, .. } => {
             format!("allocate {}", objects.first().map(path).unwrap_or_default())
         }
-        StatementKind::If { action, .. } => format!("if {}", statement_head(&action.kind, names)),
-        StatementKind::Where { action, .. } => format!("where {}", statement_head(&action.kind, names)),
-        StatementKind::Forall { action, .. } => format!("forall {}", statement_head(&action.kind, names)),
+        StatementKind::If { action, .. } => format!("if {}", statement_head(&action.kind, file)),
+        StatementKind::Where { action, .. } => format!("where {}", statement_head(&action.kind, file)),
+        StatementKind::Forall { action, .. } => format!("forall {}", statement_head(&action.kind, file)),
         StatementKind::Do { .. } | StatementKind::ForallConstruct(_) => "do".to_owned(),
         StatementKind::IfThen(_) => "if".to_owned(),
         StatementKind::ElseIf(..) => "else if".to_owned(),

@@ -100,7 +100,7 @@ impl FileRecorder<'_> {
     pub(super) fn written_bounds(&self, id: StatementId, span: Span, bounds: &[SymbolicSubscript]) -> WrittenBounds {
         let texts = &self.tree.source.texts;
         let text = match texts.bytes(span) {
-            _ if !self.tree.is_from_macro(id) => subscripts_text(Some(bounds)),
+            _ if !self.tree.is_from_macro(id) => subscripts_text(bounds),
             list @ [b'(', .., b')'] => without_blanks(list),
             _ => {
                 let statement = self.tree.statements[id].span;
@@ -118,8 +118,7 @@ impl FileRecorder<'_> {
 
     /// Returns a name with its value, if it is an integer constant in a statement.
     pub(super) fn integer_constant(&self, id: StatementId, name: &str) -> Option<(String, i64)> {
-        let symbol = self.resolved.symbol_at(id, self.tree.names.get(name)?)?;
-        let SymbolKind::Parameter(Some(value)) = self.resolved.symbol(symbol).kind else { return None };
+        let SymbolKind::Parameter(Some(value)) = self.symbol(id, self.tree.names.get(name)?)?.kind else { return None };
         Some((name.to_owned(), value))
     }
 

@@ -8,8 +8,7 @@ use std::convert::Infallible;
 use std::fmt::{Display, Formatter};
 
 use camfort_math::symbolic::Affine;
-use camfort_semantics::expression::Form;
-use camfort_semantics::expression::{Operator, ResolvedExpression};
+use camfort_semantics::expression::{Form, Operator, ResolvedExpression};
 use camfort_semantics::names::ExpressionContext;
 use camfort_semantics::sums::{integer_literal, linear_sum};
 use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Expression, Section};
@@ -63,6 +62,17 @@ pub(crate) fn minus(left: &SymbolicSum, right: &SymbolicSum) -> SymbolicSum {
     plus_scaled(left, -1, right)
 }
 
+/// Returns the last of `count` consecutive indices.
+pub(crate) fn last_index(first: &SymbolicSum, count: &SymbolicSum) -> SymbolicSum {
+    plus_scaled(&shifted(first, -1), 1, count)
+}
+
+/// Returns a sum with each atom replaced by its value.
+pub(crate) fn map_atoms<A>(sum: &Affine<A>, value: impl Fn(&A) -> SymbolicSum) -> SymbolicSum {
+    let constant = SymbolicSum::constant(sum.constant_term());
+    sum.terms().fold(constant, |result, (atom, coefficient)| plus_scaled(&result, coefficient, &value(atom)))
+}
+
 pub(crate) fn is_zero(sum: &SymbolicSum) -> bool {
     sum.as_constant() == Some(0)
 }
@@ -86,11 +96,6 @@ pub(crate) fn is_offset_from(sum: &SymbolicSum, variable: &str) -> bool {
 /// Renames the variables of a sum simultaneously, so that two names can be swapped.
 pub(crate) fn renamed_sum(sum: &SymbolicSum, names: &FxHashMap<String, String>) -> SymbolicSum {
     replace_atoms(sum, &|atom| new_name(atom, names))
-}
-
-/// Renames the variables of an expression simultaneously.
-pub(crate) fn renamed(expression: &Atom, names: &FxHashMap<String, String>) -> Atom {
-    expression.replaced(&|part| new_name(part, names))
 }
 
 /// Returns the new name of an atom, if it is a variable that has one.
@@ -236,9 +241,7 @@ impl SymbolicSubscript {
             ArgumentValue::Section(Section { lower, upper, stride }) => {
                 SymbolicSubscript::Section(bound(lower), bound(upper), bound(stride))
             }
-            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => {
-                SymbolicSubscript::Section(None, None, None)
-            }
+            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => Self::WHOLE,
         }
     }
 
@@ -270,6 +273,11 @@ impl SymbolicSubscript {
             SymbolicSubscript::Index(upper) | SymbolicSubscript::Section(_, Some(upper), _) => Some(upper),
             SymbolicSubscript::Section(..) | SymbolicSubscript::Star(_) => None,
         }
+    }
+
+    /// Returns a declared or allocated dimension as `lower:upper`.
+    pub(crate) fn with_lower_bound(&self) -> Self {
+        SymbolicSubscript::Section(Some(self.lower()), self.upper().cloned(), None)
     }
 
     /// Returns the names in the index, or in the bounds and the stride, from left to right.

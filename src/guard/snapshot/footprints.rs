@@ -10,9 +10,9 @@ use camfort_syntax::BinaryOperator;
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affine::Atom;
 use super::affine::{
-    SymbolicSubscript, SymbolicSum, names_in, names_in_list, plus_scaled, renamed, renamed_text, written_operand,
+    Atom, SymbolicSubscript, SymbolicSum, map_atoms, minus, names_in, names_in_list, new_name, plus_scaled,
+    renamed_text, written_operand,
 };
 use super::{ArgumentPosition, Provenance};
 use crate::message::{Message, message, quoted};
@@ -199,7 +199,7 @@ impl FootprintFormula {
             if let Operation::Symbol(Symbol::Written(name))
             | Operation::Opaque(Function::Named(Symbol::Written(name)), _) = &mut node.operation
             {
-                *name = renamed(name, names);
+                *name = name.replaced(&|part| new_name(part, names));
             }
         }
     }
@@ -355,12 +355,7 @@ pub(crate) fn contiguous_union(left: &SymbolicSubscript, right: &SymbolicSubscri
 
 /// Replaces atoms, and names inside the other atoms.
 pub(crate) fn substituted(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) -> SymbolicSum {
-    let mut result = SymbolicSum::constant(sum.constant_term());
-    for (atom, coefficient) in sum.terms() {
-        let replacement = value(atom).unwrap_or_else(|| SymbolicSum::atom(substituted_parts(atom, value)));
-        result = plus_scaled(&result, coefficient, &replacement);
-    }
-    result
+    map_atoms(sum, |atom| value(atom).unwrap_or_else(|| SymbolicSum::atom(substituted_parts(atom, value))))
 }
 
 /// Replaces the names, origins and counters inside an atom.
@@ -395,9 +390,8 @@ pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &Atom, values: &S
     };
 
     let factor = |sum: &SymbolicSum| sum.coefficient(atom);
-    let evaluate_at = |sum: &SymbolicSum, value| {
-        plus_scaled(sum, factor(sum), &plus_scaled(value, -1, &SymbolicSum::atom(atom.clone())))
-    };
+    let evaluate_at =
+        |sum: &SymbolicSum, value| plus_scaled(sum, factor(sum), &minus(value, &SymbolicSum::atom(atom.clone())));
     let result = match subscript {
         SymbolicSubscript::Index(index) if factor(index) != 0 => {
             let step =

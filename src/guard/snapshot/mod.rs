@@ -12,7 +12,6 @@ pub(crate) mod written;
 use std::borrow::Borrow;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::{Display, Formatter};
 use std::hash::Hash;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -23,8 +22,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
-use self::affine::Atom;
-use self::affine::{SymbolicSubscript, SymbolicSum, names_in_list};
+use self::affine::{Atom, SymbolicSubscript, SymbolicSum, names_in_list};
 use self::footprints::{CounterTerm, UnitFootprints};
 use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
@@ -37,6 +35,12 @@ pub(crate) struct Snapshot {
     /// The outlines of the units, sorted by file.
     pub outlines: Vec<UnitOutline>,
     pub source: UnexpandedSource,
+}
+
+impl Snapshot {
+    pub(crate) fn modules(&self) -> impl Iterator<Item = &UnitSnapshot> + Clone {
+        self.units.iter().filter(|unit| unit.kind == UnitKind::Module)
+    }
 }
 
 /// A program unit, subprogram or interface body.
@@ -90,9 +94,19 @@ impl UnitSnapshot {
         self.dummies.iter().any(|dummy| dummy == name)
     }
 
+    /// Returns the first declaration of an array in the unit, given its qualified name.
+    pub(crate) fn declaration(&self, array: &str) -> Option<&ArrayDeclaration> {
+        self.arrays.iter().find(|declaration| declaration.array == array)
+    }
+
     /// Returns whether the unit declares an array, given its qualified name.
     pub(crate) fn declares(&self, array: &str) -> bool {
-        self.arrays.iter().any(|declaration| declaration.array == array)
+        self.declaration(array).is_some()
+    }
+
+    /// Returns the names of the procedures that get arguments which cannot be compared.
+    pub(crate) fn indirect_callees(&self) -> impl Iterator<Item = &str> {
+        self.mentions.iter().filter(|mention| mention.kind == MentionKind::Procedure).map(|mention| &*mention.name)
     }
 
     /// Returns whether a statement of the unit gives a value to one of its integer variables or constants.
@@ -195,12 +209,6 @@ impl DeclarationKind {
             DeclarationKind::Pointer => "pointer",
             DeclarationKind::DeferredShape => "deferred shape",
         }
-    }
-}
-
-impl Display for DeclarationKind {
-    fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
-        f.write_str(self.name())
     }
 }
 
@@ -440,9 +448,24 @@ pub fn unqualified_name(array: &str) -> &str {
     array.rsplit(['%', '/', ':']).next().unwrap_or(array)
 }
 
+/// Returns the part of a qualified name before the last: `heat::` for `heat::temp`, and `/data/` for `/data/x`.
+pub(crate) fn qualifier(name: &str) -> &str {
+    &name[..name.len() - unqualified_name(name).len()]
+}
+
 /// Returns the qualified name of a unit's host, or an empty string if it has none.
 pub(crate) fn host_name(unit: &str) -> &str {
     unit.rsplit_once("::").map_or("", |(host, _)| host)
+}
+
+/// Returns the qualified name of a unit, followed by those of its hosts.
+pub(crate) fn unit_and_hosts(unit: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(Some(unit), |scope| Some(scope.rsplit_once("::")?.0))
+}
+
+/// Returns whether a unit is another one, or is contained in it.
+pub(crate) fn is_within(unit: &str, host: &str) -> bool {
+    unit.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"))
 }
 
 /// Returns the first part of a qualified name, which is the outermost unit.
@@ -450,9 +473,8 @@ pub(crate) fn outermost_name(name: &str) -> &str {
     name.split("::").next().unwrap_or(name)
 }
 
-/// Formats subscripts in parentheses, or returns an empty string for `None`.
-pub(crate) fn subscripts_text(subscripts: Option<&[SymbolicSubscript]>) -> String {
-    let Some(subscripts) = subscripts else { return String::new() };
+/// Formats subscripts or bounds in parentheses.
+pub(crate) fn subscripts_text(subscripts: &[SymbolicSubscript]) -> String {
     let texts: Vec<String> = subscripts.iter().map(SymbolicSubscript::to_string).collect();
     format!("({})", texts.join(","))
 }
@@ -492,6 +514,6 @@ impl ArrayUse {
 
     /// Returns the text of the reference for messages, such as `temp(i,j)`.
     pub(crate) fn text(&self) -> String {
-        format!("{}{}", self.name, subscripts_text(self.subscripts.as_deref()))
+        format!("{}{}", self.name, self.subscripts.as_deref().map(subscripts_text).unwrap_or_default())
     }
 }

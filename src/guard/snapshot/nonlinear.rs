@@ -3,8 +3,7 @@
 use camfort_semantics::expression::Form;
 use camfort_source::limits;
 
-use super::affine::Atom;
-use super::affine::{SymbolicSum, expanded, minus, plus_scaled, written};
+use super::affine::{Atom, SymbolicSum, expanded, map_atoms, minus, plus_scaled, written};
 use super::footprints::substituted;
 
 /// The intrinsic functions whose arguments are treated as indices.
@@ -16,7 +15,7 @@ const MAX_PARENTHESES: usize = 8;
 /// Replaces variables in a sum, also inside products, quotients and the intrinsic functions of indices. The subscripts
 /// of an index array stay as they are, because they have their own verdict.
 pub(crate) fn with_values(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) -> SymbolicSum {
-    map_atoms(sum, &|atom| match intrinsic_call(atom) {
+    map_atoms(sum, |atom| match intrinsic_call(atom) {
         Some((function, arguments)) => call(function, arguments.iter().map(|argument| with_values(argument, value))),
         None if atom.contains(|form| *form == Form::Reference) => SymbolicSum::atom(atom.clone()),
         None => substituted(&SymbolicSum::atom(atom.clone()), value),
@@ -25,7 +24,7 @@ pub(crate) fn with_values(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> Option<Sym
 
 /// Returns a form in which `min(i+1,n)-1` equals `min(n-1,i)`, and `modulo(i+n,n)` equals `modulo(i,n)`.
 pub(crate) fn normal_form(sum: &SymbolicSum) -> SymbolicSum {
-    map_atoms(sum, &|atom| {
+    map_atoms(sum, |atom| {
         let Some((function, arguments)) = intrinsic_call(atom) else { return SymbolicSum::atom(atom.clone()) };
         let arguments = Vec::from_iter(arguments.iter().map(normal_form));
         match (function.trim_end_matches('0'), &arguments[..]) {
@@ -56,11 +55,6 @@ pub(crate) fn may_vanish(difference: &SymbolicSum) -> bool {
         let functions = Vec::from_iter(atom.descendants().filter_map(intrinsic_name));
         atom.contains(Form::is_multiplicative) || functions.iter().any(is_periodic) || functions.len() > 1
     })
-}
-
-fn map_atoms(sum: &SymbolicSum, value: &dyn Fn(&Atom) -> SymbolicSum) -> SymbolicSum {
-    let constant = SymbolicSum::constant(sum.constant_term());
-    sum.terms().fold(constant, |result, (atom, coefficient)| plus_scaled(&result, coefficient, &value(atom)))
 }
 
 fn call(function: &str, arguments: impl IntoIterator<Item = SymbolicSum>) -> SymbolicSum {

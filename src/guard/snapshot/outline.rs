@@ -5,10 +5,12 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use camfort_semantics::names::{BaseType, ExpressionContext, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType};
+use camfort_semantics::names::{
+    BaseType, ExpressionContext, ScopeKind, Shape, SymbolId, SymbolKind, SymbolType, TypeComponent,
+};
 use camfort_syntax::{Part, UnitKind};
 
-use super::{Provenance, unqualified_name};
+use super::{Provenance, qualifier, unqualified_name};
 
 /// The outline of a program unit or a procedure. For an unchanged file, it has only the `members` and the `callees`.
 #[derive(Clone, Debug, PartialEq)]
@@ -87,12 +89,7 @@ pub struct Step {
 }
 
 impl Step {
-    pub(crate) fn new(
-        context: ExpressionContext<'_>,
-        name: String,
-        type_: Option<SymbolType>,
-        shape: Option<&Shape>,
-    ) -> Self {
+    fn new(context: ExpressionContext<'_>, name: String, type_: Option<SymbolType>, shape: Option<&Shape>) -> Self {
         let derived = type_.and_then(|type_| context.resolved.derived_type(type_.derived()?));
         let intrinsic = || type_.and_then(SymbolType::intrinsic).map(|intrinsic| intrinsic.category.to_string());
         Step {
@@ -103,6 +100,11 @@ impl Step {
         }
     }
 
+    /// Describes a component of the derived type `owner`.
+    pub(crate) fn component(context: ExpressionContext<'_>, owner: &str, component: &TypeComponent) -> Self {
+        Step::new(context, format!("{owner}%{}", component.name), component.type_, component.shape.as_ref())
+    }
+
     /// Returns the name without its owner.
     pub fn unqualified_name(&self) -> &str {
         unqualified_name(&self.name)
@@ -110,7 +112,7 @@ impl Step {
 
     /// Returns the name of the unit, the `/block/` or the type that has the variable or component.
     pub fn owner(&self) -> &str {
-        self.name[..self.name.len() - self.unqualified_name().len()].trim_end_matches([':', '%'])
+        qualifier(&self.name).trim_end_matches([':', '%'])
     }
 }
 
@@ -148,8 +150,7 @@ impl Designator {
             let found = type_
                 .and_then(|parent| resolved.component_with_owner(parent.derived()?, tree.names.text(part.name.name)));
             let Some((component, owner)) = found.filter(|(component, _)| !component.is_procedure) else { break };
-            let name = format!("{}%{}", owner.name, component.name);
-            steps.push(Step::new(context, name, component.type_, component.shape.as_ref()));
+            steps.push(Step::component(context, &owner.name, component));
             type_ = component.type_;
         }
         Some(Designator { steps, lifetime, extent: None })

@@ -1,8 +1,8 @@
 //! The possible callees of a call, and the side effects of callees that are not inlined.
 //!
 //! These effects are added up over the lowered code, which takes the changes of each statement from
-//! `camfort-semantics`. The summaries of `camfort-project` cannot take their place: they say neither whether a callee
-//! reads input or stops, nor which variables in COMMON it changes.
+//! `camfort-semantics`. The summaries of `camfort-project` answer another question. They hold for every process of an
+//! MPI program, while these hold for the one that reads the input, and tell whether a callee reads or stops.
 
 use std::sync::Arc;
 

@@ -82,8 +82,7 @@ impl<'t> UnitLowerer<'t> {
     /// Returns the text of a character literal, or of the literals in a concatenation.
     fn message_text(&self, argument: &Expression) -> Option<String> {
         let ExpressionKind::Binary(operations) = &argument.kind else { return self.literal_text(argument) };
-        let operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, operand)| operand));
-        let text: String = operands.filter_map(|operand| self.literal_text(operand)).collect();
+        let text: String = operations.operands().filter_map(|operand| self.literal_text(operand)).collect();
         (matches!(operations.rest[0].0, BinaryOperator::Concatenate) && !text.is_empty())
             .then(|| text.trim().to_owned())
     }

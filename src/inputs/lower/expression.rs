@@ -293,22 +293,13 @@ impl<'t> ExpressionLowerer<'t> {
             LiteralKind::Integer(Some(value)) => DataExpression::integer(value),
             LiteralKind::Logical(value) => DataExpression::logical(value),
             LiteralKind::Real => {
-                self.real(statement, literal).map_or(DataExpression::Unknown, DataExpression::Constant)
+                let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement };
+                let value = context.real_literal(literal).map(|(value, kind)| Value::Real(value, kind));
+                value.map_or(DataExpression::Unknown, DataExpression::Constant)
             }
             LiteralKind::Character => string_contents(text)
                 .map_or(DataExpression::Unknown, |text| DataExpression::Constant(Value::from_text(text.as_bytes()))),
             LiteralKind::Integer(None) | LiteralKind::Boz | LiteralKind::Hollerith => DataExpression::Unknown,
-        }
-    }
-
-    /// Lowers a real literal of kind 4 or 8.
-    fn real(&self, statement: StatementId, literal: &Literal) -> Option<Value> {
-        let context = ExpressionContext { tree: self.tree, resolved: self.resolved, statement };
-        let digits = self.text(literal.text).split('_').next()?.replace('d', "e");
-        match context.literal_type(literal)?.kind.bytes()? {
-            4 => Some(Value::Real(f64::from(digits.parse::<f32>().ok()?), 4)),
-            8 => Some(Value::Real(digits.parse().ok()?, 8)),
-            _ => None,
         }
     }
 
@@ -485,15 +476,12 @@ impl<'t> ExpressionLowerer<'t> {
 
     /// Returns the derived type of a reference to a structure.
     pub(super) fn structure_type(&self, statement: StatementId, reference: &Reference) -> Option<TypeId> {
-        match self.resolved.type_of(self.tree, statement, reference)?.base {
-            BaseType::Derived(id) | BaseType::Class(id) => Some(id),
-            _ => None,
-        }
+        self.resolved.type_of(self.tree, statement, reference)?.derived()
     }
 }
 
 /// Returns the bounds of each dimension of an array shape. The bounds are unknown if only the rank is known.
-pub(super) fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
+pub(crate) fn shape_bounds(shape: &Shape) -> impl Iterator<Item = Bounds> + '_ {
     (0..usize::from(shape.rank))
         .map(|index| shape.bounds.get(index).copied().unwrap_or(Bounds { lower: None, upper: None }))
 }

@@ -3,7 +3,6 @@
 use camfort_semantics::flow::FlowPosition;
 use camfort_syntax::{Expression as Syntax, InputOutput, StatementId};
 
-use super::io::ControlList;
 use super::unit::UnitLowerer;
 use crate::code::{CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, base_variable};
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
@@ -15,27 +14,26 @@ impl<'t> UnitLowerer<'t> {
         &mut self,
         (id, position): (StatementId, FlowPosition),
         (transfer, unit): (&'t InputOutput, &'t Syntax),
-        control: &ControlList<'t>,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
-        let form = self.read_form(id, control.format);
+        let form = self.read_form(id, transfer);
         if matches!(form, ReadForm::Namelist(..) | ReadForm::UsedNamelist(_)) {
-            let (next, on_end_of_file, on_error) = self.read_successors(id, control, next);
+            let (next, on_end_of_file, on_error) = self.read_successors(id, transfer, next);
             let (unit, items, decimal_comma) = (None, Vec::new(), None);
             let read =
                 ReadStatement { unit, is_internal: true, form, items, decimal_comma, next, on_end_of_file, on_error };
             return self.add_node(site, NodeKind::Read(Box::new(read)));
         }
-        let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| control.get(mode).is_none());
+        let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| self.specifier(transfer, mode).is_none());
         let Some((read, targets)) = self.scalar_read(id, (transfer, unit), form).filter(|_| has_default_modes) else {
-            let handlers = ["end", "err"].map(|keyword| self.handler_node(control, keyword)).into_iter().flatten();
+            let handlers = ["end", "err"].map(|keyword| self.handler_node(transfer, keyword)).into_iter().flatten();
             let branch =
                 |successor, label| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, label, successor));
             let successor = handlers.fold(next, branch);
             return self.forget_changed(id, position, None, successor);
         };
-        let (mut success, end, error) = self.read_successors(id, control, next);
+        let (mut success, end, error) = self.read_successors(id, transfer, next);
         for (index, target) in targets.into_iter().enumerate().rev() {
             let partial_read = InternalRead { items: read.items[..=index].to_vec(), is_status: false, ..read.clone() };
             success = self

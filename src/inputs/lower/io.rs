@@ -16,34 +16,13 @@ use crate::code::{
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
 use crate::expression::{DataExpression, DataType, Value};
 
-/// The control list of an I/O statement, by keyword.
-pub(super) struct ControlList<'t> {
-    unit: Option<&'t Syntax>,
-    pub(super) format: Option<&'t Syntax>,
-    specifiers: Vec<(&'t str, &'t Syntax)>,
-}
-
-impl<'t> ControlList<'t> {
-    pub(super) fn get(&self, keyword: &str) -> Option<&'t Syntax> {
-        self.specifiers.iter().find(|(name, _)| *name == keyword).map(|(_, value)| *value)
-    }
-
-    fn label(&self, keyword: &str) -> Option<u32> {
-        as_label(self.get(keyword)?)
-    }
-}
-
 /// The input form for a READ whose format is not a constant.
 const UNKNOWN_FORMAT: ReadForm = ReadForm::Unmodelled("a format");
 
 impl<'t> UnitLowerer<'t> {
-    fn control_list(&self, transfer: &'t InputOutput) -> ControlList<'t> {
-        let names = &self.tree().names;
-        ControlList {
-            unit: transfer.specifier(names, "unit"),
-            format: transfer.format_or_group(names),
-            specifiers: transfer.specifiers(names).collect(),
-        }
+    /// Returns the value of the specifier with a lower-case keyword.
+    pub(super) fn specifier(&self, transfer: &'t InputOutput, keyword: &str) -> Option<&'t Syntax> {
+        transfer.specifier(&self.tree().names, keyword)
     }
 
     pub(super) fn input_output(
@@ -53,12 +32,11 @@ impl<'t> UnitLowerer<'t> {
         transfer: &'t InputOutput,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let control = self.control_list(transfer);
         match transfer.operation {
-            IoOperation::Read | IoOperation::Accept => self.read(id, position, transfer, &control, next),
-            IoOperation::Open => self.open(id, position, &control, next),
+            IoOperation::Read | IoOperation::Accept => self.read(id, position, transfer, next),
+            IoOperation::Open => self.open(id, position, transfer, next),
             operation => {
-                let success = self.success_node(id, &control, next);
+                let success = self.success_node(id, transfer, next);
                 let successor = self.forget_changed(id, position, None, success);
                 let positioning = match operation {
                     IoOperation::Rewind => Positioning::Rewind,
@@ -69,7 +47,7 @@ impl<'t> UnitLowerer<'t> {
                 };
                 let is_external =
                     |unit: &&Syntax| !matches!(unit.kind, ExpressionKind::Star) && !self.is_internal_file(id, unit);
-                let Some(unit) = control.unit.filter(is_external) else { return successor };
+                let Some(unit) = self.specifier(transfer, "unit").filter(is_external) else { return successor };
                 let unit = self.expressions.expression(id, unit);
                 let is_output = matches!(&unit, DataExpression::Constant(Value::Integer(0 | 6)));
                 if positioning == Positioning::Unknown && is_output {
@@ -103,18 +81,18 @@ impl<'t> UnitLowerer<'t> {
 
     /// Returns the node that follows an I/O statement other than READ. The statement is assumed not to fail, so its
     /// IOSTAT is set to 0.
-    fn success_node(&mut self, id: StatementId, control: &ControlList<'t>, next: CodeNodeId) -> CodeNodeId {
-        self.set_status(id, control.get("iostat"), 0, next)
+    fn success_node(&mut self, id: StatementId, transfer: &'t InputOutput, next: CodeNodeId) -> CodeNodeId {
+        self.set_status(id, self.specifier(transfer, "iostat"), 0, next)
     }
 
     /// Returns the label in the `err=` or `end=` specifier of an I/O statement.
     pub(super) fn handler_label(&self, transfer: &'t InputOutput, keyword: &str) -> Option<u32> {
-        self.control_list(transfer).label(keyword)
+        as_label(self.specifier(transfer, keyword)?)
     }
 
     /// Returns the node to which the `err=` or `end=` specifier jumps.
-    pub(super) fn handler_node(&mut self, control: &ControlList<'t>, keyword: &str) -> Option<CodeNodeId> {
-        control.label(keyword).map(|label| self.label_node(label))
+    pub(super) fn handler_node(&mut self, transfer: &'t InputOutput, keyword: &str) -> Option<CodeNodeId> {
+        self.handler_label(transfer, keyword).map(|label| self.label_node(label))
     }
 
     /// Returns the three successors of a READ: after success, at the end of the file and after an error. The last two
@@ -122,12 +100,12 @@ impl<'t> UnitLowerer<'t> {
     pub(super) fn read_successors(
         &mut self,
         id: StatementId,
-        control: &ControlList<'t>,
+        transfer: &'t InputOutput,
         next: CodeNodeId,
     ) -> (CodeNodeId, Option<CodeNodeId>, Option<CodeNodeId>) {
-        let status = control.get("iostat");
+        let status = self.specifier(transfer, "iostat");
         let success = self.set_status(id, status, 0, next);
-        let (end, error) = (self.handler_node(control, "end"), self.handler_node(control, "err"));
+        let (end, error) = (self.handler_node(transfer, "end"), self.handler_node(transfer, "err"));
         let end = end.or(status.and(Some(next))).map(|end| self.set_status(id, status, END_OF_FILE, end));
         let error = error.or(status.and(Some(next))).map(|error| self.set_status(id, status, READ_ERROR, error));
         (success, end, error)
@@ -139,8 +117,8 @@ impl<'t> UnitLowerer<'t> {
         type_.is_some_and(|type_| type_.base == BaseType::Character)
     }
 
-    fn specifier_text(&self, expression: Option<&Syntax>) -> Option<String> {
-        self.literal_text(expression?).map(|text| text.trim().to_ascii_lowercase())
+    fn specifier_text(&self, transfer: &'t InputOutput, keyword: &str) -> Option<String> {
+        self.literal_text(self.specifier(transfer, keyword)?).map(|text| text.trim().to_ascii_lowercase())
     }
 
     fn read(
@@ -148,21 +126,21 @@ impl<'t> UnitLowerer<'t> {
         id: StatementId,
         position: FlowPosition,
         transfer: &'t InputOutput,
-        control: &ControlList<'t>,
         next: CodeNodeId,
     ) -> CodeNodeId {
         let site = self.site(id);
-        if let Some(unit) = control.unit.filter(|unit| self.is_internal_file(id, unit)) {
-            return self.read_internal((id, position), (transfer, unit), control, next);
+        if let Some(unit) = self.specifier(transfer, "unit").filter(|unit| self.is_internal_file(id, unit)) {
+            return self.read_internal((id, position), (transfer, unit), next);
         }
-        let unit = control.unit.filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
+        let unit = self.specifier(transfer, "unit").filter(|unit| !matches!(unit.kind, ExpressionKind::Star));
         let unit = unit.map(|unit| self.expressions.expression(id, unit));
-        let is_advancing = matches!(self.specifier_text(control.get("advance")).as_deref(), Some("yes"));
-        if control.get("eor").is_some() {
+        let is_advancing = matches!(self.specifier_text(transfer, "advance").as_deref(), Some("yes"));
+        if self.specifier(transfer, "eor").is_some() {
             return self.add_node(site, NodeKind::Unmodelled);
         }
-        let has_specifier = |keyword: &str| control.get(keyword).is_some();
-        let form = match self.read_form(id, control.format) {
+        let names = &self.tree().names;
+        let has_specifier = |keyword: &str| transfer.specifier(names, keyword).is_some();
+        let form = match self.read_form(id, transfer) {
             _ if has_specifier("rec") => ReadForm::Unmodelled("direct access"),
             _ if has_specifier("pos") => ReadForm::Unmodelled("stream access"),
             _ if has_specifier("advance") && !is_advancing => ReadForm::Unmodelled("not advancing"),
@@ -177,8 +155,8 @@ impl<'t> UnitLowerer<'t> {
             }
             items.extend(lowered_items);
         }
-        let (success, on_end_of_file, on_error) = self.read_successors(id, control, next);
-        let decimal_comma = self.specifier_text(control.get("decimal")).map(|mode| mode == "comma");
+        let (success, on_end_of_file, on_error) = self.read_successors(id, transfer, next);
+        let decimal_comma = self.specifier_text(transfer, "decimal").map(|mode| mode == "comma");
         // The items do not cover variables that are not represented.
         let next = match form {
             UNKNOWN_GROUP => {
@@ -194,8 +172,10 @@ impl<'t> UnitLowerer<'t> {
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other format is unknown")]
-    pub(super) fn read_form(&mut self, id: StatementId, format: Option<&'t Syntax>) -> ReadForm {
-        let Some(format) = format else { return ReadForm::Unmodelled("unformatted") };
+    pub(super) fn read_form(&mut self, id: StatementId, transfer: &InputOutput) -> ReadForm {
+        let Some(format) = transfer.format_or_group(&self.tree().names) else {
+            return ReadForm::Unmodelled("unformatted");
+        };
         match &format.kind {
             ExpressionKind::Star => ReadForm::List,
             ExpressionKind::Literal(literal) => match literal.kind {
@@ -306,11 +286,8 @@ impl<'t> UnitLowerer<'t> {
         if !operations.rest.iter().all(is_joined) {
             return DataExpression::Unknown;
         }
-        let operands = std::iter::once(&operations.first).chain(operations.rest.iter().map(|(_, operand)| operand));
-        DataExpression::Call(
-            "//".to_owned(),
-            operands.map(|operand| self.expressions.expression(id, operand)).collect(),
-        )
+        let operands = operations.operands().map(|operand| self.expressions.expression(id, operand));
+        DataExpression::Call("//".to_owned(), operands.collect())
     }
 
     fn source_text(&self, expression: &Syntax) -> String {
@@ -322,24 +299,24 @@ impl<'t> UnitLowerer<'t> {
         &mut self,
         id: StatementId,
         position: FlowPosition,
-        control: &ControlList<'t>,
+        transfer: &'t InputOutput,
         next: CodeNodeId,
     ) -> CodeNodeId {
-        let successor = self.success_node(id, control, next);
+        let successor = self.success_node(id, transfer, next);
         let (mut unit_name, mut new_unit) = (None, None);
-        if let Some(Syntax { kind: ExpressionKind::Reference(unit), .. }) = control.get("newunit") {
+        if let Some(Syntax { kind: ExpressionKind::Reference(unit), .. }) = self.specifier(transfer, "newunit") {
             unit_name = self.resolved().symbol_at(id, unit.parts[0].name.name);
             if let DataExpression::Variable(variable) = self.expressions.reference(id, unit) {
                 new_unit = Some(variable);
             }
         }
         let successor = self.forget_changed(id, position, unit_name, successor);
-        let unit = control.unit.map(|unit| self.expressions.expression(id, unit));
-        let file = control.get("file").or(control.get("name"));
+        let unit = self.specifier(transfer, "unit").map(|unit| self.expressions.expression(id, unit));
+        let file = self.specifier(transfer, "file").or(self.specifier(transfer, "name"));
         let file_text = file.map(|file| self.source_text(file));
         let file = file.map(|file| self.file_name(id, file));
         let has_specifier =
-            |keyword: &str, value: &str| self.specifier_text(control.get(keyword)).as_deref() == Some(value);
+            |keyword: &str, value: &str| self.specifier_text(transfer, keyword).as_deref() == Some(value);
         let is_stream = has_specifier("access", "stream") && !has_specifier("form", "formatted");
         let is_unformatted_or_direct =
             has_specifier("form", "unformatted") || has_specifier("access", "direct") || is_stream;

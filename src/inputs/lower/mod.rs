@@ -14,6 +14,6 @@ mod references;
 mod stops;
 mod unit;
 
-pub(super) use expression::data_type;
+pub(super) use expression::{data_type, shape_bounds};
 pub(crate) use leaves::MAX_COMPONENT_DEPTH;
 pub(super) use unit::lower_file;

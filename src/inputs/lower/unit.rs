@@ -303,14 +303,14 @@ impl<'t> UnitLowerer<'t> {
         for (start, end, construct) in elements.into_iter().rev() {
             let id = self.statements[start];
             let node = match construct {
-                Some(construct) => self.construct(construct, start, end, next),
-                None => self.statement(id, FlowPosition::new(start), &self.tree().statements[id], next),
-            };
-            let node = match construct {
                 Some(construct) => {
+                    let node = self.construct(construct, start, end, next);
                     construct.headers.iter().fold(node, |node, &header| self.add_referenced_procedures(header, node))
                 }
-                None => self.add_referenced_procedures(id, node),
+                None => {
+                    let node = self.statement(id, FlowPosition::new(start), &self.tree().statements[id], next);
+                    self.add_referenced_procedures(id, node)
+                }
             };
             next = self.define_label(id, node);
             if self.follows_missing_include(start) {

@@ -1,10 +1,9 @@
 //! A namelist group and its members, as plain data that refers to no syntax tree.
 
 use std::fmt;
-use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
-use camfort_source::{LineColumn, SourceTexts, Span};
+use camfort_source::{SourceTexts, Span};
 use serde::{Deserialize, Serialize};
 
 use super::key::EntityKey;
@@ -170,28 +169,23 @@ fn common_type(left: DataType, right: DataType) -> Option<DataType> {
     })
 }
 
-/// A range in a source file, in a form that the cache can store. It is displayed as `file:line`.
+/// A range in a source file that is displayed as `file:line`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct CodeRange {
-    path: PathBuf,
-    start: (u32, u32),
-    end: (u32, u32),
-}
+pub struct CodeRange(Location);
 
 impl CodeRange {
     pub(super) fn new(texts: &SourceTexts, span: Span) -> Self {
-        let (path, start, end) = texts.locate(span);
-        CodeRange { path: path.to_path_buf(), start: (start.line, start.column), end: (end.line, end.column) }
+        CodeRange(Location::from_span(texts, span))
     }
 
     pub fn location(&self) -> Location {
-        let position = |(line, column)| LineColumn { line, column };
-        Location { path: self.path.clone(), start: position(self.start), end: position(self.end) }
+        self.0.clone()
     }
 }
 
 impl fmt::Display for CodeRange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}", self.path.strip_prefix(".").unwrap_or(&self.path).display(), self.start.0)
+        let Location { path, start, .. } = &self.0;
+        write!(f, "{}:{}", path.strip_prefix(".").unwrap_or(path).display(), start.line)
     }
 }

@@ -7,7 +7,7 @@ use camfort_source::limits;
 use super::group::GroupMember;
 use super::key::EntityKey;
 use crate::expression::DataType;
-use crate::lower::{MAX_COMPONENT_DEPTH, data_type};
+use crate::lower::{MAX_COMPONENT_DEPTH, data_type, shape_bounds};
 
 /// Builds the group member for a variable from the results of name resolution. The details of the variable's
 /// declaration are added later.
@@ -30,10 +30,7 @@ fn typed_member(
     shape: Option<&Shape>,
     depth: usize,
 ) -> GroupMember {
-    let dimension = |shape: &Shape, index: u8| {
-        shape.bounds.get(usize::from(index)).and_then(|bounds| bounds.lower.zip(bounds.upper))
-    };
-    let bounds = shape.map_or(Vec::new(), |shape| (0..shape.rank).map(|index| dimension(shape, index)).collect());
+    let bounds = Vec::from_iter(shape.into_iter().flat_map(shape_bounds).map(|bounds| bounds.lower.zip(bounds.upper)));
     let data_type = type_.and_then(data_type);
     let structure = type_.and_then(|type_| view.names().derived_type(type_.derived()?));
     let is_polymorphic = type_.is_some_and(|type_| matches!(type_.base, BaseType::Class(_)));

@@ -7,7 +7,7 @@ use camfort_project::workspace::FileView;
 use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::{Access, walk_expressions, walk_references};
-use camfort_syntax::{BinaryOperator, ExpressionKind, Reference, StatementId, StatementKind, UnitKind};
+use camfort_syntax::{Argument, BinaryOperator, ExpressionKind, Reference, StatementId, StatementKind, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde::{Deserialize, Serialize};
 
@@ -193,11 +193,7 @@ fn add_definitions(view: &FileView<'_>, id: StatementId, definitions: &mut FxHas
         let class = || resolved.classify(tree, id, reference).last().copied();
         let has_arguments = access != Access::Called && reference.arguments().next().is_some();
         if has_arguments && matches!(class(), Some(PartClass::Function | PartClass::Unknown)) {
-            for argument in reference.arguments().filter_map(|argument| argument.expression()) {
-                if let ExpressionKind::Reference(variable) = &argument.kind {
-                    define(variable);
-                }
-            }
+            reference.arguments().filter_map(Argument::reference).for_each(&mut define);
         }
     });
 }

@@ -53,13 +53,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     fn bounds_in(&mut self, list: &'p ArgumentList) -> Result<Vec<(Integer, Option<Integer>)>> {
         let mut bounds = Vec::new();
         for item in &list.items {
-            let [lower, upper] = item.allocation_bounds();
-            let lower = lower.map_or(Ok(Integer::constant(1)), |lower| self.integer(lower))?;
-            let upper = upper.map(|upper| self.integer(upper)).transpose()?;
-            if let Some(upper) = upper {
-                self.observe_range(lower, upper, false);
-            }
-            bounds.push((lower, upper));
+            let (lower, upper) = self.evaluate_bounds(item.allocation_bounds())?;
+            bounds.push((lower.unwrap_or(Integer::constant(1)), upper));
         }
         Ok(bounds)
     }

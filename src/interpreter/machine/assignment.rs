@@ -11,13 +11,13 @@ use super::memory::{SlotId, Storage, View, bounds_from_one};
 use super::references::Referent;
 use super::world::Event;
 use super::{Machine, Result, World};
+use crate::program::Entity;
 use crate::value::{Data, Operand, Type, Value};
 
 impl<'p, W: World<'p>> Machine<'p, W> {
     /// Executes an assignment statement.
     pub(crate) fn assign(&mut self, target: &'p Reference, value: &'p Expression) -> Result<()> {
-        let symbol =
-            self.file.names.symbol_at(self.statement, target.parts[0].name.name).map(|id| self.file.names.symbol(id));
+        let symbol = self.file.entity_at(self.statement, target).map(Entity::symbol);
         if let Some(symbol) = symbol.filter(|symbol| {
             symbol.is_doubtful || symbol.type_.is_none() && !matches!(symbol.kind, SymbolKind::AssociateName { .. })
         }) {

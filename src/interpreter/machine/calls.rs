@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use camfort_project::program::effects::EffectSummary;
-use camfort_semantics::names::{ProcedureInterface, SymbolKind};
+use camfort_semantics::names::{ProcedureInterface, ScopeId, SymbolKind};
 use camfort_syntax::intrinsics::{MPI_PREFIXES, NETCDF_PREFIXES};
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
@@ -141,23 +141,20 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 });
             };
 
-            let symbol = argument
-                .reference()
-                .and_then(|reference| self.file.names.symbol_at(self.statement, reference.parts[0].name.name));
+            let reference = argument.reference();
+            let entity = reference.and_then(|reference| self.file.entity_at(self.statement, reference));
             // A named constant and an INTENT(IN) argument have cells too, but no callee may change them.
-            let is_variable = symbol.map(|symbol| self.file.names.symbol(symbol)).is_some_and(|symbol| {
+            let is_variable = entity.map(Entity::symbol).is_some_and(|symbol| {
                 matches!(symbol.kind, SymbolKind::Variable | SymbolKind::AssociateName { .. } | SymbolKind::Unknown)
                     && symbol.intent != Some(Intent::In)
             });
 
             let actual = Actual::positional(self.refer_expression(expression)?);
             let keyword = argument.keyword.map(|keyword| self.file.text(keyword.name));
-            let name = argument
-                .reference()
-                .and_then(|reference| reference.parts.last())
-                .map(|part| self.file.text(part.name.name));
+            let name =
+                reference.and_then(|reference| reference.parts.last()).map(|part| self.file.text(part.name.name));
             let is_undeclared = matches!(&actual.referent, Referent::Value(value) if value.type_() == Type::Unknown);
-            let undeclared_part = match argument.reference() {
+            let undeclared_part = match reference {
                 Some(reference) if is_variable && is_undeclared => Some(&reference.parts[..]),
                 _ => None,
             };
@@ -175,10 +172,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     /// Returns the specific procedure that a name denotes in the present scope.
     pub(crate) fn callee(&mut self, entity: Entity<'p>) -> Result<Callee<'p>> {
         let symbol = entity.symbol();
-        let implicit = symbol.type_.and_then(|type_| type_.intrinsic());
-        let declared = implicit.and_then(|type_| {
-            self.intrinsic_type(type_.category, type_.kind.bytes().unwrap_or(4), UNKNOWN_LENGTH.into()).ok()
-        });
+        let declared = self.modelled_type(symbol.type_, UNKNOWN_LENGTH.into());
         let interface = symbol.kind.interface().map(|interface| (entity.file, &**interface));
         let mut callee = if symbol.is_dummy || matches!(symbol.kind, SymbolKind::ProcedurePointer) {
             let slot = self.slot_of(entity.id)?;
@@ -198,12 +192,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         procedure.map_or_else(|| self.not_modelled("a call of something that is not a procedure"), |callee| Ok(*callee))
     }
 
-    pub(crate) fn callee_in_scope(
-        &mut self,
-        file: &'p File,
-        scope: camfort_semantics::names::ScopeId,
-        name: &'p str,
-    ) -> Callee<'p> {
+    pub(crate) fn callee_in_scope(&mut self, file: &'p File, scope: ScopeId, name: &'p str) -> Callee<'p> {
         let program = self.program;
         let body =
             *self.procedures.entry((file.id, scope, name)).or_insert_with(|| program.procedure(file, scope, name));
@@ -228,10 +217,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             let object = self.refer(object)?;
             return self.call_member(&object, self.file.text(last.name.name), last.lists.first(), false).map(drop);
         }
-        let Some(id) = self.file.names.symbol_at(self.statement, last.name.name) else {
+        let Some(entity) = self.file.entity_at(self.statement, procedure) else {
             return self.not_modelled("this call");
         };
-        self.call_by_name(Entity { file: self.file, id }, last.lists.first(), false).map(drop)
+        self.call_by_name(entity, last.lists.first(), false).map(drop)
     }
 
     fn statement_function(
@@ -255,11 +244,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             machine.enter(Frame { host, ..Frame::without_unit(file) });
             machine.statement = definition;
             for (dummy, operand) in target.arguments().zip(&values) {
-                let symbol =
-                    dummy.reference().and_then(|dummy| file.names.symbol_at(definition, dummy.parts[0].name.name));
+                let dummy = dummy.reference().and_then(|dummy| file.entity_at(definition, dummy));
                 let view = machine.temporary(operand)?;
                 let slot = machine.add_slot(Slot::fixed(view))?;
-                machine.frames[machine.frame].slots.extend(symbol.map(|symbol| (symbol, slot)));
+                machine.frames[machine.frame].slots.extend(dummy.map(|dummy| (dummy.id, slot)));
             }
 
             let declaration = function.declaration();

@@ -1,7 +1,7 @@
 //! Evaluates expressions.
 
 use camfort_math::exact::Exact;
-use camfort_semantics::names::{ExpressionContext, TypeCategory};
+use camfort_semantics::names::TypeCategory;
 use camfort_syntax::*;
 use smallvec::SmallVec;
 
@@ -188,8 +188,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     fn literal_type(&mut self, literal: &Literal, category: TypeCategory) -> Result<Type> {
-        let context =
-            ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
+        let context = self.file.context(self.statement);
         if let Some(kind) = context.literal_type(literal).and_then(|type_| type_.kind.bytes()) {
             return self.intrinsic_type(category, kind, 0);
         }

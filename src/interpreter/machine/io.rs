@@ -16,15 +16,10 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         Err(self.halt(HaltKind::Stop(status)))
     }
 
-    /// Returns the specifiers of a statement by keyword, including those that are written without one.
-    pub(crate) fn specifiers(&self, statement: &'p InputOutput) -> Vec<(&'p str, &'p Expression)> {
-        statement.specifiers(&self.file.tree.names).collect()
-    }
-
-    /// Returns the unit among some specifiers unless it is `*`, and whether it is an internal file.
-    pub(crate) fn unit_of(&mut self, specifiers: &[(&str, &'p Expression)]) -> Result<(Option<Referent<'p>>, bool)> {
-        let unit =
-            specifiers.iter().find(|(keyword, unit)| *keyword == "unit" && !matches!(unit.kind, ExpressionKind::Star));
+    /// Returns the unit of a statement unless it is `*`, and whether it is an internal file.
+    pub(crate) fn unit_of(&mut self, statement: &'p InputOutput) -> Result<(Option<Referent<'p>>, bool)> {
+        let mut specifiers = statement.specifiers(&self.file.tree.names);
+        let unit = specifiers.find(|(keyword, unit)| *keyword == "unit" && !matches!(unit.kind, ExpressionKind::Star));
         let unit = unit.map(|(_, unit)| self.refer_expression(unit)).transpose()?;
         let is_internal =
             unit.as_ref().is_some_and(|unit| matches!(self.describe(unit), Some((Type::Character(_), _))));

@@ -79,7 +79,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
 
         let mut callee = if is_overloaded { Callee::unknown(name) } else { self.callee(entity)? };
-        if is_function && entity.symbol().is_doubtful && !matches!(kind, SymbolKind::Intrinsic) {
+        if is_function && entity.symbol().is_doubtful {
             // The name may also be an array, whose elements are read as a pure function is called.
             let array = Referent::Whole(self.slot_of(entity.id)?);
             if let Some(element) = W::missing_part(self, &array, None, &actuals)? {
@@ -134,9 +134,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         file: &'p File,
         interface: Option<&'p ProcedureInterface>,
     ) -> Callee<'p> {
-        let result = interface.and_then(|interface| interface.result.as_ref()?.type_?.intrinsic());
-        let result_type =
-            result.and_then(|type_| self.intrinsic_type(type_.category, type_.kind.bytes().unwrap_or(4), 16).ok());
+        let result_type = self.modelled_type(interface.and_then(|interface| interface.result.as_ref()?.type_), 16);
         Callee {
             interface: interface.map(|interface| (file, interface)),
             result_type: result_type.unwrap_or(callee.result_type),
@@ -187,9 +185,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                     .is_ok_and(|type_| type_.ancestry.iter().take(count).any(|type_| Some(type_.name()) == name))
             }
             (BaseType::Derived(_) | BaseType::Class(_) | BaseType::Unknown, Type::Unknown) => true,
-            _ => declared.intrinsic().is_some_and(|type_| {
-                self.intrinsic_type(type_.category, type_.kind.bytes().unwrap_or(4), 0).ok() == Some(actual)
-            }),
+            _ => self.modelled_type(Some(declared), 0) == Some(actual),
         }
     }
 

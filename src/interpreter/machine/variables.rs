@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use camfort_semantics::names::{ExpressionContext, Symbol, SymbolId, SymbolKind, SymbolType, TypeCategory};
+use camfort_semantics::names::{Symbol, SymbolId, SymbolKind, SymbolType, TypeCategory};
 use camfort_syntax::*;
 
 use super::loops::IndexScope;
@@ -48,11 +48,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     pub(crate) fn create_automatic_variables(&mut self, scope: camfort_semantics::names::ScopeId) {
         let file = self.file;
         for &id in file.locals(scope) {
-            let symbol = file.names.symbol(id);
+            let local = Entity { file, id };
+            let symbol = local.symbol();
             let has_length = symbol.type_.is_some_and(|type_| type_.is_character() && type_.length.is_none());
             if symbol.is_value
-                || W::creates_early(self, Entity { file, id })
-                || !is_static(Entity { file, id }) && (is_automatic(Entity { file, id }) || has_length)
+                || W::creates_early(self, local)
+                || !is_static(local) && (is_automatic(local) || has_length)
             {
                 // A variable that cannot be created matters only if it is used, and then fails again.
                 let _ = self.slot_of(id);
@@ -115,7 +116,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             SymbolKind::Parameter(Some(value)) if declaration.values.is_empty() => {
                 Slot::fixed(self.temporary(&Data::integer(value).into())?)
             }
-            _ if symbol.is_doubtful || symbol.declaration_span.is_none() && symbol.use_associated => {
+            _ if symbol.is_doubtful || entity.is_imported() => {
                 return W::missing_variable(self, entity);
             }
             _ if let Some(slot) = self.equivalenced_slot(entity, declaration)? => return Ok(slot),
@@ -243,6 +244,12 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         })
     }
 
+    /// Converts a resolved type, if it is intrinsic and modelled. A string gets the given length.
+    pub(crate) fn modelled_type(&self, type_: Option<SymbolType>, length: i64) -> Option<Type> {
+        let type_ = type_?.intrinsic()?;
+        self.intrinsic_type(type_.category, type_.kind.bytes().unwrap_or(4), length).ok()
+    }
+
     /// Evaluates a type. `entity_length` is the `*length` after a declared name.
     pub(crate) fn type_of_spec(&mut self, type_spec: &'p TypeSpec, entity_length: Option<&'p Length>) -> Result<Type> {
         let (base, selector, length) = match &type_spec.kind {
@@ -280,8 +287,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             (_, Some(bytes)) if category != TypeCategory::Character => from_bytes(bytes),
             (Some(KindSelector::Bytes(bytes)), _) => from_bytes(*bytes),
             (Some(KindSelector::Kind(kind)), _) => {
-                let context =
-                    ExpressionContext { tree: &self.file.tree, resolved: &self.file.names, statement: self.statement };
+                let context = self.file.context(self.statement);
                 let value = match context.integer_constant(kind) {
                     Some(value) => Ok(Integer::constant(value)),
                     None => self.integer(kind),
@@ -301,20 +307,22 @@ impl<'p, W: World<'p>> Machine<'p, W> {
     }
 
     pub(crate) fn declared_bounds(&mut self, declaration: &Declaration<'p>) -> Result<Vec<DeclaredBounds>> {
-        let mut bounds = Vec::new();
-        for dimension in declaration.shape.map_or(&[][..], |shape| &shape.dimensions) {
-            let (lower, upper) = match dimension {
-                DimensionSpec::Explicit(lower, upper) => (lower, Some(upper)),
-                DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => (lower, None),
-            };
-            let lower = lower.as_ref().map(|lower| self.integer(lower)).transpose()?;
-            let upper = upper.map(|upper| self.integer(upper)).transpose()?;
-            if let Some(upper) = upper {
-                self.observe_range(lower.unwrap_or(Integer::constant(1)), upper, false);
-            }
-            bounds.push((lower, upper));
+        let dimensions = declaration.shape.map_or(&[][..], |shape| &shape.dimensions);
+        let bounds = dimensions.iter().map(|dimension| match dimension {
+            DimensionSpec::Explicit(lower, upper) => [lower.as_ref(), Some(upper)],
+            DimensionSpec::Colon(lower) | DimensionSpec::Star(lower) => [lower.as_ref(), None],
+        });
+        bounds.map(|bounds| self.evaluate_bounds(bounds)).collect()
+    }
+
+    /// Evaluates the lower and the upper bound of a dimension, as far as they are written.
+    pub(crate) fn evaluate_bounds(&mut self, [lower, upper]: [Option<&'p Expression>; 2]) -> Result<DeclaredBounds> {
+        let lower = lower.map(|lower| self.integer(lower)).transpose()?;
+        let upper = upper.map(|upper| self.integer(upper)).transpose()?;
+        if let Some(upper) = upper {
+            self.observe_range(lower.unwrap_or(Integer::constant(1)), upper, false);
         }
-        Ok(bounds)
+        Ok((lower, upper))
     }
 
     fn explicit_bounds(&mut self, declaration: &Declaration<'p>) -> Result<Vec<(Integer, Integer)>> {
@@ -382,7 +390,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Executes the DATA statements that mention a variable.
     fn apply_data(&mut self, entity: Entity<'p>) -> Result<()> {
-        for &id in entity.file.declaring_statements(entity.symbol().scope, entity.symbol().name) {
+        for &id in entity.declaring_statements() {
             let StatementKind::Data(sets) = &entity.file.tree.statements[id].kind else { continue };
             // `data a, b /1, 2/` creates `b` while it initialises `a`, and must not start again for `b`.
             if !self.applied_data.insert(entity.file.site(id)) {
@@ -426,10 +434,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
     /// Initialises the COMMON variables that the BLOCK DATA units of the present file mention.
     pub(crate) fn apply_block_data(&mut self) -> Result<()> {
-        let file = self.file;
-        for (index, symbol) in file.names.symbols().enumerate() {
-            let entity = Entity { file, id: SymbolId::from_usize(index) };
-            if symbol.in_common && entity.declaration().is_initialised() {
+        for entity in self.file.entities() {
+            if entity.symbol().in_common && entity.declaration().is_initialised() {
                 self.static_slot(entity)?;
             }
         }
@@ -470,7 +476,7 @@ fn equivalence_owner(entity: Entity<'_>) -> Option<Entity<'_>> {
 
     let mut members = Vec::new();
     for object in objects {
-        let member = Entity { file, id: file.names.symbol_at(id, object.parts[0].name.name)? };
+        let member = file.entity_at(id, object)?;
         let declared = member.symbol();
         let lower_bounds = declared.shape.iter().flat_map(|shape| &shape.bounds).map(|bounds| bounds.lower);
         let subscripts = object.arguments().map(|item| file.names.integer_constant(&file.tree, id, item.expression()?));

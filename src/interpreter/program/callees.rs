@@ -106,7 +106,7 @@ impl Program<'_> {
         };
         let bounds = &procedure.file.tree.units[procedure.id];
         let mut statements = (bounds.first.index() + 1..bounds.last.index()).map(StatementId::new);
-        let declarations = dummy.file.declaring_statements(dummy.symbol().scope, dummy.symbol().name);
+        let declarations = dummy.declaring_statements();
         self.effects(procedure).used.contains(&dummy.id)
             || statements.any(|id| !declarations.contains(&id) && is_named(id))
     }

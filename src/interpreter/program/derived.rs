@@ -3,7 +3,7 @@
 use camfort_semantics::names::ScopeId;
 use camfort_syntax::*;
 
-use super::{Declaration, File, FileId, Program, ProgramUnit};
+use super::{Declaration, File, FileId, Program, ProgramUnit, declared_entities};
 
 /// The identity of a derived type in its program.
 pub type TypeKey = (FileId, ConstructId);
@@ -95,17 +95,12 @@ impl<'p> DerivedType<'p> {
     pub fn own_components(self) -> Vec<Component<'p>> {
         let mut components = Vec::new();
         for (id, kind) in self.statements() {
-            let (entities, type_declaration) = match kind {
-                StatementKind::TypeDeclaration(declaration) => (&declaration.entities[..], Some(declaration)),
-                StatementKind::ProcedureDeclaration { entities, .. } => (&entities[..], None),
-                _ => continue,
-            };
-            for entity in entities {
+            if !matches!(kind, StatementKind::TypeDeclaration(_) | StatementKind::ProcedureDeclaration { .. }) {
+                continue;
+            }
+            for entity in declared_entities(kind).1 {
                 let mut declaration = Declaration { statement: Some(id), ..Declaration::default() };
-                match type_declaration {
-                    Some(types) => declaration.add_type(types, entity),
-                    None => declaration.add_entity(entity, &[]),
-                }
+                declaration.add_entity(kind, entity);
                 components.push(Component { owner: self, name: self.file.text(entity.name.name), declaration });
             }
         }

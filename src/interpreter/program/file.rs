@@ -64,13 +64,14 @@ pub struct Declaration<'p> {
 }
 
 impl<'p> Declaration<'p> {
-    pub(crate) fn add_type(&mut self, declaration: &'p TypeDeclaration, entity: &'p Entity) {
-        self.type_spec = Some(&declaration.type_spec);
-        self.attributes = &declaration.attributes;
-        self.add_entity(entity, &declaration.attributes);
-    }
+    /// Adds the parts that a statement gives one of its entities.
+    pub(crate) fn add_entity(&mut self, statement: &'p StatementKind, entity: &'p Entity) {
+        let (attributes, _) = declared_entities(statement);
+        if let StatementKind::TypeDeclaration(declaration) = statement {
+            self.type_spec = Some(&declaration.type_spec);
+            self.attributes = attributes;
+        }
 
-    pub(crate) fn add_entity(&mut self, entity: &'p Entity, attributes: &'p [Attribute]) {
         self.shape = entity.shape.as_ref().or(attributes.iter().find_map(Attribute::dimension)).or(self.shape);
         self.length = entity.length.as_ref().or(self.length);
         self.is_unusual |= entity.coshape.is_some()
@@ -211,7 +212,7 @@ impl File {
     }
 
     /// Returns the statements that declare or initialise a name in a scope.
-    pub fn declaring_statements(&self, scope: ScopeId, name: Name) -> &[StatementId] {
+    pub(crate) fn declaring_statements(&self, scope: ScopeId, name: Name) -> &[StatementId] {
         self.declarations.get(&(scope, name)).map_or(&[], |statements| statements)
     }
 
@@ -221,23 +222,11 @@ impl File {
         let is_named = |entity: &&Entity| entity.name.name == name;
         for &id in self.declaring_statements(scope, name) {
             result.statement = Some(id);
-            match &self.tree.statements[id].kind {
-                StatementKind::TypeDeclaration(declaration) => {
-                    for entity in declaration.entities.iter().filter(is_named) {
-                        result.add_type(declaration, entity);
-                    }
-                }
-                StatementKind::AttributeStatement { attribute, entities, .. } => {
-                    for entity in entities.iter().filter(is_named) {
-                        result.add_entity(entity, std::slice::from_ref(attribute));
-                    }
-                }
-                StatementKind::ProcedureDeclaration { entities, .. } => {
-                    entities.iter().filter(is_named).for_each(|entity| result.add_entity(entity, &[]))
-                }
+            let kind = &self.tree.statements[id].kind;
+            match kind {
                 StatementKind::Common(groups) => {
                     let entities = groups.iter().flat_map(|group| &group.entities);
-                    entities.filter(is_named).for_each(|entity| result.add_entity(entity, &[]));
+                    entities.filter(is_named).for_each(|entity| result.add_entity(kind, entity));
                 }
 
                 StatementKind::Parameter(constants) => {
@@ -249,7 +238,9 @@ impl File {
                     result.length = function.length.as_ref();
                 }
                 StatementKind::Data(_) => result.has_data = true,
-                _ => {}
+                _ => {
+                    declared_entities(kind).1.iter().filter(is_named).for_each(|entity| result.add_entity(kind, entity))
+                }
             }
         }
         result
@@ -274,13 +265,21 @@ impl File {
     }
 }
 
+/// Returns the attributes that a statement gives, and the entities that get them.
+#[expect(clippy::wildcard_enum_match_arm, reason = "no other statement has a list of attributes and one of entities")]
+pub fn declared_entities(kind: &StatementKind) -> (&[Attribute], &[Entity]) {
+    match kind {
+        StatementKind::TypeDeclaration(declaration) => (&declaration.attributes, &declaration.entities),
+        StatementKind::ProcedureDeclaration { attributes, entities, .. } => (attributes, entities),
+        StatementKind::AttributeStatement { attribute, entities, .. } => (std::slice::from_ref(attribute), entities),
+        _ => (&[], &[]),
+    }
+}
+
 /// Returns the names whose type, shape, storage or initial value a statement specifies.
 fn declared_names(tree: &Tree, kind: &StatementKind) -> Vec<Name> {
     let names = |entities: &[Entity]| Vec::from_iter(entities.iter().map(|entity| entity.name.name));
     match kind {
-        StatementKind::TypeDeclaration(declaration) => names(&declaration.entities),
-        StatementKind::AttributeStatement { entities, .. } => names(entities),
-        StatementKind::ProcedureDeclaration { entities, .. } => names(entities),
         StatementKind::Common(groups) => groups.iter().flat_map(|group| names(&group.entities)).collect(),
         StatementKind::Namelist(groups) => groups.iter().filter_map(|group| Some(group.name?.name)).collect(),
         StatementKind::Parameter(constants) => constants.iter().map(|(name, _)| name.name).collect(),
@@ -294,6 +293,6 @@ fn declared_names(tree: &Tree, kind: &StatementKind) -> Vec<Name> {
             });
             objects
         }
-        _ => Vec::new(),
+        _ => names(declared_entities(kind).1),
     }
 }

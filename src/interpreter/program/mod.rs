@@ -14,6 +14,7 @@ use camfort_project::workspace::Project;
 use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
 use camfort_semantics::values::accesses::Liveness;
 use camfort_source::Configuration;
+use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
@@ -21,7 +22,7 @@ use rustc_hash::FxHashMap;
 use self::callees::PerProcedure;
 pub(crate) use self::callees::{always_aborts, storage_key};
 pub use self::derived::{Component, DerivedType, TypeKey};
-pub use self::file::{Declaration, File};
+pub use self::file::{Declaration, File, declared_entities};
 
 /// The maximum number of files that are parsed to find an external procedure.
 const MAX_CANDIDATES: usize = 8;
@@ -80,10 +81,16 @@ impl<'p> ProgramUnit<'p> {
         &self.file.statements[self.id]
     }
 
+    /// Returns the unit's CONTAINS statement, or else its last statement.
+    pub fn end(self) -> StatementId {
+        let unit = &self.file.tree.units[self.id];
+        unit.contains.unwrap_or(unit.last)
+    }
+
     /// Returns the statements that control can reach, without the final CONTAINS or END.
     pub fn body(self) -> Range<StatementId> {
         let tree = &self.file.tree;
-        let last = tree.units[self.id].contains.unwrap_or(tree.units[self.id].last);
+        let last = self.end();
         // A unit may lack its END.
         let end = if self.file.is_executable(last) { last + 1 } else { last };
         // `10 continue` does nothing, but may be the target of a jump.
@@ -122,8 +129,7 @@ impl<'p> ProgramUnit<'p> {
     /// Returns the entity that this unit itself declares under a lower-case name.
     pub fn declared(self, name: &str) -> Option<Entity<'p>> {
         let entity = self.visible_entity(self.file.tree.names.get(name)?)?;
-        let is_imported = entity.symbol().use_associated && entity.symbol().declaration_span.is_none();
-        (entity.symbol().scope == self.scope() && !is_imported).then_some(entity)
+        (entity.symbol().scope == self.scope() && !entity.is_imported()).then_some(entity)
     }
 
     fn visible_entity(self, name: Name) -> Option<Entity<'p>> {
@@ -149,6 +155,26 @@ impl<'p> Entity<'p> {
     /// Returns the lower-case name.
     pub fn name(self) -> &'p str {
         self.file.text(self.symbol().name)
+    }
+
+    /// Returns the name that the entity has where it is declared. A USE statement may have renamed it.
+    pub fn original_name(self) -> &'p str {
+        self.file.names.origin(&self.file.tree, self.id).map_or(self.name(), |origin| origin.name)
+    }
+
+    /// Returns whether the symbol only stands for an entity that a module declares elsewhere.
+    pub fn is_imported(self) -> bool {
+        self.symbol().use_associated && self.symbol().declaration_span.is_none()
+    }
+
+    /// Returns the rank of an array.
+    pub fn rank(self) -> Option<u8> {
+        self.symbol().shape.as_ref().map(|shape| shape.rank)
+    }
+
+    /// Returns the statements of this file that declare or initialise the entity.
+    pub fn declaring_statements(self) -> &'p [StatementId] {
+        self.file.declaring_statements(self.symbol().scope, self.symbol().name)
     }
 
     /// Returns the entity's declarations in this file.
@@ -184,6 +210,32 @@ impl<'p> Entity<'p> {
 
     pub(crate) fn key(self) -> EntityKey {
         (self.file.id, self.id)
+    }
+}
+
+impl File {
+    /// Returns the unit that contains a statement.
+    pub fn unit_of(&self, statement: StatementId) -> Option<ProgramUnit<'_>> {
+        Some(ProgramUnit { file: self, id: self.tree.unit_of[statement]? })
+    }
+
+    /// Returns an entity for each symbol of the file.
+    pub fn entities(&self) -> impl Iterator<Item = Entity<'_>> {
+        self.names.symbols().enumerate().map(|(index, _)| Entity { file: self, id: SymbolId::from_usize(index) })
+    }
+
+    /// Returns the entity that the first name of a reference denotes in a statement.
+    pub fn entity_at(&self, statement: StatementId, reference: &Reference) -> Option<Entity<'_>> {
+        Some(Entity { file: self, id: self.names.symbol_at(statement, reference.parts[0].name.name)? })
+    }
+
+    /// Visits the references of a statement that start with a known name, each with the entity of that name.
+    pub fn walk_entities<'f>(&'f self, id: StatementId, mut visit: impl FnMut(Entity<'f>, &'f Reference, Access)) {
+        walk_references(&self.tree.names, &self.tree.statements[id].kind, &mut |reference, access| {
+            if let Some(entity) = self.entity_at(id, reference) {
+                visit(entity, reference, access);
+            }
+        });
     }
 }
 
@@ -237,6 +289,11 @@ impl<'p> Program<'p> {
             Some(File::new(id, Arc::clone(view.shared_tree()), view.names().clone()))
         };
         self.files.get(id)?.get_or_init(load).as_ref()
+    }
+
+    /// Returns the unit with a key, unless its file cannot be read.
+    pub fn unit(&self, (file, id): UnitKey) -> Option<ProgramUnit<'_>> {
+        Some(ProgramUnit { file: self.file(file)?, id })
     }
 
     /// Returns the file at a path of the project.

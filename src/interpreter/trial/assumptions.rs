@@ -50,16 +50,15 @@ impl<'p> Machine<'p> {
             // Frame 1 has the arguments of the tested procedure.
             machine.frame = 1;
             machine.file = entry.file;
-            let mut symbols = Vec::new();
+            let mut names = Vec::new();
             walk_subexpressions(expression, &mut |operand| {
                 if let ExpressionKind::Reference(reference) = &operand.kind {
-                    symbols.extend(assumption.file.names.symbol_at(statement, reference.parts[0].name.name));
+                    names.extend(assumption.file.entity_at(statement, reference));
                 }
             });
 
-            for id in symbols {
-                let name = Entity { file: &assumption.file, id }.name();
-                let entity = machine.program.entity_named(entry.file, entry.scope(), name);
+            for name in names {
+                let entity = machine.program.entity_named(entry.file, entry.scope(), name.name());
 
                 // A name that cannot be bound makes the evaluation fail, if it is needed.
                 let slot = match entity.filter(is_input) {
@@ -67,7 +66,7 @@ impl<'p> Machine<'p> {
                     Some(entity) => machine.static_slot(entity).ok(),
                     None => None,
                 };
-                frame.slots.extend(slot.map(|slot| (id, slot)));
+                frame.slots.extend(slot.map(|slot| (name.id, slot)));
             }
 
             machine.enter(frame);

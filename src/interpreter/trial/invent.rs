@@ -132,7 +132,7 @@ impl<'p> Machine<'p> {
 
     /// Gives a variable the name under which the other version has it, if it has moved.
     pub(super) fn follow_move(&self, entity: Entity<'p>, source: &mut Source) {
-        let rank = entity.symbol().shape.as_ref().map_or(0, |shape| shape.rank.into());
+        let rank = entity.rank().map_or(0, usize::from);
         source.follow(Trail::new(entity.qualified_name(), [0; 2], None), rank, self.world.environment);
     }
 

@@ -490,7 +490,7 @@ impl<'p> Machine<'p> {
     }
 
     /// Fills a view with the results of a call. `is_replaced` says that the callee keeps no value.
-    fn change_view(
+    pub(super) fn change_view(
         &mut self,
         view: &View,
         source: &Source,

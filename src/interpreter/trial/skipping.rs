@@ -43,21 +43,17 @@ struct Mention<'p> {
 }
 
 impl<'p> Machine<'p> {
-    fn unit(&self) -> Option<ProgramUnit<'p>> {
-        Some(ProgramUnit { file: self.file, id: self.file.tree.unit_of[self.statement]? })
-    }
-
     /// Returns whether skipping some statements of the running unit is the remedy for a halt in them.
     pub(super) fn is_skippable(&self, halt: &Halt, statements: RangeInclusive<StatementId>) -> bool {
         matches!(halt.kind, HaltKind::NotModelled(_))
             && halt.callees.len() == self.callees.len()
             && self.world.defining.is_empty()
-            && self.unit().is_some_and(|unit| self.world.environment.may_skip(unit, statements))
+            && self.file.unit_of(self.statement).is_some_and(|unit| self.world.environment.may_skip(unit, statements))
     }
 
     /// Skips the present statement with its construct. Returns `None` if their effects cannot be invented.
     pub(super) fn skip_statement(&mut self) -> Result<Option<Flow>> {
-        let Some(unit) = self.unit() else { return Ok(None) };
+        let Some(unit) = self.file.unit_of(self.statement) else { return Ok(None) };
         let file = self.file;
         let extent = file.extent(self.statement);
         let statements = Vec::from_iter(unit.statements().iter().copied().filter(|id| extent.contains(id)));
@@ -86,7 +82,7 @@ impl<'p> Machine<'p> {
 
     /// Skips a condition of the present statement, and returns its invented outcome.
     pub(super) fn skip_condition(&mut self, condition: &'p Expression) -> Result<Option<Value>> {
-        let Some(unit) = self.unit() else { return Ok(None) };
+        let Some(unit) = self.file.unit_of(self.statement) else { return Ok(None) };
         let id = self.statement;
         let mut references = Vec::new();
         walk_subexpressions(condition, &mut |operand| {
@@ -218,8 +214,7 @@ impl<'p> Machine<'p> {
     /// Returns the spans of the arguments in a reference, if it calls a function that may change any of them.
     fn changed_arguments(&self, id: StatementId, call: &Reference) -> Vec<Span> {
         let file = self.file;
-        let Some(symbol) = file.names.symbol_at(id, call.parts[0].name.name) else { return Vec::new() };
-        let callee = Entity { file, id: symbol };
+        let Some(callee) = file.entity_at(id, call) else { return Vec::new() };
         let is_function = matches!(
             callee.symbol().kind,
             SymbolKind::Function { .. } | SymbolKind::ExternalProcedure | SymbolKind::Generic { .. }
@@ -237,8 +232,7 @@ impl<'p> Machine<'p> {
         let changed_arguments =
             Vec::from_iter(references.iter().flat_map(|&(id, call, _)| self.changed_arguments(id, call)));
         for &(statement, reference, access) in references {
-            let Some(symbol) = file.names.symbol_at(statement, reference.parts[0].name.name) else { continue };
-            let symbol = file.names.symbol(symbol);
+            let Some(symbol) = file.entity_at(statement, reference).map(Entity::symbol) else { continue };
             match (&symbol.kind, access) {
                 // These use variables that the statement does not name.
                 (SymbolKind::Namelist | SymbolKind::StatementFunction { .. }, _) => return None,

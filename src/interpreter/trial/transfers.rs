@@ -1,12 +1,12 @@
 //! Records input/output statements as calls. Nothing is read or written.
 
 use camfort_syntax::*;
+use rustc_hash::FxHashSet;
 
 use super::observe::Observation;
 use super::source::Source;
 use super::{Machine, Result};
 use crate::execution::{CallKind, Context, SideEffects};
-use crate::machine::calls::Dummy;
 use crate::machine::loops::IndexScope;
 use crate::machine::references::Referent;
 use crate::trace::Trace;
@@ -14,16 +14,6 @@ use crate::value::{Data, Value};
 
 /// The specifiers that a statement other than INQUIRE assigns.
 const RESULT_SPECIFIERS: &[&str] = &["iostat", "iomsg", "size", "newunit", "id"];
-
-/// A value that an input statement assigns.
-const RESULT: Dummy<'static> = Dummy {
-    name: "",
-    intent: Some(Intent::Out),
-    is_array: false,
-    is_used: true,
-    may_change: true,
-    may_be_allocated: false,
-};
 
 impl<'p> Machine<'p> {
     pub(super) fn record_stop(&mut self, code: Option<&Value>) {
@@ -35,8 +25,7 @@ impl<'p> Machine<'p> {
     }
 
     pub(super) fn transfer(&mut self, statement: &'p InputOutput) -> Result<()> {
-        let specifiers = self.specifiers(statement);
-        let (_, is_internal) = self.unit_of(&specifiers)?;
+        let (_, is_internal) = self.unit_of(statement)?;
         let is_output = matches!(statement.operation, IoOperation::Write | IoOperation::Print | IoOperation::Type);
         if matches!(statement.operation, IoOperation::Encode | IoOperation::Rewrite | IoOperation::BufferOut) {
             return self.not_modelled(statement.operation.keywords().to_uppercase());
@@ -44,7 +33,7 @@ impl<'p> Machine<'p> {
 
         let mut observation = Observation::default();
         let mut results = Vec::new();
-        for &(keyword, value) in &specifiers {
+        for (keyword, value) in statement.specifiers(&self.file.tree.names) {
             let source = Source::new(keyword, crate::hash::hash_text(keyword));
             let is_result = RESULT_SPECIFIERS.contains(&keyword)
                 || statement.operation == IoOperation::Inquire && !matches!(keyword, "unit" | "file");
@@ -94,7 +83,7 @@ impl<'p> Machine<'p> {
         let call = self.record_call((&name, CallKind::Transfer), observation.outputs, Context::new(), side_effects);
         for (referent, source) in results {
             let view = self.view_of(&referent)?;
-            self.change_argument(&referent, Some(view), &call.result(&source), Some(RESULT))?;
+            self.change_view(&view, &call.result(&source), true, &mut FxHashSet::default())?;
         }
         Ok(())
     }

@@ -3,7 +3,6 @@
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-use camfort_semantics::names::ExpressionContext;
 use camfort_source::{Span, limits};
 use camfort_syntax::{BinaryOperator, Expression, InputOutput, UnitKind};
 
@@ -247,9 +246,7 @@ impl<'p> World<'p> for Invention<'p> {
 
     /// Code such as `present(x) .and. x > 0` relies on an operand not being evaluated, as the standard allows.
     fn skips_operand(machine: &mut Machine<'p>, operand: &'p Expression) -> bool {
-        let file = machine.file;
-        let statement = machine.statement;
-        let is_scalar = !ExpressionContext { tree: &file.tree, resolved: &file.names, statement }.is_array(operand);
+        let is_scalar = !machine.file.context(machine.statement).is_array(operand);
         if is_scalar {
             machine.check_skipped_operand(operand);
         }

@@ -1,6 +1,6 @@
 //! Keys for the variables, arrays and procedures of a file that are the same in every file of the project.
 
-use camfort_semantics::flow::canonical_symbol;
+use camfort_semantics::flow::{canonical_symbol, selector_of};
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind, SymbolType, TypeId};
 use camfort_syntax::{ExpressionKind, Name, Part, StatementId, Tree, UnitKind};
 use rustc_hash::FxHashMap;
@@ -80,8 +80,7 @@ impl<'t> Identities<'t> {
     }
 
     fn entity_of_selector(&mut self, symbol: SymbolId) -> Option<usize> {
-        let SymbolKind::AssociateName { statement, index, .. } = self.resolved.symbol(symbol).kind else { return None };
-        let selector = self.tree.statements[statement].kind.selectors().nth(index as usize)?;
+        let (statement, selector) = selector_of(self.tree, self.resolved, symbol)?;
         let ExpressionKind::Reference(reference) = &selector.kind else { return None };
         reference.parts.last().filter(|last| last.lists.is_empty())?;
         self.entities_of_parts(statement, &reference.parts).last().copied()
@@ -116,8 +115,9 @@ impl<'t> Identities<'t> {
             is_local: false,
             is_allocatable: symbol.is_allocatable,
         };
-        if let Some(origin) = self.import_origin(id) {
-            (identity.owner, identity.name) = origin;
+        let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
+        if is_imported && let Some(origin) = self.resolved.origin(tree, id) {
+            (identity.owner, identity.name) = (origin.module.to_owned(), origin.name.to_owned());
         } else if let Some(unit) = self.resolved.unit_of_scope(symbol.scope).filter(|_| !is_missing) {
             let texts = &tree.source.texts;
             let unit_text = texts.index_at(tree.statements[tree.units[unit].first].span.start);
@@ -144,13 +144,5 @@ impl<'t> Identities<'t> {
             return Some(name.to_owned());
         }
         Some(self.resolved.qualified_name(self.tree, id))
-    }
-
-    /// Returns the module and the original name of a symbol that comes through USE.
-    fn import_origin(&self, id: SymbolId) -> Option<(String, String)> {
-        let symbol = self.resolved.symbol(id);
-        let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
-        let origin = is_imported.then(|| self.resolved.origin(self.tree, id))??;
-        Some((origin.module.to_owned(), origin.name.to_owned()))
     }
 }

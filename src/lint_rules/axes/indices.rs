@@ -7,9 +7,7 @@ use camfort_semantics::names::{PartClass, Resolved};
 use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::{Span, limits};
 use camfort_syntax::forms::{ShiftedExpression, as_reference};
-use camfort_syntax::{
-    Argument, Expression, ExpressionKind, Identifier, Name, Part, Reference, StatementId, Tree, UnitId,
-};
+use camfort_syntax::{Argument, Expression, Identifier, Name, Part, Reference, StatementId, Tree, UnitId};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
@@ -357,7 +355,7 @@ impl<'t> IndexReader<'t> {
     pub(super) fn add_lookup(&mut self, variable: usize, table: &Reference) {
         let mut arguments = table.arguments();
         let (Some(argument), None) = (arguments.next(), arguments.next()) else { return };
-        let Some(ExpressionKind::Reference(subscript)) = argument.expression().map(|value| &value.kind) else { return };
+        let Some(subscript) = argument.reference() else { return };
         let Some(name) = subscript.as_name() else { return };
         let subscript_set = match self.loop_over(name.name) {
             Some(range) => self.sites.ranges[range].set,

@@ -9,9 +9,9 @@ use camfort_syntax::visit::{
     Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement, walk_subexpressions,
 };
 use camfort_syntax::{
-    Argument, ArgumentValue, ArraySpec, BinaryOperator, ConcurrentHeader, ConstructKind, DimensionSpec, DoControl,
-    DummyArgument, Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementId,
-    StatementKind, UnitKind, declarative,
+    Argument, ArgumentValue, ArraySpec, BinaryOperator, ConstructKind, DimensionSpec, DoControl, DummyArgument,
+    Expression, ExpressionKind, Identifier, Initializer, NameTable, Reference, Statement, StatementId, StatementKind,
+    UnitKind, declarative,
 };
 use smallvec::{SmallVec, smallvec};
 
@@ -237,12 +237,6 @@ impl<'t> SiteReader<'t> {
         }
     }
 
-    fn open_loops(&mut self, header: &ConcurrentHeader) {
-        for control in &header.controls {
-            self.open_loop(control.variable, Some(&control.lower), &control.upper);
-        }
-    }
-
     fn read_subscript(&mut self, subscript: &Argument, role: TupleRole) -> IndexSite {
         match &subscript.value {
             ArgumentValue::Section(section) => {
@@ -349,11 +343,10 @@ impl<'t> StatementVisitor<'t> for SiteReader<'t> {
 
     fn action(&mut self, statement: &'t Statement) {
         let kind = &statement.kind;
-        if let StatementKind::Do { control: DoControl::Concurrent(header), .. }
-        | StatementKind::ForallConstruct(header)
-        | StatementKind::Forall { header, .. } = kind
-        {
-            self.open_loops(header);
+        if !matches!(kind, StatementKind::Do { control: DoControl::Counted { .. }, .. }) {
+            for (counter, lower, upper, _) in kind.loop_controls() {
+                self.open_loop(counter, Some(lower), upper);
+            }
         }
         walk_statement(self, kind);
         if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, step }, .. } = kind

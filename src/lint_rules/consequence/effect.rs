@@ -8,7 +8,7 @@ use std::cell::OnceCell;
 use camfort_diagnostics::Harmless;
 use camfort_project::program::{Termination, is_named_like_stop};
 use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::procedures::{HiddenText, literal_text};
+use camfort_semantics::procedures::literal_text;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::limits;
 use camfort_syntax::directives::Directives;
@@ -339,7 +339,7 @@ fn nullified_if_associated(file: &FileAccesses<'_>, id: StatementId) -> Option<S
     let tested_names =
         intrinsic(condition, "associated")?.arguments().map(|argument| argument.expression().and_then(as_name));
     let symbol = resolved.symbol_at(id, name)?;
-    (tested_names.eq([Some(name)]) && !HiddenText::new(tree).may_hide(name, id, last)).then_some(symbol)
+    (tested_names.eq([Some(name)]) && !file.hidden.may_hide(name, id, last)).then_some(symbol)
 }
 
 fn is_choice(kind: ConstructKind) -> bool {

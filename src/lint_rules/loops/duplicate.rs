@@ -3,6 +3,9 @@
 use camfort_diagnostics::Finding;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{BaseType, PartClass, SymbolKind};
+use camfort_syntax::forms::{
+    ShiftedExpression, as_reference, designator_form, form, last_subscripts, terms, unparenthesised,
+};
 use camfort_syntax::intrinsics::IntrinsicClass;
 use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::{walk_expressions, walk_subexpressions};
@@ -12,7 +15,6 @@ use camfort_syntax::{
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::{LoopFile, SuspectToken};
-use super::forms::{ShiftedExpression, as_reference, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::reasons::LoopReason;
 use super::rules::DUPLICATE_OPERAND;
 use super::unit::LoopUnit;

@@ -10,13 +10,13 @@ use camfort_semantics::procedures::{FileProcedures, HiddenText};
 use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::FileAccesses;
 use camfort_source::Span;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::{
     Argument, ArgumentValue, ConstructKind, DimensionSpec, Expression, Name, Reference, StatementId, StatementKind,
     Tree,
 };
 use rustc_hash::FxHashMap;
 
-use super::forms::ShiftedExpression;
 use super::reasons::LoopReason;
 use crate::context::FileContext;
 

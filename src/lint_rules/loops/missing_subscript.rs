@@ -8,12 +8,12 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::{Span, limits};
+use camfort_syntax::forms::{ShiftedExpression, as_name, last_subscripts};
 use camfort_syntax::intrinsics::{self, IntrinsicClass};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Argument, ArgumentValue, ConstructKind, Expression, Reference, StatementId, StatementKind};
 
 use super::file::SuspectToken;
-use super::forms::{ShiftedExpression, as_name, last_subscripts};
 use super::reasons::LoopReason;
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
 use super::unit::{CountedLoop, LoopUnit, MAX_REFERENCES};

@@ -27,7 +27,6 @@ pub use swapped::SwappedArguments;
 use std::sync::LazyLock;
 
 use camfort_diagnostics::{Finding, Rule};
-use camfort_syntax::forms;
 
 use crate::Family;
 use crate::context::FileContext;

@@ -4,11 +4,11 @@ use camfort_diagnostics::Finding;
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{PartClass, SymbolKind};
 use camfort_semantics::values::ArrayKey;
+use camfort_syntax::forms::{ShiftedExpression, designator_form, form, last_subscripts, terms, unparenthesised};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{Expression, ExpressionKind, StatementId, StatementKind, Tree, UnaryOperator};
 
 use super::file::SuspectToken;
-use super::forms::{ShiftedExpression, designator_form, form, last_subscripts, terms, unparenthesised};
 use super::reasons::LoopReason;
 use super::rules::OVERWRITTEN_VALUE;
 use super::unit::LoopUnit;

@@ -5,12 +5,12 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
+use camfort_syntax::forms::{ExpressionForm, ShiftedExpression, as_reference, terms};
 use camfort_syntax::visit::Access;
 use camfort_syntax::{DoControl, Expression, StatementKind};
 use rustc_hash::FxHashMap;
 
 use super::file::{LoopFile, SuspectToken, WrittenRange};
-use super::forms::{ExpressionForm, ShiftedExpression, as_reference, terms};
 use super::overwritten::{is_renamed_formula, plain_value};
 use super::reasons::LoopReason;
 use super::rules::SUSPICIOUS_LOOP_RANGE;

@@ -11,12 +11,12 @@ use camfort_semantics::flow::{DefinitionKind, FlowPosition};
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::limits;
+use camfort_syntax::forms::{ShiftedExpression, as_name};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Name, StatementKind};
 use rustc_hash::FxHashSet;
 
 use super::file::SuspectToken;
-use super::forms::{ShiftedExpression, as_name};
 use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
 use super::unit::{CountedLoop, LoopUnit};

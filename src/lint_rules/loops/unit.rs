@@ -9,6 +9,7 @@ use camfort_semantics::flow::{
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
+use camfort_syntax::forms::ShiftedExpression;
 use camfort_syntax::visit::Access;
 use camfort_syntax::{DoControl, Expression, Identifier, Name, Statement, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
@@ -16,7 +17,6 @@ use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::LoopFile;
-use super::forms::ShiftedExpression;
 use crate::context::{Mention, MentionContext, Mentions, ProcedureContext};
 
 /// The maximum number of references to a variable that a rule examines for one loop.
@@ -61,7 +61,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
         let counted_loops = flow.loops.loops.indices().map(|id| counted_loop(file, flow, id)).collect();
         let early_exits = do_loop_exits(file.tree, &flow.statements, &flow.control, &flow.loops);
         let has_internal_procedures = file.tree.units[procedure.id].contains.is_some();
-        let (reachable_blocks, subscripts) = (reachable_blocks(flow), OnceCell::new());
+        let reachable_blocks = flow.control.reachable_from(&[BlockId::default()]);
         LoopUnit {
             file,
             flow,
@@ -70,7 +70,7 @@ impl<'f, 't> LoopUnit<'f, 't> {
             early_exits,
             reachable_blocks,
             has_internal_procedures,
-            subscripts,
+            subscripts: OnceCell::new(),
         }
     }
 
@@ -192,11 +192,4 @@ fn counted_loop<'t>(file: &LoopFile<'t>, flow: &UnitFlow, id: LoopId) -> Option<
         step: step.as_deref(),
         increment: induction.step,
     })
-}
-
-fn reachable_blocks(flow: &UnitFlow) -> FixedBitSet {
-    let mut blocks = FixedBitSet::with_capacity(flow.control.blocks.len());
-    let from_entry = |&(block, parent): &(BlockId, Option<BlockId>)| block.index() == 0 || parent.is_some();
-    blocks.extend(flow.control.preorder().into_iter().take_while(from_entry).map(|(block, _)| block.index()));
-    blocks
 }

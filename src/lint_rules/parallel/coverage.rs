@@ -6,7 +6,6 @@
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, variable_term};
 use camfort_semantics::names::{Symbol, SymbolId};
-use camfort_semantics::procedures::Sharing;
 use camfort_semantics::values::accesses::{AccessKind, AccessSubscript, DataAccess, SymbolicRange};
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
@@ -38,7 +37,7 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
     /// Tests whether each iteration or thread sets every element before it uses that element. If the copies are
     /// initialised, a use is also harmless where no iteration changes the variable.
     pub(super) fn sets_before_use(&mut self, is_initialised: bool) -> bool {
-        let accesses = self.accesses_inside();
+        let accesses = Vec::from_iter(self.nest.accesses_to(self.symbol, &self.construct.statements));
         let premise = if is_initialised {
             let invariance = Invariance::new(self.effects, self.construct_index);
             let changes = accesses.iter().filter(|access| access.kind.may_change());
@@ -53,7 +52,7 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
 
     /// Tests whether every iteration of a loop construct sets the whole variable.
     pub(super) fn is_set_by_every_iteration(&mut self) -> bool {
-        let accesses = self.accesses_inside();
+        let accesses = Vec::from_iter(self.nest.accesses_to(self.symbol, &self.construct.statements));
         let (Some(&id), Some(&first)) = (self.construct.loops.last(), accesses.first()) else { return false };
         let (statement, guard) = (self.nest.unit.loops[id].last, self.nest.unit.loops[id].guard.clone());
         let subscripts = vec![AccessSubscript::Range(SymbolicRange::default()); first.subscripts.len()];
@@ -79,9 +78,8 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
         }
         let is_original = |access: &&DataAccess| {
             let has_copy = |index: usize| {
-                let clause = nest.constructs[index].sharing(self.symbol);
-                !nest.constructs[index].statements.contains(&statements.start)
-                    && clause.is_some_and(|clause| clause.sharing == Sharing::Private)
+                let construct = &nest.constructs[index];
+                !construct.statements.contains(&statements.start) && construct.has_own_copy(self.symbol)
             };
             access.variable.symbol == self.symbol
                 && !nest.ancestors(nest.innermost_construct(access.statement)).any(has_copy)
@@ -104,11 +102,6 @@ impl<'a, 'n, 'f, 't> VariableFlow<'a, 'n, 'f, 't> {
                 self.is_use(later_accesses[position])
                     && !self.is_covered(later_accesses[position], &later_accesses[..position], &Condition::True)
             })
-    }
-
-    fn accesses_inside(&self) -> Vec<&'f DataAccess> {
-        let accesses = self.nest.accesses_in(&self.construct.statements).iter();
-        accesses.filter(|access| access.variable.symbol == self.symbol).collect()
     }
 
     /// Tests whether an access certainly gives a value to the elements that it names. A copy of a pointer is a new

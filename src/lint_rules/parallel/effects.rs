@@ -177,16 +177,15 @@ impl<'n, 'f, 't> NestEffects<'n, 'f, 't> {
     fn may_select_elements(&self, call: &RegionCall<'_>) -> bool {
         let nest = self.nest;
         let Some(outermost) = nest.ancestors(nest.innermost_construct(call.statement)).last() else { return true };
-        let region = nest.accesses_in(&nest.constructs[outermost].statements);
+        let region = &nest.constructs[outermost].statements;
         nest.unit.accesses_in(call.statement..=call.statement).iter().any(|argument| {
             let symbol = argument.variable.symbol;
             let is_changed = |access: &DataAccess| {
-                access.variable.symbol == symbol
-                    && (access.kind == AccessKind::Write
-                        || access.kind.may_write() && !nest.is_shared(symbol, access.statement, outermost))
+                access.kind == AccessKind::Write
+                    || access.kind.may_write() && !nest.is_shared(symbol, access.statement, outermost)
             };
             !nest.file.resolved.symbol(symbol).type_.is_some_and(|type_| type_.base.is_character_or_floating())
-                && region.iter().any(is_changed)
+                && nest.accesses_to(symbol, region).any(is_changed)
         })
     }
 

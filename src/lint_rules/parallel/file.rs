@@ -6,7 +6,6 @@ use camfort_diagnostics::{Finding, Location, Rule};
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::{Resolved, SymbolId};
-use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{DataAccess, FileAccesses};
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
@@ -93,9 +92,7 @@ impl<'t> ParallelFile<'t> {
 
     /// Returns the name of a variable with its components, in the letter case of the source where that is possible.
     pub(super) fn variable_name(&self, access: &DataAccess) -> String {
-        let ArrayKey { symbol, components } = &access.variable;
-        let parts = [self.resolved.symbol(*symbol).name].into_iter().chain(components.iter().copied());
-        let name = parts.map(|part| self.tree.names.text(part)).collect::<Vec<_>>().join("%");
+        let name = access.variable.text(self.tree, self.resolved);
         let source_text = self.text(access.span);
         source_text.get(..name.len()).filter(|start| start.eq_ignore_ascii_case(&name)).map_or(name, str::to_owned)
     }

@@ -212,8 +212,7 @@ impl<'f> ParallelLoop<'_, '_, 'f, '_> {
 
     /// Tests whether an iteration may set a variable before it reads it.
     fn is_set_first(&self, symbol: SymbolId) -> bool {
-        let mut accesses = self.effects.nest.accesses_in(&self.construct.statements).iter();
-        let first = accesses.find(|access| access.variable.symbol == symbol);
+        let first = self.effects.nest.accesses_to(symbol, &self.construct.statements).next();
         self.kind.sharing == ImplicitSharing::Unknown
             || first.is_none_or(|first| first.is_by_callee || !first.kind.may_read())
     }

@@ -74,6 +74,11 @@ impl<'f> ParallelConstruct<'f> {
         self.listed_sharing(symbol).or(self.default_sharing.filter(|_| !self.is_counter(symbol)))
     }
 
+    /// Tests whether the construct has a private copy of a variable that is not initialised from the value outside.
+    pub(super) fn has_own_copy(&self, symbol: SymbolId) -> bool {
+        self.sharing(symbol).is_some_and(|clause| clause.sharing == Sharing::Private)
+    }
+
     fn add_listed(&mut self, file: &ParallelFile<'_>, name: Identifier, sharing: Sharing, clause: Option<&'f Clause>) {
         let Some(symbol) = file.symbol(self.statements.start, name) else { return };
         if self.listed_sharing(symbol).is_none_or(|existing_clause| existing_clause.sharing < sharing) {
@@ -229,6 +234,15 @@ impl<'f, 't> ConstructNest<'f, 't> {
 
     pub(super) fn accesses_in(&self, statements: &Range<StatementId>) -> &'f [DataAccess] {
         if statements.is_empty() { &[] } else { self.unit.accesses_in(statements.start..=statements.end - 1) }
+    }
+
+    /// Returns the possible accesses of the given statements to a variable or to its components.
+    pub(super) fn accesses_to(
+        &self,
+        symbol: SymbolId,
+        statements: &Range<StatementId>,
+    ) -> impl DoubleEndedIterator<Item = &'f DataAccess> + use<'f> {
+        self.accesses_in(statements).iter().filter(move |access| access.variable.symbol == symbol)
     }
 
     pub(super) fn analysable_constructs(&self) -> impl Iterator<Item = (usize, &ParallelConstruct<'f>)> {

@@ -108,8 +108,7 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
 
     /// Returns all possible accesses of the construct to the variable.
     fn accesses(&self) -> impl Iterator<Item = &'f DataAccess> {
-        let accesses = self.nest.accesses_in(&self.construct.statements).iter();
-        accesses.filter(|access| access.variable.symbol == self.advice.symbol)
+        self.nest.accesses_to(self.advice.symbol, &self.construct.statements)
     }
 
     /// Tests whether the construct only reads a variable that is private already.

@@ -38,7 +38,7 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
             let is_team = nest.api == Some(DirectiveApi::OpenMp) && construct.has_any_leaf(&[Parallel, Teams]);
             let mut nested_constructs = nest.nested_constructs(access.statement, construct_index);
             if is_bound && !(is_team && clause.listing_clause.is_none())
-                || nested_constructs.any(|index| has_own_copy(nest, index, symbol))
+                || nested_constructs.any(|index| nest.constructs[index].has_own_copy(symbol))
             {
                 continue;
             }
@@ -117,12 +117,6 @@ fn carried_values(nest: &ConstructNest<'_, '_>, index: usize) -> Vec<AdvisedFind
     by_symbol.iter().filter_map(check).collect()
 }
 
-/// Tests whether a construct has a private copy of a variable that is not initialised from the variable's value
-/// outside.
-fn has_own_copy(nest: &ConstructNest<'_, '_>, index: usize, symbol: SymbolId) -> bool {
-    nest.constructs[index].sharing(symbol).is_some_and(|clause| clause.sharing == Sharing::Private)
-}
-
 /// Tests whether a write that follows a read in the source may still execute before it, in a loop within the given
 /// statements.
 fn may_precede(
@@ -151,10 +145,9 @@ pub(super) fn read_after<'f>(
     let inner_constructs = |access: &DataAccess| {
         nest.ancestors(nest.innermost_construct(access.statement)).take_while(|&inner| inner > index)
     };
-    let mut later_accesses = nest.accesses_in(&rest).iter().filter(|access| {
-        access.variable.symbol == symbol
-            && access.kind != AccessKind::Inquire
-            && !inner_constructs(access).any(|inner| has_own_copy(nest, inner, symbol))
+    let mut later_accesses = nest.accesses_to(symbol, &rest).filter(|access| {
+        access.kind != AccessKind::Inquire
+            && !inner_constructs(access).any(|inner| nest.constructs[inner].has_own_copy(symbol))
     });
     let read = later_accesses.next().filter(|access| access.kind == AccessKind::Read)?;
     let entry = nest.unit.points(construct.statements.start).first()?;
@@ -203,10 +196,11 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
     /// Returns the assignment to the variable before the construct, if nothing reads the assigned value before the
     /// construct starts.
     fn unused_definition(&self) -> Option<&'f DataAccess> {
-        let earlier_accesses =
-            self.nest.accesses_in(&(self.nest.file.tree.units[self.nest.unit_id].first..self.statements().start));
-        let mut symbol_accesses = earlier_accesses.iter().filter(|access| access.variable.symbol == self.symbol);
-        let last = symbol_accesses.rfind(|access| access.kind != AccessKind::Inquire)?;
+        let earlier_statements = self.nest.file.tree.units[self.nest.unit_id].first..self.statements().start;
+        let last = self
+            .nest
+            .accesses_to(self.symbol, &earlier_statements)
+            .rfind(|access| access.kind != AccessKind::Inquire)?;
         let is_copy = self.nest.ancestors(self.nest.innermost_construct(last.statement)).any(|ancestor| {
             !self.nest.constructs[ancestor].statements.contains(&self.statements().start)
                 && self.nest.privatises(ancestor, self.symbol)

@@ -7,7 +7,8 @@ use camfort_source::limits;
 use camfort_syntax::directives::Clause;
 use camfort_syntax::directives::DirectiveLeaf::{self, Parallel, Teams};
 use camfort_syntax::{
-    BinaryOperator, Expression, ExpressionKind, LiteralKind, Name, NameTable, Operations, StatementId, UnaryOperator,
+    BinaryOperator, Expression, ExpressionKind, Literal, LiteralKind, Name, NameTable, Operations, StatementId,
+    UnaryOperator,
 };
 
 use super::nest::ConstructNest;
@@ -44,7 +45,8 @@ pub(super) fn is_switched_off(nest: &ConstructNest<'_, '_>, index: usize, leaf: 
     clauses.flat_map(|clause| &clause.items).any(|condition| scope.evaluate(condition) == Some(false))
 }
 
-fn is_clause_one(nest: &ConstructNest<'_, '_>, index: usize, clause: &str) -> bool {
+/// Tests whether a construct has a clause whose argument is the constant 1.
+pub(super) fn is_clause_one(nest: &ConstructNest<'_, '_>, index: usize, clause: &str) -> bool {
     let construct = &nest.constructs[index];
     construct.clause(clause).and_then(|clause| nest.file.clause_constant(construct.statements.start, clause)) == Some(1)
 }
@@ -65,13 +67,7 @@ impl ConstantScope<'_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression has an unknown value")]
     fn evaluate(self, expression: &Expression) -> Option<bool> {
         match &expression.kind {
-            ExpressionKind::Literal(literal) => {
-                if let LiteralKind::Logical(truth) = literal.kind {
-                    Some(truth)
-                } else {
-                    None
-                }
-            }
+            ExpressionKind::Literal(Literal { kind: LiteralKind::Logical(truth), .. }) => Some(*truth),
             ExpressionKind::Parenthesised(operand) => self.evaluate(operand),
             ExpressionKind::Unary(UnaryOperator::Not, operand) => self.evaluate(operand).map(|truth| !truth),
             ExpressionKind::Binary(operations) => self.evaluate_operations(operations),

@@ -115,8 +115,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
         let (nest, construct) = (self.effects.nest, &self.effects.nest.constructs[self.construct_index]);
         let mut counters = construct.loops.iter().filter_map(|&id| nest.unit.loops[id].counter.as_ref());
         counters.all(|counter| {
-            let mut accesses = nest.accesses_in(&construct.statements).iter();
-            !accesses.any(|access| access.variable.symbol == counter.symbol && access.kind.may_read())
+            !nest.accesses_to(counter.symbol, &construct.statements).any(|access| access.kind.may_read())
         })
     }
 
@@ -127,10 +126,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     /// Returns all accesses of the construct to the variable or to its components, including the uncertain ones.
     fn all_accesses(&self) -> impl Iterator<Item = &DataAccess> {
         let (nest, variable) = (self.effects.nest, &self.write.data.variable);
-        let accesses = nest.accesses_in(&nest.constructs[self.construct_index].statements).iter();
-        accesses.filter(move |access| {
-            access.variable.symbol == variable.symbol && access.variable.components.starts_with(&variable.components)
-        })
+        let accesses = nest.accesses_to(variable.symbol, &nest.constructs[self.construct_index].statements);
+        accesses.filter(|access| access.variable.components.starts_with(&variable.components))
     }
 
     /// Returns the possible reads of the variable in the construct. A write through a pointer reads the pointer.
@@ -232,7 +229,7 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
             && !nest.constructs[self.construct_index].loops.is_empty()
             && write.subscripts.is_empty();
         // If all threads fill an array, the loop probably lacks its DO directive.
-        let is_local = !nest.file.resolved.symbol(write.variable.symbol).is_dummy
+        let is_local = !self.variable().is_dummy
             && (write.subscripts.is_empty() || !nest.constructs[self.construct_index].loops.is_empty());
         if read_after(self.effects, self.construct_index, write.variable.symbol).is_some() {
             return (can_keep_last && self.accesses[0].is_write()).then_some(NewClause::LastPrivate);

@@ -23,7 +23,7 @@ use super::invariance::Invariance;
 use super::nest::{ConstructNest, ParallelConstruct};
 use super::reasons::{ParallelReason, first_reason, severity_limit};
 use super::rules::MISSING_BARRIER;
-use super::serial::has_one_thread;
+use super::serial::{has_one_thread, is_clause_one};
 use super::shared_write::SharedWrite;
 
 /// Returns the conflicts between the threads of each team in a unit, at most one for each variable in a team.
@@ -51,10 +51,7 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
 
 /// Tests whether a construct starts several teams, between which CRITICAL and locks do not work.
 pub(super) fn has_several_teams(nest: &ConstructNest<'_, '_>, index: usize) -> bool {
-    let construct = &nest.constructs[index];
-    let count =
-        construct.clause("num_teams").and_then(|clause| nest.file.clause_constant(construct.statements.start, clause));
-    construct.has_any_leaf(&[Teams]) && count != Some(1)
+    nest.constructs[index].has_any_leaf(&[Teams]) && !is_clause_one(nest, index, "num_teams")
 }
 
 /// The threads that execute a statement.

@@ -37,16 +37,14 @@ impl<'t> Threadprivate<'t> {
         if symbol.is_doubtful || symbol.in_common && !tree.source.missing_includes.is_empty() {
             return true;
         }
-        match resolved.origin(tree, id).filter(|origin| origin.file != self.view.path()) {
-            Some(origin) => {
+        match resolved.origin(tree, id) {
+            Some(origin) if origin.file != self.view.path() => {
                 let mut files = self.other_files.borrow_mut();
                 let names = files.entry(origin.file.to_path_buf()).or_insert_with(|| self.read_names(origin.file));
                 may_contain(names, origin.name)
             }
-            None => {
-                let original_name = resolved.origin(tree, id).map(|origin| origin.name);
-                may_contain(&self.local_names, original_name.unwrap_or(tree.names.text(symbol.name)))
-            }
+            Some(origin) => may_contain(&self.local_names, origin.name),
+            None => may_contain(&self.local_names, tree.names.text(symbol.name)),
         }
     }
 

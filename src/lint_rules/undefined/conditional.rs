@@ -129,10 +129,7 @@ fn doubt(variable: &TrackedVariable<'_>, test: &Condition, read: &DataAccess) ->
 
 fn report(variable: &TrackedVariable<'_>, test: &Condition, write: &DataAccess, read: &DataAccess) -> Finding {
     let (unit, name) = (variable.unit, variable.name(read));
-    let full_name = |key: &ArrayKey| {
-        let names = [variable.resolved.symbol(key.symbol).name].into_iter().chain(key.components.iter().copied());
-        names.map(|name| variable.tree.names.text(name)).collect::<Vec<_>>().join("%")
-    };
+    let full_name = |key: &ArrayKey| key.text(variable.tree, variable.resolved);
     let tested_names: Vec<String> = operands_of(unit, test).into_iter().take(2).map(full_name).collect();
     let names_text = tested_names.join("' and '");
     let message = format!("'{name}' is defined only under a test of '{names_text}', but is read without that test");

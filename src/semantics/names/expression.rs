@@ -6,6 +6,7 @@ use camfort_syntax::{ArgumentList, Expression, ExpressionKind, Literal, LiteralK
 
 use super::resolved::Resolved;
 use super::symbol::PartClass;
+use super::{PartClasses, SymbolId};
 
 /// The statement that contains an expression, for looking up names.
 #[derive(Clone, Copy)]
@@ -19,6 +20,21 @@ pub struct ExpressionContext<'t> {
 }
 
 impl ExpressionContext<'_> {
+    /// Returns the symbol of the first name in a reference: that of `a` for `a(i)%b`.
+    pub fn first_symbol(&self, reference: &Reference) -> Option<SymbolId> {
+        self.resolved.symbol_at(self.statement, reference.parts.first()?.name.name)
+    }
+
+    /// Returns the class of each part of a reference.
+    pub fn classify(&self, reference: &Reference) -> PartClasses {
+        self.resolved.classify(self.tree, self.statement, reference)
+    }
+
+    /// Returns whether a reference is a variable or a part of one, other than a substring.
+    pub fn is_variable(&self, reference: &Reference) -> bool {
+        self.classify(reference).iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar))
+    }
+
     /// Returns the intrinsic function that a reference calls, with its arguments.
     pub fn intrinsic<'r>(&self, reference: &'r Reference) -> Option<(&'static Intrinsic, &'r ArgumentList)> {
         let [part] = reference.parts.as_slice() else { return None };

@@ -235,6 +235,16 @@ impl ExpressionContext<'_> {
         Some(ExpressionType { category, kind })
     }
 
+    /// Returns the value and the kind of a real literal of kind 4 or 8. The decimal number is rounded only once.
+    pub fn real_literal(&self, literal: &Literal) -> Option<(f64, u8)> {
+        let digits = self.tree.names.text(literal.text).split('_').next()?.replace('d', "e");
+        match self.literal_type(literal)?.kind.bytes()? {
+            4 => Some((f64::from(digits.parse::<f32>().ok()?), 4)),
+            8 => Some((digits.parse().ok()?, 8)),
+            _ => None,
+        }
+    }
+
     /// Returns the type of the result of an intrinsic function (16.9).
     fn result_type(
         &self,

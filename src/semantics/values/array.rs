@@ -1,6 +1,6 @@
 //! Identifies an array by the chain of names that leads to it.
 
-use camfort_syntax::{Name, Part, Reference};
+use camfort_syntax::{Name, Part, Reference, Tree};
 
 use crate::flow::canonical_symbol;
 use crate::names::{ExpressionContext, Resolved, SymbolId};
@@ -23,6 +23,12 @@ impl ArrayKey {
     /// Like [`ArrayKey::new`], but omits parent components, so that `child%base%x` and `child%x` have the same key.
     pub fn canonical(resolved: &Resolved, symbol: SymbolId, parts: &[Part]) -> Self {
         ArrayKey { symbol, components: resolved.component_path(parts) }
+    }
+
+    /// Returns the lower-case name of the variable, followed by its components: `a%b%c`.
+    pub fn text(&self, tree: &Tree, resolved: &Resolved) -> String {
+        let name = tree.names.text(resolved.symbol(self.symbol).name).to_owned();
+        self.components.iter().fold(name, |path, &component| path + "%" + tree.names.text(component))
     }
 }
 

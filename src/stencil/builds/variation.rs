@@ -333,9 +333,9 @@ impl<'v> Variations<'v> {
         let name = name_of(self.tree, spelling)?;
         let variation = self.procedures.get(&name).or_else(|| self.symbols.get(&self.resolved.symbol_at(id, name)?))?;
         // The value that a variable had before does not matter in its own loop.
-        let mut enclosing = self.tree.construct_ids_around(id);
+        let mut enclosing = self.tree.constructs_around(id);
         let is_counter = enclosing.any(|construct| {
-            let header = self.tree.constructs[construct].headers.first().map(|&id| &self.tree.statements[id].kind);
+            let header = construct.headers.first().map(|&id| &self.tree.statements[id].kind);
             matches!(header, Some(StatementKind::Do { control: DoControl::Counted { variable, .. }, .. })
                 if variable.as_name().is_some_and(|counter| counter.name == name))
         });

@@ -153,6 +153,12 @@ pub fn parts_of(description: &Description) -> (&ArrayKey, &str, &[ClassifiedRead
     (array, spelling, classified)
 }
 
+/// Replaces the classified reads of an array, whether or not it can be described.
+pub(super) fn set_classified(description: &mut Description, reads: Vec<ClassifiedRead>) {
+    let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
+    *classified = reads;
+}
+
 /// The identity of a computation in its file. A one-line IF may have two computations.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ComputationId {
@@ -241,9 +247,7 @@ impl Computation {
     pub(super) fn forget_unneeded_reads(&mut self) {
         for index in 0..self.arrays.len() {
             if self.formula.is_err() && !self.has_interpretations(index) {
-                let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) =
-                    &mut self.arrays[index];
-                *classified = Vec::new();
+                set_classified(&mut self.arrays[index], Vec::new());
             }
         }
     }
@@ -251,7 +255,7 @@ impl Computation {
     /// Returns whether the description of the array at a position in `arrays` depends on its interpretation.
     pub fn has_interpretations(&self, index: usize) -> bool {
         let (.., reads) = parts_of(&self.arrays[index]);
-        let has_base = reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some());
+        let has_base = reads.iter().any(ClassifiedRead::has_base);
         !reads.is_empty() && (has_base || self.left.kind == ComputationKind::Access || !self.shared_arrays.is_empty())
     }
 
@@ -273,9 +277,7 @@ impl Computation {
             }
         }
         let mut description = relate(array, spelling, &parts, interpretation);
-        let (Ok(ArrayAccess { classified: described_reads, .. })
-        | Err(UndescribedArray { classified: described_reads, .. })) = &mut description;
-        *described_reads = classified.to_vec();
+        set_classified(&mut description, classified.to_vec());
         description
     }
 }

@@ -22,6 +22,13 @@ pub struct Contribution {
     pub is_passed_to_unknown: bool,
 }
 
+impl Contribution {
+    /// Creates a contribution that is passed to an unknown procedure only if the read itself is.
+    pub(super) fn new(read: &Rc<ArrayReference>, position: FlowPosition, distance: SharedDistance) -> Self {
+        Contribution { read: Rc::clone(read), position, distance, is_passed_to_unknown: read.is_passed_to_unknown }
+    }
+}
+
 /// The root assignment of a computation, with all array reads whose values flow into it.
 #[derive(Clone, Debug, Default)]
 pub struct Root {

@@ -165,6 +165,11 @@ impl ClassifiedRead {
         self.subscripts.get(dimension)?.based.as_ref()
     }
 
+    /// Returns whether some subscript has a [base](Self::based_index).
+    pub(crate) fn has_base(&self) -> bool {
+        self.subscripts.iter().any(|subscript| subscript.based.is_some())
+    }
+
     /// Returns whether the subscript in a dimension (from 0) may select another element in each iteration, or several.
     pub(super) fn moves_in(&self, dimension: usize) -> bool {
         let is_one_index =

@@ -20,7 +20,7 @@ use camfort_syntax::{
 };
 use rustc_hash::FxHashMap;
 
-use super::lower::{Position, is_variable};
+use super::lower::Position;
 
 /// The maximum number of objects of one DATA set that are matched with their values.
 const MAX_DATA_OBJECTS: usize = 4096;
@@ -269,7 +269,7 @@ fn changed_arguments<'t>(context: ExpressionContext<'t>, call: &'t Reference) ->
     let ExpressionContext { tree, resolved, statement } = context;
     let callee = resolved.symbol_at(statement, call.parts[0].name.name).map(|symbol| &resolved.symbol(symbol).kind);
     let may_be_call = call.arguments().next().is_some()
-        && !is_variable(context, call)
+        && !context.is_variable(call)
         && context.intrinsic(call).is_none()
         && !matches!(callee, Some(SymbolKind::StatementFunction { .. }));
     let interface = if call.parts.len() == 1 { callee.and_then(SymbolKind::interface) } else { None };

@@ -9,6 +9,7 @@ use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
 use super::classify::{classify, left_side};
+use super::computation::set_classified;
 use super::contribution::{Contribution, Root};
 use super::origins::{GridDimensions, common_parts};
 use super::relative::{relate, relate_as_in_paper};
@@ -250,18 +251,14 @@ fn describe_arrays(
 
     // Without a neighbour, the 1 in `b(1,j) = a(1,j)` is not an origin, so such arrays are described again.
     for ((description, contributions), reads) in arrays.iter_mut().zip(by_array).zip(reads) {
-        let is_plain = |reads: &[ClassifiedRead]| {
-            reads.iter().flat_map(|read| &read.subscripts).all(|subscript| subscript.based.is_none())
-        };
         if !reads_neighbour
             && let Ok(classified) = &reads
-            && !is_plain(classified)
+            && classified.iter().any(ClassifiedRead::has_base)
         {
             let interpretation = Interpretation::pointwise(left, classified);
             *description = describe_array(unit, left, &contributions[0].read, &reads, &interpretation);
         }
-        let (Ok(ArrayAccess { classified, .. }) | Err(UndescribedArray { classified, .. })) = description;
-        *classified = reads.unwrap_or_default();
+        set_classified(description, reads.unwrap_or_default());
     }
     ArrayDescriptions { arrays, boundary_arrays, reads_neighbour }
 }

@@ -13,7 +13,7 @@ pub fn statements_on_line(tree: &Tree, statement: StatementId) -> Range<Statemen
     first_on_line(tree, statement)..statement + later.count() + 1
 }
 
-pub(super) fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId {
+pub(crate) fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId {
     StatementId::from_raw(statement.raw().saturating_sub(tree.source.statements[statement.index()].position_on_line))
 }
 

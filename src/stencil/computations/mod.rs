@@ -56,6 +56,7 @@ pub use function::{
     FileReadSummaries, FunctionArray, FunctionDummy, FunctionIndex, FunctionRead, FunctionReads, FunctionSubscript,
     NoLibrary, OutputArgument, ReadSummaries, SummaryLibrary,
 };
+pub(crate) use lines::first_on_line;
 pub use lines::statements_on_line;
 pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands, may_be_array};
 pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
@@ -70,7 +71,7 @@ pub use weights::GridFormula;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use camfort_semantics::flow::{FlowPosition, assignment_of, unit_flow};
+use camfort_semantics::flow::{FlowPosition, assignment_of};
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::{StatementId, StatementKind, Tree, UnitId};
@@ -355,7 +356,7 @@ fn for_each_unit(
         if tree.is_generic(unit) || !is_needed(unit, statements) {
             continue;
         }
-        let flow = unit_flow(tree, resolved, unit, statements.clone(), summaries.conservative_effects(unit));
+        let flow = summaries.conservative_flow(unit);
         let values = ValueContext {
             paper_mode: model == Model::Paper,
             changed_by_internal: &changed_by_internal,

@@ -6,10 +6,11 @@ use std::sync::Arc;
 use camfort_semantics::flow::{BlockId, Effects, FlowPosition, UnitFlow, VariableId, Variables, unit_flow};
 use camfort_semantics::names::{Resolved, SymbolId, SymbolKind};
 use camfort_semantics::procedures::{
-    ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, KnownProcedures, ProcedureLocation,
+    ArgumentEffect, ArgumentEffects, Dependencies, FileProcedures, HeadingVariable, KnownProcedures, ProcedureHeading,
+    ProcedureLocation,
 };
 use camfort_source::limits;
-use camfort_syntax::{DummyArgument, Intent, Name, StatementKind, Tree, UnitId};
+use camfort_syntax::{Intent, Name, StatementKind, Tree, UnitId};
 use oxc_index::index_vec;
 use rustc_hash::FxHashSet;
 
@@ -62,15 +63,12 @@ impl<'t> ReadSummaries<'t> {
         statements.any(|&id| matches!(self.procedures.tree.statements[id].kind, StatementKind::Entry { .. }))
     }
 
-    /// Returns the dummy arguments of a procedure, each with its symbol.
-    fn dummies(&self, unit: UnitId) -> Option<Vec<(Name, Option<SymbolId>)>> {
-        let subprogram = self.procedures.subprogram(unit)?;
-        let &last = self.procedures.statements(unit).last()?;
-        let dummies = subprogram.dummies.iter().filter_map(|dummy| match dummy {
-            DummyArgument::Name(name) => Some((name.name, self.procedures.resolved.symbol_at(last, name.name))),
-            DummyArgument::Star => None,
-        });
-        Some(dummies.collect())
+    /// Returns the heading of a procedure that has a FUNCTION or SUBROUTINE statement, without its alternate returns.
+    fn heading(&self, unit: UnitId) -> Option<ProcedureHeading<'t>> {
+        self.procedures.subprogram(unit)?;
+        let mut heading = ProcedureHeading::new(self.procedures.tree, self.procedures.resolved, unit)?;
+        heading.dummies.retain(|dummy| dummy.name != "*");
+        Some(heading)
     }
 
     /// Returns the variable definitions and uses in a procedure that is being summarised. Functions that are pure or
@@ -79,10 +77,14 @@ impl<'t> ReadSummaries<'t> {
         self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol) || self.function_reads(symbol).is_some())
     }
 
-    /// Returns the variable definitions and uses in a unit's statements. Only pure functions are assumed to have no
-    /// side effects.
-    pub(super) fn conservative_effects(&self, unit: UnitId) -> Effects {
-        self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol))
+    /// Returns the flow of a unit. Only pure functions are assumed to have no side effects.
+    pub(super) fn conservative_flow(&self, unit: UnitId) -> UnitFlow {
+        self.flow(unit, self.effects_assuming(unit, &|symbol| self.procedures.is_pure(symbol)))
+    }
+
+    fn flow(&self, unit: UnitId, effects: Effects) -> UnitFlow {
+        let FileProcedures { tree, resolved, .. } = *self.procedures;
+        unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects)
     }
 
     fn effects_assuming(&self, unit: UnitId, changes_nothing: &dyn Fn(SymbolId) -> bool) -> Effects {
@@ -95,11 +97,11 @@ impl<'t> ReadSummaries<'t> {
     /// the effect on every scalar argument.
     fn argument_effects(&self, symbol: SymbolId) -> Option<ArgumentEffects> {
         let ProcedureLocation::ThisFile(unit) = self.procedures.location(symbol)? else { return None };
-        let is_open = |&(_, symbol): &(Name, Option<SymbolId>)| {
-            let declaration = symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
+        let is_open = |dummy: &HeadingVariable<'_>| {
+            let declaration = dummy.symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
             declaration.is_some_and(|dummy| dummy.shape.is_none() && dummy.intent.is_none() && !dummy.is_value)
         };
-        if !self.dummies(unit)?.iter().any(is_open) {
+        if !self.heading(unit)?.dummies.iter().any(is_open) {
             return None;
         }
 
@@ -122,14 +124,14 @@ impl<'t> ReadSummaries<'t> {
     /// `analyse` with that context.
     fn with_unit_context<T>(&self, unit: UnitId, effects: Effects, analyse: impl FnOnce(&UnitContext<'_>) -> T) -> T {
         let FileProcedures { tree, resolved, .. } = *self.procedures;
-        let flow = unit_flow(tree, resolved, unit, self.procedures.statements(unit).to_vec(), effects);
+        let flow = self.flow(unit, effects);
         let values =
             ValueContext { is_summarising: true, ..ValueContext::new(tree, resolved, &flow, &self.lower_bounds) };
         analyse(&UnitContext::new(values, self, false))
     }
 
     fn summarise_subroutine(&self, unit: UnitId) -> Option<SubroutineReads> {
-        let dummies = self.dummies(unit)?;
+        let dummies = self.heading(unit)?.dummies;
         let mut effects = None;
         // Most scalars without INTENT are only read, and no flow is needed to see that.
         let mut without_flow = |symbol: Option<SymbolId>| {
@@ -138,7 +140,7 @@ impl<'t> ReadSummaries<'t> {
                 (!effects.changes_anywhere(symbol?)).then_some(OutputArgument::Unchanged)
             })
         };
-        let known_outputs: Vec<_> = dummies.iter().map(|&(_, symbol)| without_flow(symbol)).collect();
+        let known_outputs: Vec<_> = dummies.iter().map(|dummy| without_flow(dummy.symbol)).collect();
         let outputs = match effects {
             Some(effects) if known_outputs.iter().any(Option::is_none) => {
                 self.outputs(unit, effects, &dummies, known_outputs)
@@ -166,7 +168,7 @@ impl<'t> ReadSummaries<'t> {
         &self,
         unit: UnitId,
         effects: Effects,
-        dummies: &[(Name, Option<SymbolId>)],
+        dummies: &[HeadingVariable<'_>],
         known_outputs: Vec<Option<OutputArgument>>,
     ) -> Vec<OutputArgument> {
         // An internal procedure's assignments to host variables are not modelled.
@@ -182,29 +184,28 @@ impl<'t> ReadSummaries<'t> {
                 let roots = return_positions(context).map(|position| search.reads_on_return(position, variable));
                 self.result_reads(unit, context, dummies, roots, returned_formula(context, symbol?))
             };
-            let outputs = dummies.iter().zip(known_outputs).map(|(&(_, symbol), known_output)| {
-                known_output
-                    .unwrap_or_else(|| scalar_reads(symbol).map_or(OutputArgument::Unknown, OutputArgument::Value))
+            let outputs = dummies.iter().zip(known_outputs).map(|(dummy, known_output)| {
+                known_output.unwrap_or_else(|| {
+                    scalar_reads(dummy.symbol).map_or(OutputArgument::Unknown, OutputArgument::Value)
+                })
             });
             outputs.collect()
         })
     }
 
-    fn describe_dummies(&self, dummies: &[(Name, Option<SymbolId>)]) -> Vec<FunctionDummy> {
-        dummies.iter().map(|&(name, symbol)| self.describe_dummy(name, symbol)).collect()
+    fn describe_dummies(&self, dummies: &[HeadingVariable<'_>]) -> Vec<FunctionDummy> {
+        dummies.iter().map(|&dummy| self.describe_dummy(dummy)).collect()
     }
 
     fn summarise_function(&self, unit: UnitId) -> Option<FunctionReads> {
         let subprogram = self.procedures.function(unit)?;
-        let &last = self.procedures.statements(unit).last()?;
-        let dummies = self.dummies(unit)?;
+        let ProcedureHeading { dummies, result, .. } = self.heading(unit)?;
         let effects = self.effects_using_summaries(unit);
         if !self.procedures.is_without_side_effects(subprogram, unit, &effects) {
             return None;
         }
 
-        let result = subprogram.suffix.result.unwrap_or(subprogram.name);
-        let result_symbol = self.procedures.resolved.symbol_at(last, result.name)?;
+        let result_symbol = result?.symbol?;
         let result = self.procedures.resolved.symbol(result_symbol);
         // The search follows only scalars, so it would miss the reads of `f(k) = a(i+k)`.
         let is_structure = result.type_.is_none_or(|type_| type_.derived().is_some());
@@ -227,7 +228,7 @@ impl<'t> ReadSummaries<'t> {
         &self,
         unit: UnitId,
         context: &UnitContext<'_>,
-        dummies: &[(Name, Option<SymbolId>)],
+        dummies: &[HeadingVariable<'_>],
         roots: impl Iterator<Item = Root>,
         formula: Option<SplicedFormula>,
     ) -> Option<FunctionReads> {
@@ -258,7 +259,7 @@ impl<'t> ReadSummaries<'t> {
             return None;
         }
 
-        let position_of = |symbol: SymbolId| dummies.iter().position(|(_, dummy)| *dummy == Some(symbol));
+        let position_of = |symbol: SymbolId| dummies.iter().position(|dummy| dummy.symbol == Some(symbol));
         let translate = |contribution| function_read(&context.values, contribution, &position_of);
         let mut reads: Vec<FunctionRead> = contributions.iter().map(translate).collect();
         let variables = &context.values.flow.effects.variables;
@@ -308,8 +309,8 @@ impl<'t> ReadSummaries<'t> {
         names.into_iter().map(str::to_owned).collect()
     }
 
-    fn describe_dummy(&self, name: Name, symbol: Option<SymbolId>) -> FunctionDummy {
-        let name = self.procedures.tree.names.text(name).to_owned();
+    fn describe_dummy(&self, HeadingVariable { name, symbol }: HeadingVariable<'_>) -> FunctionDummy {
+        let name = name.to_owned();
         let dummy = symbol.map(|symbol| self.procedures.resolved.symbol(symbol));
         let intent = dummy.and_then(|dummy| if dummy.is_value { Some(Intent::In) } else { dummy.intent });
         let Some(shape) = dummy.and_then(|dummy| dummy.shape.as_ref()) else {

@@ -20,8 +20,8 @@ use super::subscript::ReadId;
 use super::unit::UnitContext;
 use super::{ArrayAccess, Axis, ClassifiedRead, Coordinate, LeftSide};
 use crate::formula::{
-    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, Formula, GridRead, Node, Obstacle, Operation, Sample,
-    ShiftedIndex, StatedNames, unknown_subscript,
+    ArrayDefinitions, ArrayWeights, Disagreement, ElementId, Formula, GridRead, Node, Obstacle, Sample, ShiftedIndex,
+    StatedNames, unknown_subscript,
 };
 use crate::indices::{Distance, IndexSum};
 
@@ -73,9 +73,7 @@ impl GridFormula {
     pub fn read_in_inner_loop(&self, name: &str) -> Option<Span> {
         let is_read = |sample: &Sample| sample.is_in_inner_loop && sample.is_of(name);
         let mut nodes = self.formula.used_nodes().map(|(_, node)| node);
-        nodes
-            .find(|node| matches!(node.operation, Operation::Element(id) if is_read(&self.samples[id])))
-            .map(|node| node.span)
+        nodes.find(|node| node.element().is_some_and(|id| is_read(&self.samples[id]))).map(|node| node.span)
     }
 
     /// Returns a scalar's name as the source spells it.

@@ -7,7 +7,6 @@
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Rational, Vocabulary};
 
-use super::derivatives::Setting;
 use super::{ArrayWeights, Reading, StatedNames};
 use crate::spec::is_factor_name;
 
@@ -87,7 +86,7 @@ impl<'f> ArrayWeights<'f> {
     /// Returns the stated names together with the constants that are factors of the weights in a reading. Returns
     /// `None` if there are no such constants.
     fn names_with_constants(&self, reading: Reading, budget: &mut Budget) -> Option<StatedNames<'f>> {
-        let groups = self.groups_in(reading, &Setting::default(), budget).ok()?.groups;
+        let groups = self.groups(reading, budget)?;
         let mut names = self.names.clone();
         for node in self.structure.symbolic_constants(reading) {
             // An element of a table, such as `dl(3)`, is named by its table.

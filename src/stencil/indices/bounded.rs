@@ -47,9 +47,7 @@ pub struct TrackedArray {
 impl TrackedArray {
     /// Returns the array that a reference names, without the final subscripts: `a(i)%b` for `a(i)%b(j)`.
     pub fn new(context: ExpressionContext<'_>, reference: &Reference) -> Option<Self> {
-        let first = reference.parts.first()?;
-        let symbol =
-            canonical_symbol(context.resolved, context.resolved.symbol_at(context.statement, first.name.name)?);
+        let symbol = canonical_symbol(context.resolved, context.first_symbol(reference)?);
         let mut path = String::new();
         let last = reference.parts.len() - 1;
         for (position, part) in reference.parts.iter().enumerate() {
@@ -66,11 +64,8 @@ impl TrackedArray {
     /// Returns the array if the expression is a whole array.
     pub fn from_whole_array(context: ExpressionContext<'_>, expression: &Expression) -> Option<Self> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let is_whole_array = matches!(classes.last(), Some(PartClass::Array { .. }))
-            && reference.parts.last().is_some_and(|part| part.lists.is_empty());
-        let is_data = classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar));
-        if is_whole_array && is_data { TrackedArray::new(context, reference) } else { None }
+        let is_variable = is_whole_array(context, reference) && context.is_variable(reference);
+        if is_variable { TrackedArray::new(context, reference) } else { None }
     }
 
     /// Returns the array and dimension of an inquiry such as `lbound(b, 1)`.
@@ -99,6 +94,12 @@ impl TrackedArray {
     pub fn bound(&self, dimension: usize) -> OpaqueKey {
         OpaqueKey::LowerBound(self.symbol, self.path.clone(), dimension)
     }
+}
+
+/// Returns whether the last part of a reference is an array without subscripts.
+pub(super) fn is_whole_array(context: ExpressionContext<'_>, reference: &Reference) -> bool {
+    reference.parts.last().is_some_and(|part| part.lists.is_empty())
+        && matches!(context.classify(reference).last(), Some(PartClass::Array { .. }))
 }
 
 /// The lower bound that one statement gives to an array.

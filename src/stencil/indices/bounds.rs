@@ -4,7 +4,7 @@
 //! Unknown bounds may still be equal, because `allocate (a(lbound(b, 1):n))`, `allocate (a, source=b)` and `a = b` copy
 //! them. So an unknown lower bound is identified by its array, or by the array that it was copied from.
 
-use camfort_semantics::names::{ExpressionContext, PartClass, Resolved, ScopeKind, SymbolId};
+use camfort_semantics::names::{ExpressionContext, Resolved, ScopeKind, SymbolId, declared_arrays};
 use camfort_syntax::{
     ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Identifier, Reference, StatementId,
     StatementKind, Tree, construct_part, declarative, jump,
@@ -12,7 +12,7 @@ use camfort_syntax::{
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::bound_copies::BoundCopies;
-use super::bounded::{AssignedBound, TrackedArray, TrackedArrayKey};
+use super::bounded::{AssignedBound, TrackedArray, TrackedArrayKey, is_whole_array};
 use super::index::Index;
 use super::opaque::OpaqueKey;
 
@@ -60,11 +60,14 @@ impl<'t> LowerBounds<'t> {
     /// Collects the lower bounds of a file.
     pub fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let copies = BoundCopies::new(tree, resolved);
-        let mut lower_bounds = LowerBounds::default();
+        let declared = declared_arrays(tree, resolved).into_iter().filter(|&(_, (statement, array_spec))| {
+            matches!(resolved.scope_kind(resolved.scope_of(statement)), ScopeKind::Unit(_))
+                && array_spec.dimensions.iter().any(|dimension| explicit_lower_bound(dimension).is_some())
+        });
+        let mut lower_bounds = LowerBounds { declared: declared.collect(), ..LowerBounds::default() };
         for (id, statement) in tree.statements.iter_enumerated() {
             let context = ExpressionContext { tree, resolved, statement: id };
             lower_bounds.record_statement(context, &copies, &statement.kind);
-            lower_bounds.record_declarations(context, &statement.kind);
         }
         lower_bounds
     }
@@ -119,21 +122,6 @@ impl<'t> LowerBounds<'t> {
         match bounds {
             Some(bounds) => self.allocated.entry(key).or_default().push(bounds),
             None => drop(self.with_unknown_bounds.insert(key)),
-        }
-    }
-
-    fn record_declarations(&mut self, context: ExpressionContext<'t>, kind: &'t StatementKind) {
-        let scope = context.resolved.scope_of(context.statement);
-        // The bounds of components are constants.
-        if !matches!(context.resolved.scope_kind(scope), ScopeKind::Unit(_)) {
-            return;
-        }
-        for (entity, array_spec) in kind.shapes() {
-            if array_spec.dimensions.iter().any(|dimension| explicit_lower_bound(dimension).is_some())
-                && let Some(symbol) = context.resolved.symbol_at(context.statement, entity.name.name)
-            {
-                self.declared.insert(symbol, (context.statement, array_spec));
-            }
         }
     }
 
@@ -259,13 +247,12 @@ fn value_bounds(context: ExpressionContext<'_>, value: &Expression) -> Option<Ve
 /// otherwise 1. Returns `None` if the bounds are unknown.
 fn target_bounds(context: ExpressionContext<'_>, target: &Expression) -> Option<Vec<AssignedBound>> {
     let ExpressionKind::Reference(reference) = &target.kind else { return None };
-    let classes = context.resolved.classify(context.tree, context.statement, reference);
-    if !classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar)) {
+    if !context.is_variable(reference) {
         return None;
     }
     let rank = usize::from(context.resolved.rank(context.tree, context.statement, target)?);
     let shape = context.resolved.part_shapes(context.tree, context.statement, reference).last().copied().flatten();
-    if reference.parts.last()?.lists.is_empty() && matches!(classes.last(), Some(PartClass::Array { .. })) {
+    if is_whole_array(context, reference) {
         return shape?.bounds.iter().map(|bounds| bounds.lower.map(AssignedBound::Constant)).collect();
     }
     Some(vec![AssignedBound::Constant(1); rank])

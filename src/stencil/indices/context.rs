@@ -4,9 +4,10 @@ use std::collections::BTreeSet;
 
 use camfort_semantics::flow::{
     FlowPosition, InductionVariable, LoopId, UnitFlow, VariableId, assignment_of, is_statement_function,
+    scalar_variable,
 };
 use camfort_semantics::names::{ExpressionContext, Resolved, SymbolId};
-use camfort_syntax::{Expression, Reference, Tree};
+use camfort_syntax::{Expression, Reference, StatementId, Tree};
 
 use super::bounds::LowerBounds;
 use super::memo::ScalarMemo;
@@ -67,6 +68,12 @@ impl<'t> ValueContext<'t> {
         let id = *self.flow.statements.get(position)?;
         let (target, value, _) = assignment_of(&self.tree.statements[id].kind)?;
         (!is_statement_function(self.resolved, id, target)).then_some((target, value))
+    }
+
+    /// Returns the scalar variable or component that a reference in a statement denotes, if the unit's flow has it.
+    pub fn scalar_variable(&self, statement: StatementId, reference: &Reference) -> Option<VariableId> {
+        let (symbol, components) = scalar_variable(self.tree, self.resolved, statement, reference)?;
+        self.flow.effects.variables.get(symbol, components)
     }
 
     /// Returns the index of the use of a variable by the statement at a position, if there is one.

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_semantics::flow::{FlowPosition, canonical_symbol, scalar_variable};
+use camfort_semantics::flow::{FlowPosition, canonical_symbol};
 use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::sums::{integer_literal, summands};
 use camfort_source::{Span, limits};
@@ -228,18 +228,18 @@ impl<'a, 't> Evaluator<'a, 't> {
         dependencies: &mut OpaqueDependencies,
         replaced_symbols: &mut BTreeSet<SymbolId>,
     ) {
-        let Some(first) = reference.parts.first() else { return };
-        let Some(symbol) = self.context.resolved.symbol_at(self.context.statement, first.name.name) else { return };
+        let Some(symbol) = self.context.first_symbol(reference) else { return };
         let symbol = self.canonical_symbol(symbol);
-        let ExpressionContext { tree, resolved, statement } = self.context;
         let version = || {
-            let scalar =
-                if self.values.paper_mode { None } else { scalar_variable(tree, resolved, statement, reference) };
-            let variable = scalar.and_then(|(symbol, path)| self.values.flow.effects.variables.get(symbol, path));
+            let variable = if self.values.paper_mode {
+                None
+            } else {
+                self.values.scalar_variable(self.context.statement, reference)
+            };
             self.values.version(self.position, symbol, variable)
         };
 
-        for class in resolved.classify(tree, statement, reference) {
+        for class in self.context.classify(reference) {
             let has_arguments = || reference.parts.iter().any(|part| !part.lists.is_empty());
             match class {
                 PartClass::Array { .. } => {

@@ -7,7 +7,7 @@
 use std::rc::Rc;
 
 use camfort_semantics::flow::{
-    Definition, DefinitionKind, FlowPosition, SsaValue, VariableId, canonical_symbol, scalar_variable, selector_of,
+    Definition, DefinitionKind, FlowPosition, SsaValue, VariableId, canonical_symbol, selector_of,
 };
 use camfort_semantics::names::{ScopeKind, SymbolId};
 use camfort_source::limits;
@@ -137,9 +137,8 @@ impl<'t> ValueContext<'t> {
         let StatementKind::Assignment { target, .. } = self.tree.statements[statement].kind.executed_statement() else {
             return None;
         };
-        let (symbol, components) = scalar_variable(self.tree, self.resolved, statement, target)?;
         let has_substring = target.parts.iter().any(|part| !part.lists.is_empty());
-        if has_substring { None } else { self.flow.effects.variables.get(symbol, components) }
+        if has_substring { None } else { self.scalar_variable(statement, target) }
     }
 
     /// Returns the values of a scalar that several assignments may reach, if they describe it better than an atom does.

@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 
 use super::Reason;
 use crate::attach::construct_end;
-use crate::computations::{Computation, parts_of};
+use crate::computations::{Computation, first_on_line, parts_of};
 use crate::spec::WORDS;
 
 /// Finds the statements above which the inferred specification comments of a file are inserted.
@@ -51,14 +51,13 @@ impl<'t> InsertionPoints<'t> {
     ///
     /// The reason why comments cannot be attached to the computation.
     pub fn insertion_statement(&self, computation: StatementId) -> Result<StatementId, Reason> {
-        let logical_statement = self.logical_statement(computation);
         if self.differs_from_source(computation) {
             return Err(Reason::InsideMacro);
         }
-        if logical_statement.position_on_line == 0 {
+        let first = first_on_line(self.tree, computation);
+        if first == computation {
             return Ok(computation);
         }
-        let first = StatementId::from_raw(computation.raw().saturating_sub(logical_statement.position_on_line));
         let is_enclosing = !self.paper_mode || construct_end(self.tree, first).is_some_and(|last| computation <= last);
         if is_enclosing && !self.differs_from_source(first) { Ok(first) } else { Err(Reason::SeveralStatementsOnLine) }
     }
@@ -87,17 +86,12 @@ impl<'t> InsertionPoints<'t> {
 
     /// Returns whether a statement differs from the text of its line in the input file, for example because of a macro.
     fn differs_from_source(&self, statement: StatementId) -> bool {
-        let logical_statement = self.logical_statement(statement);
-        let span = logical_statement.span;
+        let span = self.tree.source.statements[statement.index()].span;
         let next = self.unexpanded_macros.partition_point(|start| *start < span.start);
         let is_unexpanded = self.unexpanded_macros.get(next).is_some_and(|start| *start < span.end);
         is_unexpanded
             || self.tree.is_fypp_generated(statement)
             || self.generated_starts.binary_search(&span.start).is_ok()
-    }
-
-    fn logical_statement(&self, statement: StatementId) -> &LogicalStatement {
-        &self.tree.source.statements[statement.index()]
     }
 }
 

@@ -16,6 +16,7 @@ use super::parse::{
     Parse, Remaining, added_number, blanks, designator, expect, fail, integer, is_reserved, join_items, number, sign,
     word,
 };
+use super::tree::shifted_name;
 
 /// The attributes of an operator, as they are written.
 const ATTRIBUTES: [&str; 9] = ["dim=", "at=", "order=", "points=", "cells", "grid=", "widths=", "along=", "free"];
@@ -228,7 +229,7 @@ fn subscripts(input: Remaining<'_>) -> Parse<'_, String> {
             Some(_) => added_number(rest)?,
             None => integer(blanks(rest)?.0, "a subscript such as 'k', 'k+1' or '2'")?,
         };
-        texts.push(index_text(&name.unwrap_or_default(), offset));
+        texts.push(name.map_or_else(|| offset.to_string(), |name| shifted_name(&name, offset)));
         let (rest, Some(())) = opt(sign(",")).parse(rest)? else {
             return Ok((expect(sign(")"), "',' or ')'", rest)?.0, texts.join(",")));
         };
@@ -342,14 +343,5 @@ fn decimal(start: Remaining<'_>) -> Parse<'_, Rational> {
     match numerator.zip(scale).and_then(|(numerator, scale)| Rational::from(i128::from(numerator)).over(scale)) {
         Some(value) => Ok((rest, value)),
         None => fail(start, "a number of at most 18 digits"),
-    }
-}
-
-/// Returns the text of a subscript, given its name, which may be empty, and its offset: `k`, `k+1` or `2`.
-fn index_text(name: &str, offset: i64) -> String {
-    match offset {
-        _ if name.is_empty() => offset.to_string(),
-        0 => name.to_owned(),
-        _ => format!("{name}{offset:+}"),
     }
 }

@@ -2,14 +2,13 @@
 
 use std::hash::{BuildHasher, Hash};
 
-use camfort_interpreter::program::{DerivedType, File, ProgramUnit};
+use camfort_interpreter::program::{DerivedType, File, ProgramUnit, declared_entities};
 use camfort_project::workspace::Side;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
 use super::exports::Accessibility;
 use super::{Aspect, Fact, Subject};
-use crate::changes::declarations::declared_entities;
 use crate::changes::meaning::Meanings;
 use crate::changes::normaliser::Normaliser;
 use crate::changes::versions::{ProgramPair, is_procedure};

@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 
-use camfort_interpreter::program::ProgramUnit;
+use camfort_interpreter::program::{ProgramUnit, declared_entities};
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
 use super::Aspect;
 use super::collect::Collector;
-use crate::changes::declarations::declared_entities;
 use crate::changes::statements::statement_words;
 
 /// The PUBLIC and PRIVATE statements and attributes of a module.

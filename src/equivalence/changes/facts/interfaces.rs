@@ -89,7 +89,7 @@ impl<'p> Collector<'_, 'p> {
         let normaliser = self.normaliser(self.file.tree.units[self.unit.id].first);
         Convention {
             type_: if is_data { normaliser.type_text(entity.file, type_) } else { String::new() },
-            descriptor: if has_descriptor { symbol.shape.as_ref().map(|shape| shape.rank) } else { None },
+            descriptor: if has_descriptor { entity.rank() } else { None },
             attributes: [symbol.is_value, symbol.is_pointer, symbol.is_allocatable],
         }
     }
@@ -123,14 +123,10 @@ impl<'p> Collector<'_, 'p> {
         let linkage = self.linkage(id, heading);
         let mut declarations = Vec::new();
         for entity in arguments(body) {
-            let statements = self.file.declaring_statements(entity.symbol().scope, entity.symbol().name);
+            let attributes = self.other_attributes(entity.name(), entity.declaring_statements());
             // A call may name a dummy argument, as in `f(n=3)`, but never the result variable.
             let keyword = entity.symbol().is_dummy.then_some(entity.name());
-            declarations.push((
-                keyword,
-                normaliser.entity(entity, true),
-                self.other_attributes(entity.name(), statements),
-            ));
+            declarations.push((keyword, normaliser.entity(entity, true), attributes));
         }
         for &statement in body.statements().iter().filter(|&&statement| body.file.is_executable(statement)) {
             self.add_text(statement);

@@ -3,7 +3,7 @@
 use camfort_guard::pairing::Lifetime;
 use camfort_interpreter::Holder;
 use camfort_interpreter::program::Entity;
-use camfort_semantics::names::{BaseType, ScopeKind, SymbolId, SymbolKind, SymbolType};
+use camfort_semantics::names::{BaseType, ScopeKind, SymbolKind, SymbolType};
 use camfort_syntax::{Intent, StatementId};
 
 use super::collect::Collector;
@@ -14,11 +14,11 @@ impl<'p> Collector<'_, 'p> {
     /// Adds the facts about each entity that the unit declares, explicitly or not.
     pub(super) fn add_entities(&mut self) {
         let file = self.file;
-        for (index, symbol) in file.names.symbols().enumerate() {
-            let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
+        for entity in file.entities() {
+            let symbol = entity.symbol();
             let is_component = matches!(file.names.scope_kind(symbol.scope), ScopeKind::Type(_));
-            if !is_imported && !is_component && file.names.unit_of_scope(symbol.scope) == Some(self.unit.id) {
-                self.add_entity(Entity { file, id: SymbolId::from_usize(index) });
+            if !entity.is_imported() && !is_component && file.names.unit_of_scope(symbol.scope) == Some(self.unit.id) {
+                self.add_entity(entity);
             }
         }
     }
@@ -26,7 +26,7 @@ impl<'p> Collector<'_, 'p> {
     fn add_entity(&mut self, entity: Entity<'p>) {
         let symbol = entity.symbol();
         let name = entity.name();
-        let statements = self.file.declaring_statements(symbol.scope, symbol.name);
+        let statements = entity.declaring_statements();
         let id = statements.last().copied().unwrap_or(self.file.tree.units[self.unit.id].first);
         let normaliser = self.normaliser(id);
 
@@ -118,7 +118,7 @@ impl<'p> Collector<'_, 'p> {
         let values = if declaration.is_nullified { Vec::new() } else { normaliser.initialisers(entity) };
 
         // With an attribute such as `bind(c, name='g')`, code may read the variable without its name.
-        let statements = self.file.declaring_statements(symbol.scope, symbol.name);
+        let statements = entity.declaring_statements();
         let needs_name = declaration.statement.is_some() && self.other_attributes(entity.name(), statements).is_empty();
 
         let fact = self.add(aspect, entity.name(), id, (&values, normaliser.entity_type(entity), bounds));

@@ -15,8 +15,7 @@ use crate::term::{Operator, Term};
 
 /// Returns whether a designator goes through a pointer, or through a target that MOVE_ALLOC may take away.
 pub(super) fn has_pointer(file: &File, id: StatementId, designator: &Reference) -> bool {
-    let Some(symbol) = file.names.symbol_at(id, designator.parts[0].name.name) else { return true };
-    let root = file.names.symbol(symbol);
+    let Some(root) = file.entity_at(id, designator).map(Entity::symbol) else { return true };
     // The selector of an associate name may be either.
     matches!(root.kind, SymbolKind::AssociateName { .. })
         || root.is_pointer
@@ -107,7 +106,7 @@ impl<'l> Lowering<'_, 'l> {
         let unit = self.frame().unit;
         let tree = &unit.file.tree;
         let id = self.frame().statement;
-        let pointer = self.entity(pointer.as_name()?)?;
+        let pointer = pointer.as_name().and_then(|_| self.entity(pointer))?;
         let symbol = pointer.symbol();
         let is_local = symbol.scope == unit.scope() && !(pointer.is_global() || symbol.is_dummy || symbol.is_result);
         if !is_local
@@ -124,8 +123,7 @@ impl<'l> Lowering<'_, 'l> {
         }
 
         // The assignment is executed before the rest of its block, unless a jump passes it.
-        let end_of_unit = tree.units[unit.id].contains.unwrap_or(tree.units[unit.id].last);
-        let rest = id + 1..=tree.constructs_around(id).next().map_or(end_of_unit, |outer| outer.branch_end(id) - 1);
+        let rest = id + 1..=tree.constructs_around(id).next().map_or(unit.end(), |outer| outer.branch_end(id) - 1);
         let is_entered =
             self.frame().jumps.all().iter().any(|jump| rest.contains(&jump.to) && !rest.contains(&jump.from));
 
@@ -166,7 +164,7 @@ impl<'l> Lowering<'_, 'l> {
         let unit = self.frame().unit;
         let file = unit.file;
         let is_plain = designator.parts.len() == 1
-            && self.entity(designator.parts[0].name).is_some_and(|variable| !variable.symbol().is_allocatable);
+            && self.entity(designator).is_some_and(|variable| !variable.symbol().is_allocatable);
         let has_pointer = has_pointer(file, self.frame().statement, designator);
         if is_plain && !has_pointer {
             return false;

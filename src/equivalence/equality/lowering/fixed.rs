@@ -41,7 +41,7 @@ fn initialiser(scalar: Entity<'_>) -> Option<(StatementId, &Expression)> {
     }
 
     let Entity { file, .. } = scalar;
-    for &id in file.declaring_statements(scalar.symbol().scope, scalar.symbol().name) {
+    for &id in scalar.declaring_statements() {
         let StatementKind::Data(sets) = &file.tree.statements[id].kind else { continue };
         for set in sets {
             for (object, value) in set.objects.iter().zip(&set.values) {
@@ -178,9 +178,8 @@ impl<'l> Lowering<'_, 'l> {
         let program = self.meanings.normaliser(id).program();
         let mut may_depend = file.tree.is_from_macro(id);
         visit::walk_subexpressions(expression, &mut |operand| {
-            let symbol =
-                forms::as_reference(operand).and_then(|name| file.names.symbol_at(id, name.parts[0].name.name));
-            may_depend |= symbol.is_some_and(|id| program.home(Entity { file, id }).file.id != file.id);
+            let entity = forms::as_reference(operand).and_then(|reference| file.entity_at(id, reference));
+            may_depend |= entity.is_some_and(|entity| program.home(entity).file.id != file.id);
         });
         may_depend
     }

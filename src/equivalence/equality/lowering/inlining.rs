@@ -61,8 +61,8 @@ impl<'l> Lowering<'_, 'l> {
     }
 
     pub(super) fn helper_at(&self, file: &'l File, id: StatementId, call: &Reference) -> Option<ProgramUnit<'l>> {
-        let [part] = &call.parts[..] else { return None };
-        let name = Entity { file, id: file.names.symbol_at(id, part.name.name)? };
+        let [_] = &call.parts[..] else { return None };
+        let name = file.entity_at(id, call)?;
         let symbol = name.symbol();
         let is_procedure = matches!(
             symbol.kind,
@@ -202,7 +202,7 @@ impl<'l> Lowering<'_, 'l> {
             let has_pointer = has_pointer(normaliser.file, normaliser.id, actual);
             // An unallocated actual argument is not present. The helper may redirect a pointer that it can see.
             let may_be_absent = symbol.is_optional && (has_pointer || normaliser.is_allocatable(actual));
-            let is_visible = helper.host_procedure().is_some() || self.entity(actual.parts[0].name)?.is_global();
+            let is_visible = helper.host_procedure().is_some() || self.entity(actual)?.is_global();
             if may_be_absent
                 || has_pointer && is_visible && helper.statements().iter().any(|&id| may_move_targets(helper.file, id))
             {

@@ -253,7 +253,7 @@ impl<'a, 'l> Lowering<'a, 'l> {
         }
 
         // In `a(i) = f(i)`, the function may change `i`, so the value is computed first only for a plain name.
-        let scalar = target.as_name().and_then(|name| self.entity(name)).filter(|name| name.symbol().shape.is_none());
+        let scalar = target.as_name().and_then(|_| self.entity(target)).filter(|name| name.symbol().shape.is_none());
         if let Some(scalar) = scalar {
             let designator = self.resolve(designator)?;
             let value = self.value(value)?;
@@ -281,8 +281,7 @@ impl<'a, 'l> Lowering<'a, 'l> {
         Some(())
     }
 
-    fn entity(&self, name: Identifier) -> Option<Entity<'l>> {
-        let file = self.frame().unit.file;
-        Some(Entity { file, id: file.names.symbol_at(self.frame().statement, name.name)? })
+    fn entity(&self, reference: &Reference) -> Option<Entity<'l>> {
+        self.frame().unit.file.entity_at(self.frame().statement, reference)
     }
 }

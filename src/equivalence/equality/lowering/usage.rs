@@ -2,7 +2,7 @@
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_semantics::flow::canonical_symbol;
-use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
+use camfort_semantics::names::{PartClass, SymbolId};
 use camfort_semantics::procedures::{HiddenText, effects};
 use camfort_syntax::intrinsics::{IntrinsicClass, MPI_PREFIXES};
 use camfort_syntax::visit::{self, Access, StatementVisitor, Visitor};
@@ -119,9 +119,8 @@ impl<'u> Collector<'_, 'u> {
     /// it may use after it has returned.
     fn add_arguments(&mut self, call: &'u Reference, access: Access) {
         let File { tree, names, .. } = self.file;
-        let context = ExpressionContext { tree, resolved: names, statement: self.id };
         let is_unknown = |class: &PartClass| matches!(class, PartClass::Unknown | PartClass::StatementFunction);
-        let may_change = match context.intrinsic(call) {
+        let may_change = match self.file.context(self.id).intrinsic(call) {
             _ if access == Access::Called => false,
             Some((function, _)) => function.class == IntrinsicClass::Impure,
             None => names.classify(tree, self.id, call).iter().any(is_unknown),

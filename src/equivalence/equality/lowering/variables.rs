@@ -183,11 +183,9 @@ impl<'l> Lowering<'_, 'l> {
     /// Returns whether the graph shows all that a mention does with a variable of a unit.
     fn is_lowered(&self, unit: ProgramUnit<'l>, variable: Entity<'l>, mention: &Mention<'l>) -> bool {
         let file = unit.file;
-        let Some(id) = file.tree.unit_of[mention.statement] else { return false };
+        let Some(user) = file.unit_of(mention.statement) else { return false };
         // A statement function, or a bound in a BLOCK, reads variables elsewhere than at its statement.
-        if !file.is_executable(mention.statement)
-            || id != unit.id && !self.is_always_inlined(unit, ProgramUnit { file, id })
-        {
+        if !file.is_executable(mention.statement) || user.id != unit.id && !self.is_always_inlined(unit, user) {
             return false;
         }
         // A wrapper of MPI_IRECV may keep the address of an array.
@@ -232,8 +230,7 @@ impl<'l> Lowering<'_, 'l> {
                 return None;
             }
             let bounds = self.declared_bounds(local)?.into_iter().flatten().flatten().collect();
-            let rank = local.symbol().shape.as_ref().map(|shape| shape.rank);
-            let undefined = Operator::Undefined(fingerprint((normaliser.entity_type(local), rank)));
+            let undefined = Operator::Undefined(fingerprint((normaliser.entity_type(local), local.rank())));
             self.append(Action::Assign { variable, value: Term::new(undefined, bounds, type_) }, &[]);
         }
         Some(())

@@ -106,12 +106,9 @@ impl Critic<'_> {
 
     /// Returns whether a dummy array of a callee has a new layout, through which its elements were compared.
     fn has_dummy_layout(&self, call: &Call) -> bool {
-        let CallKind::Known((file, id)) = call.kind else { return false };
-        let dummies = self.runner.program(New).file(file).map(|file| ProgramUnit { file, id }.dummies());
-        dummies
-            .into_iter()
-            .flatten()
-            .flatten()
-            .any(|dummy| self.runner.variant.pair.surroundings.layouts.of(New, dummy).is_some())
+        let CallKind::Known(key) = call.kind else { return false };
+        let layouts = &self.runner.variant.pair.surroundings.layouts;
+        let dummies = self.runner.program(New).unit(key).into_iter().flat_map(ProgramUnit::dummies);
+        dummies.flatten().any(|dummy| layouts.of(New, dummy).is_some())
     }
 }

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 use camfort_interpreter::Execution;
 use camfort_interpreter::execution::{Call, CallKind, Input, Origin, SideEffects};
 use camfort_interpreter::inputs::Reals;
-use camfort_interpreter::program::{ProgramUnit, Site};
+use camfort_interpreter::program::Site;
 use camfort_interpreter::trace::{Step, Trace};
 use camfort_interpreter::value::Data;
 use camfort_project::program::is_named_like_stop;
@@ -236,8 +236,8 @@ impl<'c> Critic<'c> {
                 format!("only the {version} version calls '{name}', whose source is missing"),
             )
             .with_help(format!("add the source of '{name}' to the paths")),
-            CallKind::Known((file, id)) if is_one_sided() => {
-                let path = ProgramUnit { file: self.runner.program(side).file(file)?, id }.path();
+            CallKind::Known(key) if is_one_sided() => {
+                let path = self.runner.program(side).unit(key)?.path();
                 let cause = self.runner.environments[side].opaque.get(&path)?;
                 Obstacle::new(
                     Cause::SkippedCode,

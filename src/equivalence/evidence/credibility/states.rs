@@ -25,10 +25,8 @@ fn is_temporary(unit: ProgramUnit<'_>, output: &Element) -> bool {
 }
 
 fn is_local(unit: ProgramUnit<'_>, element: &Element) -> bool {
-    unit.declared(root_name(element)).is_some_and(|variable| {
-        let symbol = variable.symbol();
-        symbol.scope == unit.scope() && !(variable.is_global() || symbol.is_dummy || symbol.is_result)
-    })
+    unit.declared(root_name(element))
+        .is_some_and(|variable| !(variable.is_global() || variable.symbol().is_dummy || variable.symbol().is_result))
 }
 
 impl Critic<'_> {

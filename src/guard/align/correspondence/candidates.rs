@@ -9,10 +9,10 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use similar::{Algorithm, DiffTag};
 
-use super::common::block_of;
 use super::declarations::Declarations;
-use super::{Place, SizeArgument, is_within};
+use super::{Place, SizeArgument};
 use crate::snapshot::outline::{Designator, Lifetime, StatementOutline, Step, UnitOutline, text_of};
+use crate::snapshot::{is_within, qualifier};
 
 /// The evidence for one pair. Earlier fields count more than later ones.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -272,7 +272,7 @@ impl<'d, 's> Candidates<'d, 's> {
     fn contest(&mut self, versions: Option<&UnitVersions<'s>>, places @ [old, new]: &[Place; 2]) -> Option<Contest> {
         use Lifetime::{Constant, Dummy, Global, Local};
         let blocks =
-            [old, new].map(|place| Some(block_of(&place.steps[0].name)).filter(|block| block.starts_with('/')));
+            [old, new].map(|place| Some(qualifier(&place.steps[0].name)).filter(|block| block.starts_with('/')));
         // Within one block, the members correspond by their places in storage.
         if old == new || old.last().type_ != new.last().type_ || blocks[Old].is_some() && blocks[Old] == blocks[New] {
             return None;

@@ -6,7 +6,7 @@ use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::snapshot::outline::{CommonMember, UnitOutline};
-use crate::snapshot::{Provenance, unqualified_name};
+use crate::snapshot::{Provenance, qualifier};
 
 /// A declaration of a COMMON variable that other units have replaced by a module variable.
 #[derive(Clone, Debug)]
@@ -15,11 +15,6 @@ pub(crate) struct StaleMember {
     pub names: [String; 2],
     pub unit: String,
     pub provenance: Provenance,
-}
-
-/// Returns the name of a member's block, with its slashes.
-pub(super) fn block_of(member: &str) -> &str {
-    &member[..member.len() - unqualified_name(member).len()]
 }
 
 /// The COMMON blocks of both versions.
@@ -61,7 +56,7 @@ impl<'s> CommonBlocks<'s> {
 
     /// Returns whether all units of one version divide a member's block alike.
     pub(super) fn is_regular(&self, side: Side, member: &str) -> bool {
-        !self.irregular[side].contains(block_of(member))
+        !self.irregular[side].contains(qualifier(member))
     }
 
     /// Returns the units of one version that use a member, each with its declaration.
@@ -88,9 +83,9 @@ fn name_places<'s>(
         let Some(bytes) = bytes else { continue };
         let first_place = *places.entry(name).or_insert(bytes);
         if first_place != bytes {
-            irregular.insert(block_of(name));
+            irregular.insert(qualifier(name));
         }
-        let first = *names.entry((block_of(name), bytes.start, bytes.end)).or_insert(name.as_str());
+        let first = *names.entry((qualifier(name), bytes.start, bytes.end)).or_insert(name.as_str());
         if first != name {
             first_names.insert(name.as_str(), first);
         }
@@ -102,6 +97,6 @@ fn name_places<'s>(
             irregular.insert(block);
         }
     }
-    first_names.retain(|name, _| !irregular.contains(block_of(name)));
+    first_names.retain(|name, _| !irregular.contains(qualifier(name)));
     (first_names, irregular)
 }

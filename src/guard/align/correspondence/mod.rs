@@ -26,7 +26,7 @@ use self::declarations::Declarations;
 pub use self::report::PairRecord;
 pub use self::units::{UnitPair, Unpaired};
 use crate::snapshot::outline::{Designator, Lifetime, Step, UnitOutline, path_of, text_of};
-use crate::snapshot::{MentionKind, Snapshot, plain_name, unqualified_name};
+use crate::snapshot::{Snapshot, UnitSnapshot, is_within, plain_name, unqualified_name};
 
 /// A variable with some of its components, or some components of every object of a type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -71,11 +71,6 @@ impl VariablePair {
     pub fn holds_in(&self, side: Side, unit: &str) -> bool {
         self.is_equivalent && self.scope.as_ref().is_none_or(|scope| is_within(unit, &scope[side]))
     }
-}
-
-/// Returns whether a unit is another one, or is contained in it.
-fn is_within(unit: &str, host: &str) -> bool {
-    unit.strip_prefix(host).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"))
 }
 
 /// The name by which both versions know a designator.
@@ -153,12 +148,8 @@ impl Correspondence {
             correspondence.units.push(pair);
         }
 
-        let mentions = snapshots[New]
-            .units
-            .iter()
-            .flat_map(|unit| &unit.mentions)
-            .filter(|mention| mention.kind == MentionKind::Procedure);
-        let names = mentions.map(|mention| &*mention.name).filter(|name| correspondence.callers.contains_key(*name));
+        let names = snapshots[New].units.iter().flat_map(UnitSnapshot::indirect_callees);
+        let names = names.filter(|name| correspondence.callers.contains_key(*name));
         correspondence.indirect_callees = names.map(str::to_owned).collect();
         correspondence
     }

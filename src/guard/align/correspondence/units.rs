@@ -10,7 +10,7 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 
 use super::take_best_pairs;
 use crate::snapshot::outline::UnitOutline;
-use crate::snapshot::plain_name;
+use crate::snapshot::{host_name, plain_name};
 
 /// The share of their features, in thousandths, that two procedures must have in common to be paired.
 const MIN_SIMILARITY: usize = 500;
@@ -78,9 +78,7 @@ pub(super) fn pair_units<'s>(outlines: &[Vec<&'s UnitOutline>; 2]) -> (Vec<[&'s 
     let procedures = changed.each_ref().map(|units| {
         FxHashSet::from_iter(units.iter().filter(|unit| is_procedure(unit)).map(|unit| unit.path.as_str()))
     });
-    let host = |side: Side, unit: &'s UnitOutline| {
-        Some(unit.path.rsplit_once("::")?.0).filter(|host| procedures[side].contains(host))
-    };
+    let host = |side: Side, unit: &'s UnitOutline| procedures[side].get(host_name(&unit.path)).copied();
     let part = |is_internal: bool| {
         [Old, New].map(|side| {
             Vec::from_iter(changed[side].iter().copied().filter(|unit| host(side, unit).is_some() == is_internal))

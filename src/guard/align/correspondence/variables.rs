@@ -6,10 +6,11 @@ use camfort_project::workspace::Side::{self, New, Old};
 use camfort_source::join_with_and;
 
 use super::candidates::{Candidates, Evidence};
-use super::common::{CommonBlocks, StaleMember, block_of};
+use super::common::{CommonBlocks, StaleMember};
 use super::declarations::Declarations;
 use super::{Correspondence, Place, VariablePair, take_best_pairs};
 use crate::snapshot::outline::{Lifetime, UnitOutline, text_of};
+use crate::snapshot::qualifier;
 
 impl Correspondence {
     pub(super) fn pair_variables(&mut self, units: &[[&UnitOutline; 2]], declarations: &Declarations<'_>) {
@@ -120,7 +121,7 @@ impl Correspondence {
         let doubt = irregular.map(|side| {
             format!(
                 "the procedures do not agree on the members of the COMMON block {}",
-                block_of(&places[side].steps[0].name)
+                qualifier(&places[side].steps[0].name)
             )
         });
         self.add(VariablePair { places, identity, scope, is_equivalent }, other_paths);
@@ -135,12 +136,12 @@ impl Correspondence {
         let blocks = &declarations.blocks;
         let places = self.variables.iter().filter(|pair| pair.scope.is_none()).flat_map(|pair| &pair.places);
         let names = places.map(|place| &place.steps[0].name).filter(|name| name.starts_with('/'));
-        let changed = BTreeSet::from_iter(names.map(|name| block_of(name).to_owned()));
+        let changed = BTreeSet::from_iter(names.map(|name| qualifier(name).to_owned()));
         for side in [Old, New] {
             // All files that mention a wanted block are recorded, so a member without users is really unused.
             let members = blocks
                 .used_members(side)
-                .filter(|member| self.wanted_words.contains(block_word(member)) || changed.contains(block_of(member)));
+                .filter(|member| self.wanted_words.contains(block_word(member)) || changed.contains(qualifier(member)));
             let unshared = members.filter(|member| blocks.users(side.other(), member).is_empty());
             self.unshared_members[side] =
                 unshared.flat_map(|member| blocks.other_names(member).chain([member])).map(str::to_owned).collect();
@@ -149,7 +150,7 @@ impl Correspondence {
         let remaining = declarations.globals[New].iter().filter(|global| {
             let name = &global.last().name;
             // Procedures may give one member several names. The first stands for all, so it is paired once.
-            changed.contains(block_of(name)) && blocks.first_name(name) == name && !blocks.users(Old, name).is_empty()
+            changed.contains(qualifier(name)) && blocks.first_name(name) == name && !blocks.users(Old, name).is_empty()
         });
         for global in BTreeSet::from_iter(remaining.filter(|global| !blocks.users(New, &global.last().name).is_empty()))
         {
@@ -161,7 +162,7 @@ impl Correspondence {
 
 /// Returns a word that is in every declaration of a member's block. Blank COMMON has only its keyword: `common x, y`.
 fn block_word(member: &str) -> &str {
-    match block_of(member).trim_matches('/') {
+    match qualifier(member).trim_matches('/') {
         "" => "common",
         name => name,
     }

@@ -219,8 +219,7 @@ impl<'s> Case<'_, 's> {
         for (party, shape) in self.meeting.parties.iter().zip(self.shapes(New)) {
             let Some(Origin { location, bounds, .. }) = &shape.origin else { continue };
             let context = if party.dummy.is_some() { " in this call" } else { "" };
-            let label =
-                message!(quoted(&party.name), " has the bounds ", fortran(&subscripts_text(Some(bounds))), context);
+            let label = message!(quoted(&party.name), " has the bounds ", fortran(&subscripts_text(bounds)), context);
             evidence.push((Provenance::clone(location), label));
         }
         evidence

@@ -5,9 +5,8 @@ use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use crate::layout::calls::{Procedures, dummy_declaration, procedures_by_name};
-use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{
-    SymbolicSubscript, SymbolicSum, minus, plus_scaled, replace_references, shifted, written,
+    Atom, SymbolicSubscript, SymbolicSum, last_index, minus, replace_references, shifted, written,
 };
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, StatementSnapshot, UnitSnapshot, UseKind};
@@ -75,7 +74,7 @@ impl<'s> Shape<'s> {
             let lower = bounds.map_or_else(|| SymbolicSum::atom(inquiry("lbound")), SymbolicSubscript::lower);
             let upper = match bounds.and_then(SymbolicSubscript::upper) {
                 Some(upper) => upper.clone(),
-                None => plus_scaled(&shifted(&lower, -1), 1, &SymbolicSum::atom(inquiry("size"))),
+                None => last_index(&lower, &SymbolicSum::atom(inquiry("size"))),
             };
 
             if array_use.spans(dimension) {
@@ -294,7 +293,7 @@ fn bounds_taken_from(source: &ArrayUse, shape: &Shape<'_>) -> Vec<SymbolicSubscr
     let mut bounds = Vec::new();
     for Dimension { first, extent } in &shape.dimensions {
         let lower = if source.subscripts.is_none() { first.clone() } else { SymbolicSum::constant(1) };
-        let upper = extent.as_ref().map(|extent| plus_scaled(&shifted(&lower, -1), 1, extent));
+        let upper = extent.as_ref().map(|extent| last_index(&lower, extent));
         bounds.push(SymbolicSubscript::Section(Some(lower), upper, None));
     }
     bounds

@@ -7,13 +7,10 @@ use std::cell::RefCell;
 
 use camfort_math::symbolic::Affine;
 use camfort_source::limits;
-use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::layout::calls::{find_callee, procedures_by_name};
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::component_name;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, component_name, is_zero};
 use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot, host_name};
 
 /// The maximum number of definitions and calls through which a value is followed.
@@ -129,9 +126,8 @@ pub(crate) struct Sizes<'s> {
 
 impl<'s> Sizes<'s> {
     pub(super) fn new(program: &'s Snapshot) -> Self {
-        let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
         let mut sizes = Sizes {
-            modules: modules.map(|module| module.name.as_str()).collect(),
+            modules: program.modules().map(|module| module.name.as_str()).collect(),
             definitions: FxHashMap::default(),
             dummies: FxHashSet::default(),
             passed: FxHashSet::default(),

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use camfort_project::workspace::Side;
-use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::written::SourceVersions;
@@ -11,12 +10,13 @@ use crate::align::dimensions::{self, LayoutChange};
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, names_in, names_in_list, names_in_sum};
+use crate::snapshot::affine::{
+    Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in, names_in_list, names_in_sum,
+};
 use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::written::WrittenBounds;
 use crate::snapshot::{
-    ArrayDeclaration, Provenance, Snapshot, Target, UnitSnapshot, subscripts_text, unqualified_name,
+    ArrayDeclaration, Provenance, Snapshot, Target, UnitSnapshot, qualifier, subscripts_text, unqualified_name,
 };
 
 /// The declarations of an array in one program version, and the bounds of its allocations. A COMMON array has one
@@ -91,8 +91,7 @@ impl<'s> DeclarationPair<'s> {
     /// renamed.
     pub(super) fn has_replaced_living_name(&self, program: &Snapshot) -> bool {
         let Some([old, new]) = self.bounds() else { return false };
-        let modules = program.units.iter().filter(|unit| unit.kind == UnitKind::Module);
-        let scopes = self.new.units.iter().copied().chain(modules);
+        let scopes = self.new.units.iter().copied().chain(program.modules());
         let mut lost_names = names_in_list(old).filter(|&name| names_in_list(new).all(|other| other != name));
         lost_names.any(|name| {
             let is_shared =
@@ -158,8 +157,8 @@ impl<'s> DeclarationPair<'s> {
         let [old_bounds, new_bounds] = self.bounds()?;
         let location = Provenance::clone(self.new.allocations.get(new_bounds)?);
         (old_bounds != new_bounds).then(|| ChangedAllocation {
-            old_bounds: subscripts_text(Some(old_bounds)),
-            new_bounds: subscripts_text(Some(new_bounds)),
+            old_bounds: subscripts_text(old_bounds),
+            new_bounds: subscripts_text(new_bounds),
             location,
         })
     }
@@ -182,8 +181,7 @@ impl<'s> DeclarationPair<'s> {
         let name = unqualified_name(&array.array);
         let class = if array.layout.moves_indices() { UseClass::Stale } else { UseClass::NotCompared };
         let report = |declaration: &ArrayDeclaration| {
-            let [here, elsewhere] =
-                [declaration, changed].map(|declaration| subscripts_text(Some(&declaration.bounds)));
+            let [here, elsewhere] = [declaration, changed].map(|declaration| subscripts_text(&declaration.bounds));
             let message = message!(
                 quoted(&name),
                 " is declared as ",
@@ -217,12 +215,8 @@ impl<'s> DeclarationPair<'s> {
 pub(super) struct BoundNames<'a>(FxHashMap<&'a str, [FxHashSet<&'a str>; 2]>);
 
 impl<'a> BoundNames<'a> {
-    fn scope(array: &str) -> &str {
-        &array[..array.len() - unqualified_name(array).len()]
-    }
-
     pub(super) fn add(&mut self, array: &'a str, bounds: BoundsPair<'a>) {
-        for (names, bounds) in self.0.entry(Self::scope(array)).or_default().iter_mut().zip(bounds) {
+        for (names, bounds) in self.0.entry(qualifier(array)).or_default().iter_mut().zip(bounds) {
             for dimension in bounds {
                 if let SymbolicSubscript::Section(Some(lower), ..) = dimension {
                     names.extend(names_in_sum(lower));
@@ -234,8 +228,8 @@ impl<'a> BoundNames<'a> {
 
     /// Returns whether two bounds differ only in variables that the whole scope has replaced by new ones.
     pub(super) fn is_renaming(&self, array: &str, bounds: BoundsPair<'_>) -> bool {
-        let [old_names, new_names] = &self.0[Self::scope(array)];
-        let [old, new] = bounds.map(|bounds| subscripts_text(Some(bounds)));
+        let [old_names, new_names] = &self.0[qualifier(array)];
+        let [old, new] = bounds.map(subscripts_text);
         let is_renamed = |(old, new): (&str, &str)| {
             let is_replaced = old_names.contains(old) && !new_names.contains(old);
             old == new || is_replaced && new_names.contains(new) && !old_names.contains(new)

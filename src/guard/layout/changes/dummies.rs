@@ -15,13 +15,12 @@ use crate::layout::array_report::{ArrayReport, Cause, ComparedUse, UseClass};
 use crate::layout::calls::{dummy_declaration, procedures_by_name};
 use crate::layout::repair::NewSubscript;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::Atom;
 use crate::snapshot::affine::{
-    SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of, written,
+    Atom, SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_sum, plus_scaled, renamed_sum, variable_of, written,
 };
 use crate::snapshot::{
-    ArrayDeclaration, ArrayUse, MentionKind, StatementSnapshot, UnitSnapshot, UseKind, host_name, plain_name,
-    subscripts_text, unqualified_name,
+    ArrayDeclaration, ArrayUse, StatementSnapshot, UnitSnapshot, UseKind, host_name, plain_name, subscripts_text,
+    unqualified_name,
 };
 
 /// A dummy array whose actual arguments have all changed alike.
@@ -72,9 +71,8 @@ impl<'s> ChangedArrays<'s> {
     /// Returns the dummy arrays whose actual arguments are all known and have changed alike, by their names.
     fn find_demands(&self, versions: &AlignedVersions<'s>) -> BTreeMap<&'s str, Demand<'s>> {
         // A procedure that is passed on, or has a generic name, may get arguments that are not known.
-        let mentions = versions.new.units.iter().flat_map(|unit| &unit.mentions);
-        let procedure_mentions = mentions.filter(|mention| mention.kind == MentionKind::Procedure);
-        let indirect_procedures = FxHashSet::from_iter(procedure_mentions.map(|mention| &*mention.name));
+        let indirect_procedures =
+            FxHashSet::from_iter(versions.new.units.iter().flat_map(UnitSnapshot::indirect_callees));
 
         let mut common_demands = BTreeMap::new();
         for (array, demands) in self.demands_by_call(versions) {
@@ -199,7 +197,7 @@ impl<'s> ChangedArrays<'s> {
             let Some(required) = demand.required_bounds(&dummy.bounds) else { continue };
 
             let name = unqualified_name(array);
-            let old = subscripts_text(Some(&dummy.bounds));
+            let old = subscripts_text(&dummy.bounds);
             let dimensions = Vec::from_iter(required.iter().zip(layout.old_dimensions.iter().flatten()));
             let texts = Vec::from_iter(dimensions.iter().map(|&(new, &old)| bounds_text([&dummy.bounds[old], new])));
             let new = format!("({})", texts.join(","));

@@ -198,7 +198,7 @@ fn required_bounds(bounds: &[SymbolicSubscript], layout: &LayoutChange) -> Vec<S
     let with_lower_bounds = bounds.iter().zip(&layout.bounds).map(|(bounds, change)| match bounds {
         _ if is_zero(&change.shift) => bounds.clone(),
         SymbolicSubscript::Star(_) => SymbolicSubscript::Star(Some(bounds.lower())),
-        _ => SymbolicSubscript::Section(Some(bounds.lower()), bounds.upper().cloned(), None),
+        _ => bounds.with_lower_bound(),
     });
     moved(&Vec::from_iter(with_lower_bounds), layout)
 }
@@ -208,7 +208,7 @@ pub(super) fn report(changes: &ChangedArrays<'_>, array: &str) -> Option<Compare
     let layout = changes.layouts.get(array)?;
     let [_, bounds] = changes.bounds(array)?;
     let name = unqualified_name(array);
-    let [old, new] = [bounds, &required_bounds(bounds, layout)].map(|bounds| subscripts_text(Some(bounds)));
+    let [old, new] = [bounds, &required_bounds(bounds, layout)].map(subscripts_text);
     let message = message!(
         "The bounds ",
         quoted(&format!("{name}{old}")),

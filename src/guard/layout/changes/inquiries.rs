@@ -6,9 +6,8 @@ use super::ChangedArrays;
 use super::votes::count_votes;
 use crate::align::dimensions::{LayoutChange, deduce_layout};
 use crate::align::{AlignedVersions, StatementPairs};
-use crate::layout::allocations;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list, replace_references};
+use crate::layout::all_bounds;
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list, replace_references};
 use crate::snapshot::footprints::{inquiry_atom, substituted_subscript};
 use crate::snapshot::{ArrayUse, Provenance, UnitSnapshot, UseKind};
 
@@ -53,11 +52,7 @@ impl<'s> ChangedArrays<'s> {
             if !unit.uses().any(|array_use| self.is_inquiry_about_swap(array_use)) {
                 continue;
             }
-            let declared = unit.arrays.iter().map(|array| (array.array.as_str(), &*array.bounds, &array.provenance));
-            let allocated = allocations(unit).map(|(array, bounds)| (&*array.array, bounds, &array.provenance));
-            for (array, bounds, location) in
-                declared.chain(allocated).filter(|(array, ..)| !self.inherited.contains(array))
-            {
+            for (array, bounds, location) in all_bounds(unit).filter(|(array, ..)| !self.inherited.contains(array)) {
                 let mut inquiries = self.stored_inquiries(unit, old, bounds);
                 if names_in_list(bounds).any(is_inquiry) {
                     inquiries.uses.extend(self.inquiries_about_swaps(unit, location, bounds));

@@ -268,7 +268,7 @@ struct ArgumentFault<'s> {
 impl<'s> ArgumentFault<'s> {
     fn new(actual: &ArrayUse, (callee, declaration): Dummy<'s>, cause: Option<Cause>) -> Self {
         let procedure = quoted(plain_name(&callee.name));
-        let dummy = format!("{}{}", unqualified_name(&declaration.array), subscripts_text(Some(&declaration.bounds)));
+        let dummy = format!("{}{}", unqualified_name(&declaration.array), subscripts_text(&declaration.bounds));
         let dummy = message!("the dummy argument ", quoted(&dummy), " of ", procedure);
         ArgumentFault { declaration, procedure, actual: quoted(&actual.text()), dummy, cause }
     }

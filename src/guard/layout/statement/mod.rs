@@ -173,7 +173,7 @@ impl<'s> ComparedStatement<'_, 's> {
     fn verdicts(&self, context: &UseContext<'s>) -> Vec<UseVerdict> {
         let old = context.old;
         let new = self.statement();
-        let pairs = matching::match_uses(old, new, &|array| self.changes.renamings.current_name(array));
+        let pairs = matching::match_uses(old, new, &self.changes.renamings);
         let mut pairs: UsePairs = pairs.into_iter().map(|(old, new)| (new, old)).collect();
         let in_order = self.verdicts_for(&pairs, context);
 

@@ -9,10 +9,8 @@ use camfort_syntax::visit::{Access, Visitor, walk_argument};
 use camfort_syntax::{Argument, Part, Reference, StatementId};
 
 use super::{UseCollector, last_list};
-use crate::snapshot::affine::Atom;
-
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::{SymbolicSum, sum_of};
+use crate::snapshot::affine::{Atom, SymbolicSum, sum_of};
 use crate::snapshot::{ArgumentPosition, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
@@ -23,7 +21,7 @@ impl<'t> UseCollector<'_, 't> {
         let names = &self.recorder.tree.names;
         let kind = symbol.map(|symbol| &recorder.resolved.symbol(symbol).kind);
         let interface: Option<&ProcedureInterface> = kind.and_then(|kind| kind.interface()).map(AsRef::as_ref);
-        let arguments = part.lists.iter().flat_map(|list| &list.items);
+        let arguments = call.arguments();
         if interface.is_some_and(|interface| interface.is_elemental && interface.is_pure)
             || matches!(kind, Some(SymbolKind::StatementFunction { .. }))
         {
@@ -81,9 +79,8 @@ impl<'t> UseCollector<'_, 't> {
         if let Some(specific) = &specific {
             arguments.iter_mut().for_each(|(position, _)| specific.use_keyword(position));
             if let Some(dummy) = &specific.object {
-                let path = Vec::from_iter(parents.iter().map(|part| file.text(part.name.name))).join("%");
-                arguments
-                    .push((ArgumentPosition::Keyword(Arc::clone(dummy)), SymbolicSum::atom(Atom::variable(&path))));
+                let object = SymbolicSum::atom(Atom::variable(&file.path(parents)));
+                arguments.push((ArgumentPosition::Keyword(Arc::clone(dummy)), object));
             }
         }
 
@@ -241,11 +238,9 @@ pub(crate) fn callee_name(
     access: Access,
 ) -> Option<Arc<str>> {
     let (last, parents) = reference.parts.split_last().filter(|(last, _)| !last.lists.is_empty())?;
-    let symbol = if parents.is_empty() { file.resolved.symbol_at(id, last.name.name) } else { None };
+    let symbol = if parents.is_empty() { file.symbol(id, last.name.name) } else { None };
     let is_call = match access {
-        Access::Called => {
-            !symbol.is_some_and(|symbol| matches!(file.resolved.symbol(symbol).kind, SymbolKind::Intrinsic))
-        }
+        Access::Called => !symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Intrinsic)),
         _ => matches!(
             file.resolved.classify(file.tree, id, reference).last(),
             Some(PartClass::Function | PartClass::StatementFunction | PartClass::Unknown)

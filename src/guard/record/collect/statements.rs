@@ -7,7 +7,6 @@ use camfort_syntax::*;
 use thin_vec::ThinVec;
 
 use super::{UseCollector, last_list};
-use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, sum_of};
 use crate::snapshot::{ArrayUse, LoopBounds, MentionKind, UseKind, plain_name};
 
@@ -107,8 +106,7 @@ impl<'t> UseCollector<'_, 't> {
         self.mention(MentionKind::CommonBlock, group.name.map_or("", |name| self.recorder.text(name.name)), span);
 
         for Entity { name, .. } in &group.entities {
-            let symbol = self.recorder.resolved.symbol_at(self.id, name.name);
-            let type_ = symbol.and_then(|id| self.recorder.resolved.symbol(id).type_);
+            let type_ = self.recorder.symbol(self.id, name.name).and_then(|symbol| symbol.type_);
             self.mention_structure(MentionKind::Structure, type_, name.span);
         }
     }
@@ -134,19 +132,14 @@ impl<'t> UseCollector<'_, 't> {
 
     /// Returns whether a reference is a whole allocatable variable or component.
     fn is_allocatable(&self, reference: &Reference) -> bool {
-        let FileRecorder { tree, resolved, .. } = *self.recorder;
-        let is_deferred = || {
-            resolved
-                .part_shapes(tree, self.id, reference)
-                .last()
-                .is_some_and(|shape| shape.is_some_and(|shape| !shape.is_explicit))
-        };
-        match reference.as_name() {
-            Some(name) => {
-                resolved.symbol_at(self.id, name.name).is_some_and(|symbol| resolved.symbol(symbol).is_allocatable)
-            }
-            None => last_list(reference).is_none() && is_deferred(),
+        if let Some(name) = reference.as_name() {
+            return self.recorder.symbol(self.id, name.name).is_some_and(|symbol| symbol.is_allocatable);
         }
+        let is_deferred = || {
+            let shapes = self.recorder.resolved.part_shapes(self.recorder.tree, self.id, reference);
+            matches!(shapes.last(), Some(Some(shape)) if !shape.is_explicit)
+        };
+        last_list(reference).is_none() && is_deferred()
     }
 
     fn collect_loop_bounds(&mut self, kind: &'t StatementKind) {
@@ -192,9 +185,8 @@ fn reshape_shape(
     let names = &context.tree.names;
     let ExpressionKind::Reference(Reference { parts }) = &value.kind else { return None };
     let [part] = parts.as_slice() else { return None };
-    let is_whole_array = target.parts.last().is_some_and(|part| part.lists.is_empty());
     let function = intrinsics::function(names.text(part.name.name))?;
-    if !is_whole_array || function.shape != ResultShape::Reshaped {
+    if last_list(target).is_some() || function.shape != ResultShape::Reshaped {
         return None;
     }
     let shape = function.argument("shape", part.lists.first()?, names)?;

@@ -14,8 +14,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::values::UnitValues;
 use crate::record::collect::callee_name;
 use crate::record::units::statement_head;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSum, minus, plus_scaled, sum_with};
+use crate::snapshot::affine::{Atom, SymbolicSum, minus, plus_scaled, sum_with};
 use crate::snapshot::footprints::CounterTerm;
 
 /// Returns the terms of a unit. A scalar such as `kp = k + 1` is replaced by its value where it is used.
@@ -110,16 +109,11 @@ impl TermFinder<'_, '_> {
         let values = self.values;
         let file = self.values.file;
         let position = self.position;
-        let Some(variable) = values.symbol(position, counter).map(|symbol| file.resolved.symbol(symbol)) else {
-            return;
-        };
+        let symbol = |name| Some(file.resolved.symbol(values.symbol(position, name)?));
+        let Some(variable) = symbol(counter) else { return };
         let is_global = variable.use_associated || variable.in_common;
         walk_references(&file.tree.names, &values.statement(position).kind, &mut |reference, access| {
-            let Some(callee) =
-                values.symbol(position, reference.parts[0].name.name).map(|symbol| file.resolved.symbol(symbol))
-            else {
-                return;
-            };
+            let Some(callee) = symbol(reference.parts[0].name.name) else { return };
             let is_call = callee_name(file, values.flow.statements[position], reference, access).is_some()
                 || access == Access::Called;
             let is_contained =
@@ -158,7 +152,7 @@ impl TermFinder<'_, '_> {
 
     fn term(&self, span: Span, sum: SymbolicSum) -> CounterTerm {
         let file = self.values.file;
-        let head = statement_head(&self.values.statement(self.position).kind, &file.tree.names);
+        let head = statement_head(&self.values.statement(self.position).kind, file);
         let header = file.provenance(self.header);
         let location = file.provenance(span);
         CounterTerm { head, comparison: None, sum, offset: 0.0, is_in_callee: false, header, location }

@@ -201,10 +201,8 @@ impl UnitRecorder<'_, '_> {
         bounds: &[SymbolicSubscript],
         location: Provenance,
     ) {
-        let with_both_bounds = |subscript: &SymbolicSubscript| {
-            SymbolicSubscript::Section(Some(subscript.lower()), subscript.upper().cloned(), None)
-        };
-        let target = Target::new(self.values, position, array.1.clone(), bounds.iter().map(with_both_bounds).collect());
+        let bounds = bounds.iter().map(SymbolicSubscript::with_lower_bound).collect();
+        let target = Target::new(self.values, position, array.1.clone(), bounds);
         let footprint = target.footprint(FootprintKind::Bounds, location);
         self.shapes.entry(array).or_default().insert(footprint.range.clone());
         self.footprints.footprints.push(footprint);

@@ -7,7 +7,7 @@ use camfort_syntax::{BinaryOperator, Expression, ExpressionKind, StatementKind, 
 use rustc_hash::FxHashMap;
 
 use super::values::UnitValues;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, plus_scaled, shifted};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{contiguous_union, range_ends, triplet};
 
 /// The number of enclosing constructs, and of branches in each, that identify a region.
@@ -109,8 +109,7 @@ impl GuardedRegion {
 
         // Solve the comparison for the innermost counter: `k + 1 < n` compares `k` with the limit `n - 1`.
         let [(operator, right)] = operations.rest.as_slice() else { return None };
-        let difference =
-            plus_scaled(&values.evaluate(position, &operations.first), -1, &values.evaluate(position, right));
+        let difference = minus(&values.evaluate(position, &operations.first), &values.evaluate(position, right));
         let (atom, sign) = difference.terms().max_by_key(|(atom, _)| atom.as_counter())?;
         let counter = atom.as_counter()?;
         if !operator.is_relational() || !matches!(sign, 1 | -1) {

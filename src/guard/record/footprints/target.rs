@@ -17,8 +17,7 @@ use rustc_hash::FxHashMap;
 use super::region::GuardedRegion;
 use super::values::UnitValues;
 use crate::snapshot::Provenance;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, minus, plus_scaled, shifted};
 use crate::snapshot::footprints::{
     ElementRead, Footprint, FootprintFormula, FootprintKind, choices, inquiry_atom, substituted_subscript, swept_range,
     triplet,
@@ -54,9 +53,7 @@ pub(super) fn root_footprint(
     let mut callee = None;
     let (name, indices) = match (written, left_side) {
         (Some(array), _) => (values.array_name(&array.array), written_indices(values, position, array)),
-        (None, Some(scalar)) => {
-            (scalar.parts.iter().map(|part| file.text(part.name.name)).collect::<Vec<_>>().join("%"), Vec::new())
-        }
+        (None, Some(scalar)) => (file.path(&scalar.parts), Vec::new()),
         (None, None) => {
             callee = called_procedure(values, position);
             operands_target(values, position, callee)
@@ -193,7 +190,7 @@ impl<'v, 't> Target<'v, 't> {
             let SymbolicSubscript::Index(index) = index else { continue };
             let varying_terms = index.terms().filter_map(|(atom, sign)| Some((atom.counters().max()?, atom, sign)));
             if let Some((_, atom, sign @ (1 | -1))) = varying_terms.max() {
-                let excess = plus_scaled(&SymbolicSum::atom(Atom::leaf(Form::Origin(dimension))), -1, index);
+                let excess = minus(&SymbolicSum::atom(Atom::leaf(Form::Origin(dimension))), index);
                 let solution = plus_scaled(&SymbolicSum::atom(atom.clone()), sign, &excess);
                 origins.entry(atom.clone()).or_insert((dimension, solution));
             }
@@ -300,7 +297,7 @@ impl<'v, 't> Target<'v, 't> {
         // The range of a counter depends only on earlier counters, so the last counter goes first.
         let mut counter_limit = self.values.counters.len();
         while !limits::exceeds!(index.to_string().len(), MAX_INDEX_LENGTH)
-            && let Some(last) = last_counter_before(&index, counter_limit)
+            && let Some(last) = index.counters().filter(|&counter| counter < counter_limit).max()
             && let Some(range) = self.region.range(self.values, last)
         {
             let atom = Atom::leaf(Form::Counter(last));
@@ -309,9 +306,4 @@ impl<'v, 't> Target<'v, 't> {
         }
         substituted_subscript(&index, &|atom| self.values.counter_name(atom))
     }
-}
-
-/// Returns the last of the counters in an index that come before `limit`.
-fn last_counter_before(index: &SymbolicSubscript, limit: usize) -> Option<usize> {
-    index.counters().filter(|&counter| counter < limit).max()
 }

@@ -21,8 +21,7 @@ use camfort_syntax::*;
 use rustc_hash::FxHashMap;
 
 use crate::record::units::FileRecorder;
-use crate::snapshot::affine::Atom;
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, plus_scaled, sum_with, written};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, map_atoms, sum_with, written};
 use crate::snapshot::footprints::{inquiry_atom, substituted, triplet};
 
 /// The variable of one counted loop.
@@ -201,9 +200,7 @@ impl<'t> UnitValues<'t> {
     }
 
     pub(super) fn sum(&self, position: FlowPosition, form: &IndexSum) -> SymbolicSum {
-        form.terms().fold(SymbolicSum::constant(form.constant_term()), |sum, (atom, coefficient)| {
-            plus_scaled(&sum, coefficient, &self.atom(position, atom))
-        })
+        map_atoms(form, |atom| self.atom(position, atom))
     }
 
     fn atom(&self, position: FlowPosition, atom: &IndexAtom) -> SymbolicSum {

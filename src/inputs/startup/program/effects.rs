@@ -1,8 +1,8 @@
 //! Computes the variables that nodes and procedures may change. This models the code that symbolic execution skips.
 //!
 //! The lowered code takes the changes of each statement from `camfort-semantics`, and this module adds them up over
-//! callees. The summaries of `camfort-project` cannot take its place: they list neither COMMON, nor saved locals, nor
-//! components, and `call mpi_bcast(n, …)` must not count as a change of the value that was read.
+//! callees. The summaries of `camfort-project` answer another question. They hold for every process of an MPI program,
+//! while these hold for the one that reads the input, where `call mpi_bcast(n, …)` leaves `n` unchanged.
 
 use std::rc::Rc;
 

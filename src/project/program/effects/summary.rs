@@ -300,7 +300,13 @@ impl CallChanges<'_> {
         if self.targets.procedures.iter().any(|&node| self.effects.has_change(node, storage)) {
             return true;
         }
-        let (true, Storage::Module(variable)) = (self.is_incomplete, storage) else { return self.is_incomplete };
+        self.is_incomplete
+            && if let Storage::Module(variable) = storage { self.may_change_in_any_way(variable) } else { true }
+    }
+
+    /// Returns whether the variable `module::name` may change during the call, also through an alias or in another
+    /// configuration. Returns `true` unless it is a module variable of intrinsic type.
+    pub fn may_change_in_any_way(&self, variable: &str) -> bool {
         let effects = self.effects.of_all_files();
         let targets = self.in_all_files.get_or_init(|| effects.graph.find_targets(&self.callee));
         effects.may_change_during(variable, &targets.procedures, !self.is_known || targets.leaves_project())

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use camfort_project::program::calls::CallSite;
 use camfort_project::program::effects::CallChanges;
-use camfort_semantics::names::Storage;
 use camfort_syntax::{Reference, StatementId};
 
 use crate::backward::formula::VariableRoot;
@@ -56,12 +55,6 @@ impl Callee<'_> {
 
     /// Returns whether, according to whole-program analysis, the call may change a variable that is not an argument.
     pub(crate) fn may_change(&self, root: &VariableRoot) -> bool {
-        // The name of a variable in COMMON has the form `/block/offset`.
-        match root {
-            VariableRoot::Global(name) if !name.starts_with('/') => {
-                self.changes.may_change(&Storage::Module(name.to_string()))
-            }
-            VariableRoot::Global(_) | VariableRoot::Dummy(_) | VariableRoot::Host(..) | VariableRoot::Local(_) => true,
-        }
+        if let VariableRoot::Global(name) = root { self.changes.may_change_in_any_way(name) } else { true }
     }
 }

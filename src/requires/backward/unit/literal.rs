@@ -18,21 +18,11 @@ pub(super) fn literal_value(
         LiteralKind::Integer(value) => value.map(build::integer),
         LiteralKind::Real => {
             let context = ExpressionContext { tree: variables.tree, resolved: variables.resolved, statement };
-            real_literal(text, context.literal_type(literal)?.kind.bytes()?)
+            context.real_literal(literal).map(|(value, kind)| build::real(value, kind))
         }
         LiteralKind::Logical(value) => Some(build::logical(value)),
         LiteralKind::Character => string_contents(text).map(|text| build::text(&text)),
         LiteralKind::Hollerith => text.split_once(['h', 'H']).map(|(_, text)| build::text(text)),
         LiteralKind::Boz => None,
-    }
-}
-
-/// Returns the value of a real literal of kind 4 or 8. The decimal number is rounded only once.
-fn real_literal(text: &str, kind: i64) -> Option<Formula> {
-    let digits = text.split('_').next()?.replace('d', "e");
-    match kind {
-        4 => Some(build::real(f64::from(digits.parse::<f32>().ok()?), 4)),
-        8 => Some(build::real(digits.parse().ok()?, 8)),
-        _ => None,
     }
 }

@@ -198,10 +198,7 @@ impl<'t> UnitCode<'t> {
 
     /// Formats the name of a variable with its components, as in `a%b%c`.
     pub fn name_of(&self, key: &ArrayKey) -> String {
-        let names = &self.tree.names;
-        let mut text = names.text(self.resolved.symbol(key.symbol).name).to_owned();
-        text.extend(key.components.iter().flat_map(|&component| ["%", names.text(component)]));
-        text
+        key.text(self.tree, self.resolved)
     }
 
     /// Returns the variable and components of a reference, if only its last part has subscripts.

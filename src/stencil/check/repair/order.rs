@@ -53,7 +53,7 @@ fn count_unusual_axes(
         + count_differences(&statement.computation.left.subscripts)
 }
 
-fn axes_of(read: &ClassifiedRead) -> Vec<Option<Axis>> {
+pub(super) fn axes_of(read: &ClassifiedRead) -> Vec<Option<Axis>> {
     read.coordinates.iter().map(Coordinate::axis).collect()
 }
 

@@ -9,6 +9,7 @@ use camfort_solve::Native;
 use camfort_source::{Span, limits};
 use camfort_syntax::StatementId;
 
+use super::order::axes_of;
 use crate::attach::AttachedSpecification;
 use crate::check::claim;
 use crate::check::conformance::{region_violation, weights_violation};
@@ -179,9 +180,8 @@ pub(super) fn suspect_spans(
 
     // The origin and the default loop variable of a dimension depend on all reads, so one mistake can make the
     // others look wrong.
-    let axes = |read: &ClassifiedRead| read.coordinates.iter().map(Coordinate::axis).collect::<Vec<_>>();
-    let have_same_axes = reads.windows(2).all(|pair| axes(&pair[0]) == axes(&pair[1]));
-    let has_origins = reads.iter().flat_map(|read| &read.subscripts).any(|subscript| subscript.based.is_some());
+    let have_same_axes = reads.windows(2).all(|pair| axes_of(&pair[0]) == axes_of(&pair[1]));
+    let has_origins = reads.iter().any(ClassifiedRead::has_base);
     if (!have_same_axes || has_origins) && !limits::exceeds!(reads.len(), MAX_SUSPECTS) {
         return suspects;
     }

@@ -77,16 +77,15 @@ impl Lowering<'_, '_> {
     fn record_array(&mut self, reference: &Reference, span: Span, alignments: Option<&Alignments>) -> bool {
         let context = self.context();
         let paper_mode = self.values().paper_mode;
-        let Some(first) = reference.parts.first() else { return false };
-        let Some(symbol) = context.resolved.symbol_at(context.statement, first.name.name) else { return false };
+        let Some(symbol) = context.first_symbol(reference) else { return false };
         let is_associated = !paper_mode && self.variable_selector(symbol).is_some();
         if !is_associated
             && reference.as_name().is_some()
-            && !is_array(&context.resolved.classify_first_part(symbol, first))
+            && !is_array(&context.resolved.classify_first_part(symbol, &reference.parts[0]))
         {
             return false;
         }
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
+        let classes = context.classify(reference);
 
         let mut unknown_lists = reference.parts.iter().zip(&classes).filter_map(unknown_list).peekable();
         let has_unknown = unknown_lists.peek().is_some();
@@ -260,7 +259,7 @@ fn paper_subscripts(evaluator: &Evaluator<'_, '_>, part: &Part, class: &PartClas
 
 /// Returns whether the target of an assignment is a section or a whole array.
 pub(crate) fn is_array_valued(context: ExpressionContext<'_>, target: &Reference) -> bool {
-    let classes = context.resolved.classify(context.tree, context.statement, target);
+    let classes = context.classify(target);
     target.parts.iter().zip(&classes).any(|(part, class)| match (class, part.lists.first()) {
         (PartClass::Array { .. }, None) => true,
         (PartClass::Array { .. }, Some(subscripts)) => {

@@ -157,10 +157,8 @@ impl Lowering<'_, '_> {
     }
 
     fn section_length(&self, value: &Expression) -> Option<Index> {
-        let context = self.context();
         let ExpressionKind::Reference(reference) = &value.kind else { return None };
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let mut dimensions = self.dimensions(reference, &classes);
+        let mut dimensions = self.dimensions(reference, &self.context().classify(reference));
         dimensions.retain(|dimension| dimension.is_section());
         let [dimension] = dimensions.as_slice() else { return None };
         let DimensionKind::Section(SectionRange { stride: None, .. }, Some(section)) = dimension.kind else {

@@ -29,12 +29,6 @@ pub(super) struct Designator<'e> {
     pub is_composed: bool,
 }
 
-/// Returns whether a reference is a variable or a part of one.
-pub(crate) fn is_variable(context: ExpressionContext<'_>, reference: &Reference) -> bool {
-    let classes = context.resolved.classify(context.tree, context.statement, reference);
-    classes.iter().all(|class| matches!(class, PartClass::Array { .. } | PartClass::Scalar))
-}
-
 impl<'t> Lowering<'_, 't> {
     /// Returns the part of a variable that an associate name or a pointer denotes, with the statement that associates
     /// them.
@@ -43,7 +37,7 @@ impl<'t> Lowering<'_, 't> {
         let (statement, selector) =
             selector_of(tree, resolved, canonical_symbol(resolved, symbol)).or_else(|| self.pointer_target(symbol))?;
         let reference = as_reference(selector)?;
-        is_variable(ExpressionContext { tree, resolved, statement }, reference).then_some((statement, reference))
+        ExpressionContext { tree, resolved, statement }.is_variable(reference).then_some((statement, reference))
     }
 
     /// Returns the designator of a reference whose first name is `symbol`, without replacing an associate name.
@@ -72,8 +66,8 @@ impl<'t> Lowering<'_, 't> {
     ) -> Option<Designator<'e>> {
         let (statement, selector) = self.variable_selector(written.key.symbol)?;
         let context = ExpressionContext { statement, ..self.context() };
-        let classes = context.resolved.classify(context.tree, statement, selector);
-        let symbol = context.resolved.symbol_at(statement, selector.parts.first()?.name.name)?;
+        let classes = context.classify(selector);
+        let symbol = context.first_symbol(selector)?;
         let target = self.inline_selector(statement, span, |lowering| {
             let written_target = lowering.written_designator(symbol, selector, &classes);
             lowering.collect_subscript_reads(selector, &classes);

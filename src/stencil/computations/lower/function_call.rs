@@ -19,7 +19,6 @@ use smallvec::smallvec;
 
 use super::Lowering;
 use super::alignment::Alignments;
-use super::designator::is_variable;
 use super::dimension::{DimensionKind, SectionRange};
 use crate::computations::Reason;
 use crate::computations::function::{
@@ -78,10 +77,10 @@ impl Lowering<'_, '_> {
     ) -> NodeId {
         let context = self.context();
         let paper_mode = self.values().paper_mode;
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
+        let classes = context.classify(reference);
         // An elemental function reads its arguments in place. The paper assumes that of every function.
         let passes_through = paper_mode || self.is_elemental(reference);
-        let symbol = context.resolved.symbol_at(context.statement, reference.parts[0].name.name);
+        let symbol = context.first_symbol(reference);
         let mut operands = Vec::new();
         for (index, (part, class)) in reference.parts.iter().zip(&classes).enumerate() {
             // Any other function may combine the elements of `a` in `b = f(a)`, so their offsets are unknown.
@@ -382,7 +381,7 @@ impl Lowering<'_, '_> {
 
     /// Lowers an argument whose reads the summary lists. A variable therefore has no node.
     fn lower_array_argument(&mut self, actual: &Expression) -> Option<NodeId> {
-        let Some(reference) = as_reference(actual).filter(|reference| is_variable(self.context(), reference)) else {
+        let Some(reference) = as_reference(actual).filter(|reference| self.context().is_variable(reference)) else {
             return Some(self.lower_expression(actual, &Alignments::unknown()));
         };
         let lists = reference.parts.iter().flat_map(|part| &part.lists);
@@ -423,11 +422,10 @@ impl Lowering<'_, '_> {
 
         let actual = (*actuals.get(dummy)?)?;
         let ExpressionKind::Reference(reference) = &actual.kind else { return None };
-        if !is_variable(self.context(), reference) {
+        if !self.context().is_variable(reference) {
             return None;
         }
-        let symbol = context.resolved.symbol_at(context.statement, reference.parts.first()?.name.name)?;
-        let mut key = ArrayKey::new(canonical_symbol(context.resolved, symbol), &reference.parts);
+        let mut key = context.array_key(reference)?;
         key.components.extend(components);
         let text = format!("{}{suffix}", spelling(context, &reference.parts));
 
@@ -449,9 +447,7 @@ impl Lowering<'_, '_> {
         span: Span,
         values: &dyn Fn(&FunctionSubscript) -> SubscriptKind,
     ) -> Vec<Subscript> {
-        let context = self.context();
-        let classes = context.resolved.classify(context.tree, context.statement, reference);
-        let dimensions = self.dimensions(reference, &classes);
+        let dimensions = self.dimensions(reference, &self.context().classify(reference));
         let rank = dimensions.iter().filter(|dimension| dimension.is_section()).count();
         let bounds = &dummy.lower_bounds;
         // With another rank or layout, or with sequence association, the correspondence of elements is not modelled.

@@ -37,7 +37,6 @@ mod unrolled;
 
 pub(super) use array::is_array_valued;
 pub use array::may_be_array;
-pub(super) use designator::is_variable;
 pub use dimension::SectionRange;
 pub use operands::has_specifiable_operands;
 pub(super) use operands::{is_in_association, lower_operands, operands};

@@ -118,11 +118,6 @@ fn mask_axes(unit: &UnitContext<'_>, position: FlowPosition, rank: usize) -> Vec
 
 /// Returns whether a statement is inside a construct that has associate names.
 pub(crate) fn is_in_association(tree: &Tree, statement: StatementId) -> bool {
-    let mut enclosing = tree.construct_ids_around(statement);
-    enclosing.any(|id| {
-        tree.constructs[id]
-            .headers
-            .first()
-            .is_some_and(|&header| tree.statements[header].kind.selectors().next().is_some())
-    })
+    let mut openings = tree.constructs_around(statement).filter_map(|construct| construct.headers.first());
+    openings.any(|&opening| tree.statements[opening].kind.selectors().next().is_some())
 }

@@ -3,7 +3,7 @@
 //! If the dummy argument is an array, passing an element gives access to all following elements (sequence association,
 //! clause 15.5.2.12). So `vlmax(a(i), 3)` may read `a` at *i*, *i + 1*, *i + 2*, or anywhere else.
 
-use camfort_semantics::names::{BaseType, ExpressionContext, SymbolId, SymbolKind};
+use camfort_semantics::names::{BaseType, SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
 use camfort_syntax::forms::as_reference;
@@ -147,9 +147,8 @@ impl Lowering<'_, '_> {
         if let ExpressionKind::PercentFunction(_, operand) = &expression.kind {
             return self.passed_array(operand);
         }
-        let ExpressionContext { tree, resolved, statement } = self.context();
         let reference = as_reference(expression)?;
-        let classes = resolved.classify(tree, statement, reference);
+        let classes = self.context().classify(reference);
         may_be_array((reference.parts.last()?, classes.last()?)).then_some(expression)
     }
 }

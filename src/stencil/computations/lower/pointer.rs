@@ -9,7 +9,7 @@ use camfort_semantics::names::{ExpressionContext, PartClass, SymbolId};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Argument, ArgumentValue, Expression, Reference, StatementId, StatementKind};
+use camfort_syntax::{Argument, ArgumentValue, Expression, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Lowering;
@@ -77,11 +77,10 @@ struct PointerUses {
 
 impl PointerUses {
     fn record(&mut self, values: &ValueContext<'_>, position: FlowPosition) {
-        let context @ ExpressionContext { tree, resolved, statement } = values.expression_context(position);
-        let symbol_of = |reference: &Reference| resolved.symbol_at(statement, reference.parts[0].name.name);
+        let context @ ExpressionContext { tree, statement, .. } = values.expression_context(position);
         let kind = &tree.statements[statement].kind;
         if let StatementKind::PointerAssignment { target, value } = kind
-            && let Some(pointer) = symbol_of(target)
+            && let Some(pointer) = context.first_symbol(target)
             && target.as_name().is_some()
             && let Some(section) = as_reference(value)
         {
@@ -102,8 +101,7 @@ impl PointerUses {
         let mut moved = Vec::new();
         walk_references(&tree.names, kind, &mut |reference, access| {
             // A dummy argument may be a pointer too, and the reads of a callee are recorded under the actual's name.
-            if access == Access::Called || resolved.classify(tree, statement, reference).contains(&PartClass::Function)
-            {
+            if access == Access::Called || context.classify(reference).contains(&PartClass::Function) {
                 let has_arrays = |actual: &&Expression| context.is_array(actual) || context.is_derived(actual);
                 let actuals = reference.arguments().filter_map(Argument::expression);
                 moved.extend(actuals.filter(has_arrays).filter_map(as_reference));
@@ -113,7 +111,7 @@ impl PointerUses {
                 self.read_arrays.extend(context.array_key(reference));
             }
         });
-        for symbol in moved.into_iter().filter_map(symbol_of) {
+        for symbol in moved.into_iter().filter_map(|reference| context.first_symbol(reference)) {
             self.moves.entry(symbol).or_default().push(position);
         }
     }

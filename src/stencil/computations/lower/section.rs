@@ -80,7 +80,7 @@ impl Lowering<'_, '_> {
         let mut constant_name = None;
         if let ExpressionKind::Reference(reference) = &index.kind
             && reference.as_name().is_some()
-            && context.resolved.classify(context.tree, context.statement, reference)[..] == [PartClass::Constant]
+            && context.classify(reference)[..] == [PartClass::Constant]
         {
             constant_name = Some(spelling(context, &reference.parts).into());
         }
@@ -169,12 +169,11 @@ impl Lowering<'_, '_> {
         let mut bindings = Bindings::new();
         walk_subexpressions(bound, &mut |expression| {
             let ExpressionKind::Reference(reference) = &expression.kind else { return };
-            let Some(first) = reference.parts.first() else { return };
             // The variables of this unit need no binding, because the bound is evaluated at the unit's first position.
             if unit == Some(values.flow.unit) {
                 return;
             }
-            let Some(symbol) = context.resolved.symbol_at(statement, first.name.name) else { return };
+            let Some(symbol) = context.first_symbol(reference) else { return };
             let symbol = canonical_symbol(context.resolved, symbol);
             bindings.insert(symbol, vec![Index::unknown(OpaqueKey::OnEntry(symbol, unit))]);
         });

@@ -201,9 +201,7 @@ impl<'a, 't> SubroutineCall<'a, 't> {
     fn scalar_variable(&self, expression: &Expression) -> Option<VariableId> {
         let ExpressionKind::Reference(reference) = &expression.kind else { return None };
         let values = &self.unit.values;
-        let statement = values.flow.statements[self.position];
-        let (symbol, components) = scalar_variable(values.tree, values.resolved, statement, reference)?;
-        values.flow.effects.variables.get(symbol, components)
+        values.scalar_variable(values.flow.statements[self.position], reference)
     }
 
     /// Records in `lowering` the reads on which one result of the callee depends. Those of an element or section that
@@ -236,13 +234,10 @@ impl<'a, 't> SubroutineCall<'a, 't> {
 
     /// Returns the intent of the dummy argument for the actual argument at a position, if it is known.
     fn intent(&self, position: usize, actual: &Argument) -> Option<Intent> {
-        let names = &self.unit.values.tree.names;
-        if let Some(summary) = &self.summary {
-            return summary
-                .dummies
-                .get(dummy_index(&summary.dummies, position, actual, self.unit.values.tree)?)?
-                .intent;
+        let tree = self.unit.values.tree;
+        match &self.summary {
+            Some(summary) => summary.dummies.get(dummy_index(&summary.dummies, position, actual, tree)?)?.intent,
+            None => self.interface.as_ref()?.dummy_for(actual, position, &tree.names)?.attributes.intent,
         }
-        self.interface.as_ref()?.dummy_for(actual, position, names)?.attributes.intent
     }
 }

@@ -9,7 +9,6 @@ use camfort_syntax::{Argument, ArgumentList, Expression, ExpressionKind, Referen
 use smallvec::smallvec;
 
 use super::alignment::{Alignment, Alignments};
-use super::designator::is_variable;
 use super::dimension::DimensionKind;
 use super::{LoweredStatement, Lowering};
 use crate::computations::unit::UnitContext;
@@ -188,7 +187,7 @@ impl Lowering<'_, '_> {
 
     fn constant_shape(&self, reference: &Reference) -> Option<Vec<i64>> {
         let context @ ExpressionContext { tree, resolved, statement } = self.context();
-        if !is_variable(context, reference) {
+        if !context.is_variable(reference) {
             return None;
         }
 

@@ -35,7 +35,7 @@ mod tests;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use camfort_semantics::flow::{FlowPosition, LoopId, VariableId, scalar_variable};
+use camfort_semantics::flow::{FlowPosition, LoopId, VariableId};
 use camfort_source::limits;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::intrinsics::Evaluation;
@@ -283,9 +283,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
     fn target(&self, position: FlowPosition) -> Option<VariableId> {
         let values = &self.unit.values;
         let (target, _) = values.assignment(position)?;
-        let (symbol, components) =
-            scalar_variable(values.tree, values.resolved, values.flow.statements[position], target)?;
-        values.flow.effects.variables.get(symbol, components)
+        values.scalar_variable(values.flow.statements[position], target)
     }
 
     /// Returns the iteration distance from the root to the assignment that a data-flow edge leads to, or `None` if that
@@ -344,19 +342,11 @@ impl<'a, 't> FlowSearch<'a, 't> {
         }
         let position = self.nodes.get(node).position();
         let shared_distance = self.distances.get(distance);
-        let contribution = |read: &Rc<ArrayReference>| Contribution {
-            read: Rc::clone(read),
-            position,
-            distance: Rc::clone(&shared_distance),
-            is_passed_to_unknown: read.is_passed_to_unknown,
-        };
-        let root_position = root.position;
-        let relevant_reads = direct_reads
-            .statement
-            .reads
-            .iter()
-            .filter(|read| belongs_to_root(self.unit, root_position, position, read));
-        root.contributions.extend(relevant_reads.map(contribution));
+        let reads = direct_reads.statement.reads.iter();
+        let relevant_reads = reads.filter(|read| belongs_to_root(self.unit, root.position, position, read));
+        root.contributions
+            .extend(relevant_reads.map(|read| Contribution::new(read, position, Rc::clone(&shared_distance))));
+
         let inflow = self.reaching_definitions(node).unwrap_or_else(|| {
             root.is_incomplete = true;
             Rc::default()

@@ -51,10 +51,8 @@ impl FlowSearch<'_, '_> {
             let reads = direct_reads.into_iter().flat_map(|direct_reads| &direct_reads.statement.reads);
             let relevant_reads = reads.filter(|read| belongs_to_root(self.unit, root.position, position, read));
             root.contributions.extend(relevant_reads.map(|read| Contribution {
-                read: Rc::clone(read),
-                position,
-                distance: Rc::clone(&zero_distance),
                 is_passed_to_unknown: true,
+                ..Contribution::new(read, position, Rc::clone(&zero_distance))
             }));
         }
 

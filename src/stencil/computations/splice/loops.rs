@@ -295,15 +295,13 @@ impl Splice<'_, '_> {
         let last_change = values.version(header, scalar.symbol, scalar.variable)?;
         let is_assigned = self.is_start(last_change, header) && values.assigned_scalar(last_change) == scalar.variable;
         // The start value is computed before the loop, so it must not see the values of the current iteration.
-        let iteration = self.iteration.take();
         let start = if is_assigned {
             self.assignment(last_change, distance.clone())
         } else if is_total {
             None
         } else {
-            self.value_after_loop(before, distance)
+            self.outside_iteration(|splice| splice.value_after_loop(before, distance))
         };
-        self.iteration = iteration;
 
         // An operator inside the loop may omit the start of its total. Any other unknown start hides weights.
         let is_total_of_root = is_total && values.assigned_scalar(self.root) == scalar.variable;
@@ -333,11 +331,16 @@ impl Splice<'_, '_> {
             self.is_start(position, header)
                 && self.unit.assignment(position).is_some_and(|start| is_written(&start, read))
         };
-        let position = last_change.filter(is_start);
-        let iteration = self.iteration.take();
-        let start = position.and_then(|position| self.assignment(position, Distance::new()));
-        self.iteration = iteration;
+        let start = last_change.filter(is_start).and_then(|position| self.assignment(position, Distance::new()));
         self.start_value(node, start)
+    }
+
+    /// Builds a value that must not see those of the iteration that is being unrolled.
+    pub(super) fn outside_iteration(&mut self, build: impl FnOnce(&mut Self) -> Option<NodeId>) -> Option<NodeId> {
+        let iteration = self.iteration.take();
+        let value = build(self);
+        self.iteration = iteration;
+        value
     }
 
     /// Returns whether a statement is an assignment that is always executed before a loop, in the nest of the root.

@@ -114,10 +114,8 @@ pub(super) fn splice_in_detail(
 /// Removes the reads whose elements the formula does not use, such as `f(i)` in `sum(c*f(i-1:i+1))` if `c(2)` is 0.
 fn remove_dropped_reads(spliced: &SplicedFormula, reads: &mut Vec<Contribution>) {
     let mut is_dropped = index_vec![true; spliced.elements.len()];
-    for (_, node) in spliced.formula.used_nodes() {
-        if let Operation::Element(element) = node.operation {
-            is_dropped[element] = false;
-        }
+    for element in spliced.formula.used_nodes().filter_map(|(_, node)| node.element()) {
+        is_dropped[element] = false;
     }
     let dropped = || spliced.elements.iter().zip(&is_dropped).filter(|(_, is_dropped)| **is_dropped);
     reads.retain(|site| {
@@ -274,7 +272,8 @@ impl<'a, 't> Splice<'a, 't> {
         // The reads in a loop that is not unrolled have no offsets.
         let has_offsets = self.iteration.is_some() || self.values.is_in_nest_of(self.root, position);
         if self.detail == Detail::Full && has_offsets && !self.is_in_table {
-            self.reads.extend(statement.reads.iter().map(|read| contribution(read, position, distance)));
+            self.reads
+                .extend(statement.reads.iter().map(|read| Contribution::new(read, position, distance[..].into())));
         }
         copies.last().copied()
     }
@@ -294,10 +293,8 @@ impl<'a, 't> Splice<'a, 't> {
         }
 
         // The statement may also be used outside the stored definition or the iteration that leads to it.
-        let outer_iteration = self.iteration.take();
         let was_in_table = std::mem::replace(&mut self.is_in_table, self.detail == Detail::SetUp);
-        let value = self.statement(&statement, position, &key.1);
-        self.iteration = outer_iteration;
+        let value = self.outside_iteration(|splice| splice.statement(&statement, position, &key.1));
         self.is_in_table = was_in_table;
 
         self.assigned_values.insert(key, value?);
@@ -311,9 +308,7 @@ impl<'a, 't> Splice<'a, 't> {
         let has_formula = matches!(result.nodes.last()?.operation, Operation::Sum(_));
         let key = (position, variable, distance.clone());
         if has_formula && !self.call_results.contains_key(&key) {
-            let iteration = self.iteration.take();
-            let value = self.statement(&result, position, distance);
-            self.iteration = iteration;
+            let value = self.outside_iteration(|splice| splice.statement(&result, position, distance));
             self.call_results.insert(key.clone(), value?);
         }
         self.call_results.get(&key).copied()
@@ -350,7 +345,8 @@ impl<'a, 't> Splice<'a, 't> {
         }
 
         // In `old = a(i); a(i) = 0; b(i) = a(i) - old`, the two reads are not values of one field.
-        let mut operation = Operation::Element(self.elements.push(contribution(read, position, distance)));
+        let mut operation =
+            Operation::Element(self.elements.push(Contribution::new(read, position, distance[..].into())));
         let flow = self.values.flow;
         let changes_in_loop =
             self.iteration.as_ref().is_some_and(|iteration| flow.changes_in(iteration.id, read.array.symbol));
@@ -442,9 +438,4 @@ impl<'a, 't> Splice<'a, 't> {
         }
         self.push(Node { operation: Operation::Sum(smallvec![value]), identity: 0, ..node })
     }
-}
-
-fn contribution(read: &Rc<ArrayReference>, position: FlowPosition, distance: &Distance) -> Contribution {
-    let is_passed_to_unknown = read.is_passed_to_unknown;
-    Contribution { read: Rc::clone(read), position, distance: distance[..].into(), is_passed_to_unknown }
 }

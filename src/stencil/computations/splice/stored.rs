@@ -4,7 +4,7 @@
 use std::hash::BuildHasher;
 
 use camfort_project::program::definitions::{Relation, Variable};
-use camfort_semantics::flow::{FlowPosition, unit_flow};
+use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::names::{ImportOrigin, Resolved, Symbol, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{Span, limits};
@@ -40,12 +40,10 @@ impl<'t> Splice<'_, 't> {
         // A definition that depends on itself has no value.
         self.stored_values.insert(key.clone(), None);
         // The result is cached for all iterations of an unrolled loop, so it must not depend on the current one.
-        let iteration = self.iteration.take();
-        let value = match is_constant {
-            true => self.constant_value(symbol, indices, span),
-            false => self.variable_value(symbol, indices, position, span),
-        };
-        self.iteration = iteration;
+        let value = self.outside_iteration(|splice| match is_constant {
+            true => splice.constant_value(symbol, indices, span),
+            false => splice.variable_value(symbol, indices, position, span),
+        });
 
         // A table that is computed from the fields of the statement is no constant.
         let value = value.filter(|&value| !self.facts[value].is_varying);
@@ -290,13 +288,7 @@ pub(super) fn with_set_up_unit<T>(
     let FileProcedures { tree, resolved, .. } = *functions.procedures;
     // Two set-up routines may depend on each other.
     let _open = functions.open_set_up.try_borrow_mut().ok()?;
-    let flow = unit_flow(
-        tree,
-        resolved,
-        unit,
-        functions.procedures.statements(unit).to_vec(),
-        functions.conservative_effects(unit),
-    );
+    let flow = functions.conservative_flow(unit);
     find(&UnitContext::new(ValueContext::new(tree, resolved, &flow, &functions.lower_bounds), functions, false))
 }
 
