@@ -18,7 +18,7 @@ use super::check::{
 };
 use super::data::DataPosition;
 use super::namelists::{Catalogue, NamelistCoverage, NamelistOutline, check_namelists};
-use super::plan::{Plan, PlannedForm, ReadStep, Step, site_text};
+use super::plan::{Plan, PlannedForm, ReadStep, all_reads, site_text};
 use super::rules;
 
 /// The maximum size of a file that is held in memory. A larger file is not searched for namelist groups.
@@ -154,7 +154,7 @@ struct PlanOutcome<'p> {
 pub fn validate(catalogue: Option<&Catalogue>, plans: &[&Plan], files: &[InputFile]) -> Validation {
     let mut validation = Validation::default();
     let mut outcomes: Vec<Vec<PlanOutcome<'_>>> = files.iter().map(|_| Vec::new()).collect();
-    let reads: Vec<Vec<&ReadStep>> = plans.iter().map(|plan| read_steps(&plan.steps)).collect();
+    let reads: Vec<Vec<&ReadStep>> = plans.iter().map(|plan| all_reads(&plan.steps).collect()).collect();
     let mut inputs: Vec<Vec<Option<usize>>> =
         files.iter().map(|file| matched_inputs(catalogue, plans, &reads, file)).collect();
     let candidates = withdraw_guesses(catalogue, plans, files, &mut inputs);
@@ -213,17 +213,6 @@ fn withdraw_guesses(
     candidates
 }
 
-fn read_steps(steps: &[Step]) -> Vec<&ReadStep> {
-    let mut reads: Vec<&ReadStep> = Vec::new();
-    for step in steps {
-        if let Step::Read(read) = step {
-            reads.push(read);
-        }
-        step.nested_steps().into_iter().for_each(|nested_steps| reads.extend(read_steps(nested_steps)));
-    }
-    reads
-}
-
 fn group_name(read: &ReadStep) -> Option<&str> {
     if let PlannedForm::Namelist(name, _) = &read.form { Some(name) } else { None }
 }
@@ -247,10 +236,10 @@ fn matched_inputs(
     };
     let mut inputs: Vec<Option<usize>> = plans.iter().map(by_name).collect();
     if is_by_group && inputs.iter().all(Option::is_none) {
-        let has_group = |name: &String| file.outline.groups.iter().any(|group| group.name.text == *name);
-        let all_reads = reads.iter().enumerate().flat_map(|(plan, reads)| reads.iter().map(move |read| (plan, read)));
-        let mut candidates = all_reads
-            .filter(|(_, read)| matches!(&read.form, PlannedForm::Namelist(name, _) if has_group(name)))
+        let has_group = |name: &str| file.outline.groups.iter().any(|group| group.name.text == name);
+        let plan_reads = reads.iter().enumerate().flat_map(|(plan, reads)| reads.iter().map(move |read| (plan, read)));
+        let mut candidates = plan_reads
+            .filter(|(_, read)| group_name(read).is_some_and(has_group))
             .map(|(plan, read)| (plan, read.file))
             .filter(|&(plan, input)| !plans[plan].files[input].is_scratch);
         if let Some((plan, input)) = candidates.next().filter(|&first| candidates.all(|candidate| candidate == first)) {

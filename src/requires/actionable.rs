@@ -5,7 +5,7 @@
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical_symbol;
-use camfort_syntax::{Name, NameTable, Reference, StatementId, StatementKind};
+use camfort_syntax::{Name, NameTable, Reference, StatementId, StatementKind, actual_index};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
 
@@ -50,9 +50,6 @@ impl GlobalInputs {
             } else if let StatementKind::Call { procedure, .. } = statement.kind.executed_statement() {
                 ranks.extend(rank_argument(&tree.names, procedure).map(|name| (id, name)));
             }
-        }
-        if members.is_empty() && ranks.is_empty() {
-            return GlobalInputs::default();
         }
         let global_name = |&(id, name): &(StatementId, Name)| {
             resolved.global_name(tree, canonical_symbol(resolved, resolved.symbol_at(id, name)?))
@@ -111,12 +108,9 @@ fn rank_argument(names: &NameTable, call: &Reference) -> Option<Name> {
     if names.text(call.parts.last()?.name.name) != "mpi_comm_rank" {
         return None;
     }
-    let dummies = ["comm", "rank", "ierror"];
-    let mut arguments = call.arguments().enumerate();
-    let (_, rank) = arguments
-        .find(|(position, argument)| argument.dummy_index(*position, dummies.into_iter(), names) == Some(1))?;
-    let variable = rank.reference()?;
-    Some(variable.as_name()?.name)
+    let keywords = call.arguments().map(|argument| argument.keyword.map(|keyword| names.text(keyword.name)));
+    let rank = call.arguments().nth(actual_index(&"rank", Some(1), keywords)?)?;
+    Some(rank.reference()?.as_name()?.name)
 }
 
 fn is_status_code(variable: &FormulaVariable) -> bool {

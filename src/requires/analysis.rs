@@ -8,6 +8,7 @@ use camfort_diagnostics::{Finding, Levels, Registry, Rule, Suppressions};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::program::{Collector, FailureOptions, FileModel, ProgramModel};
 use camfort_project::workspace::{FileView, ResultCache, SummaryLookup};
+use camfort_semantics::procedures::dummy_symbols;
 use camfort_solve::DecisionProcedure;
 use camfort_syntax::{Intent, UnitId};
 
@@ -147,12 +148,10 @@ impl Analysis for Requires {
 /// Returns the input arguments of a procedure: all arguments except the output-only ones.
 fn input_arguments(conditions: &FileConditions<'_>, unit: UnitId, outcome: &UnitRequirements) -> Vec<ArgumentRecord> {
     let (tree, resolved) = (conditions.calls.procedures.tree, conditions.calls.procedures.resolved);
-    let Some(&last) = conditions.calls.procedures.statements(unit).last() else { return Vec::new() };
-    let input_dummies = outcome.contract.dummies.iter().filter(|dummy| dummy.intent != Some(Intent::Out));
-    let argument = |dummy: &CalleeDummy| {
-        let symbol = resolved.symbol_at(last, tree.names.get(&dummy.name)?)?;
-        let type_ = SchemaType::for_variable(resolved, symbol);
+    let dummies = outcome.contract.dummies.iter().zip(dummy_symbols(tree, resolved, unit));
+    let argument = |(dummy, symbol): (&CalleeDummy, Option<_>)| {
+        let type_ = SchemaType::for_variable(resolved, symbol?);
         Some(ArgumentRecord { name: dummy.name.clone(), type_, is_optional: dummy.is_optional })
     };
-    input_dummies.filter_map(argument).collect()
+    dummies.filter(|(dummy, _)| dummy.intent != Some(Intent::Out)).filter_map(argument).collect()
 }

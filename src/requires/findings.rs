@@ -8,18 +8,17 @@ use super::reasons::FailureReason;
 use super::rules;
 use crate::backward::{self, Kind, Requirement, SourceLocation, UnitRequirements};
 
+/// Returns the R001 and R002 findings of a unit.
 pub(super) fn unit_findings(
     tree: &Tree,
     unit: UnitId,
     outcome: &UnitRequirements,
     options: &FailureOptions,
 ) -> Vec<Finding> {
-    let is_fatal = options.fatal_procedure(&outcome.contract.name).is_some();
-    if is_fatal { Vec::new() } else { certain_failures(tree, unit, outcome) }
-}
+    if options.fatal_procedure(&outcome.contract.name).is_some() {
+        return Vec::new();
+    }
 
-/// Returns the R001 and R002 findings of a unit.
-fn certain_failures(tree: &Tree, unit: UnitId, outcome: &UnitRequirements) -> Vec<Finding> {
     let mut findings = Vec::new();
     let texts = &tree.source.texts;
     let is_meant_to_stop = outcome.contract.only_reports && outcome.never_returns;

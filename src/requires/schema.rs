@@ -11,8 +11,8 @@ use super::data_type::{ElementType, SchemaType};
 use super::entry::ProcedureRequirements;
 use crate::backward::text::text;
 use crate::backward::{
-    Formula, FormulaSubscript, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all,
-    any, as_section, build, not,
+    Formula, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all, any, as_section,
+    build, not,
 };
 
 /// Builds the schema of a procedure's input. Only exact requirements are included.
@@ -260,15 +260,9 @@ impl PropertyNames<'_> {
 
     /// Converts a condition on each element of a whole array to a schema.
     fn elements_schema(&self, mask: &Formula) -> Option<Value> {
-        let Kind::Compare(relation, left, right) = mask.kind() else { return None };
-        let is_whole_dimension =
-            |subscript: &FormulaSubscript| matches!(subscript, FormulaSubscript::Section(None, None, None));
-        let array = match left.kind() {
-            Kind::Element(array, subscripts) if subscripts.iter().all(is_whole_dimension) => array,
-            _ => left,
-        };
+        let Kind::Compare(relation, array, right) = mask.kind() else { return None };
         let path = self.path(array)?;
-        let mut schema = relation_schema(relation.without_nan(), constant_to_json(right, left.type_())?);
+        let mut schema = relation_schema(relation.without_nan(), constant_to_json(right, array.type_())?);
         for _ in 0..array.rank() {
             schema = json!({ "items": schema });
         }

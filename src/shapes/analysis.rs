@@ -13,7 +13,7 @@ use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::SharedAnswers;
 use camfort_syntax::nesting::Omission;
 
-use super::file::{FileRequest, FileShapes};
+use super::file::FileRequest;
 use super::kept::{DescribeReads, FileShapeSummary};
 use super::reasons::Mitigation;
 use super::rules;
@@ -74,7 +74,10 @@ impl Shapes {
         summaries: &SummaryLookup<'_, FileShapeSummary>,
         solver: DecisionProcedure,
     ) -> String {
-        super::file::dump(view, &self.program, summaries, solver, self.facts(view))
+        let facts = self.facts(view);
+        let request = FileRequest { solver, answers: Arc::default(), facts, report_possible: false, dump: true };
+        let schedule = Schedule::new(view, &self.program, summaries);
+        schedule.run(schedule.new_components(), &request, None).dump(view.tree())
     }
 
     /// Returns the whole-program facts that apply to a file. Derived facts depend on the constants of the primary
@@ -114,8 +117,7 @@ impl Analysis for Shapes {
         let request = FileRequest { solver, answers, facts, report_possible, dump: false };
         let summarise = || {
             let schedule = Schedule::new(view, &self.program, summaries);
-            let results = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
-            let shapes = FileShapes::new(schedule.calls(), results);
+            let shapes = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
             let (certain_units, mut shapes) = (shapes.units_with_certain_findings(), shapes.into_cached());
             if certain_units.is_empty() {
                 return shapes;
@@ -126,7 +128,7 @@ impl Analysis for Shapes {
                 let Some(view) = names.map(|names| view.with_names(names)) else { continue };
                 let schedule = Schedule::new(&view, &self.program, summaries);
                 let results = schedule.run(schedule.components_containing_or_calling(&certain_units), &request, None);
-                shapes.downgrade_unconfirmed(&FileShapes::new(schedule.calls(), results).into_cached(), &reason);
+                shapes.downgrade_unconfirmed(&results.into_cached(), &reason);
             }
             shapes
         };

@@ -170,7 +170,7 @@ fn is_reshaped(actual: &[Term], dummy: &[Term]) -> bool {
 /// Returns the constant length of a character literal or of a scalar variable that is not a dummy argument. Dummy
 /// arguments are excluded because the string that is passed may be longer than declared.
 fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
-    let (tree, resolved) = (point.unit.code.tree, point.unit.code.resolved);
+    let tree = point.unit.code.tree;
     match &string.kind {
         ExpressionKind::Literal(literal) if literal.kind == LiteralKind::Character => {
             let text = tree.names.text(literal.text);
@@ -181,7 +181,7 @@ fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
             i64::try_from(content.len() - content.matches(quote).count() / 2).ok().filter(|_| start.line == end.line)
         }
         ExpressionKind::Reference(reference) => {
-            let variable = resolved.symbol(point.symbol(reference).filter(|_| reference.as_name().is_some())?);
+            let variable = point.variable(reference).filter(|_| reference.as_name().is_some())?;
             let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.is_equivalenced;
             variable.type_.filter(|type_| is_exact && type_.is_character())?.length
         }

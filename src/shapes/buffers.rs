@@ -111,7 +111,7 @@ impl ObligationCollector {
         let (buffer, count) =
             (*arguments.get(buffer)?, *arguments.get(count).filter(|argument| point.is_integer(argument))?);
         let ExpressionKind::Reference(reference) = &buffer.kind else { return None };
-        let variable = point.unit.code.resolved.symbol(point.symbol(reference)?);
+        let variable = point.variable(reference)?;
         // The first array of a COMMON block or of an overlay may stand for all of it.
         if variable.in_common || variable.is_equivalenced {
             return None;

@@ -340,8 +340,7 @@ impl ObligationCollector {
             shapes.extend(argument.expression().map(|actual| (shape, actual)));
         }
         self.procedure_reference(point, reference);
-        let symbol = point.symbol(reference)?;
-        match point.unit.code.resolved.symbol(symbol).kind.interface() {
+        match point.variable(reference)?.kind.interface() {
             Some(interface) if interface.is_elemental => self.elemental_arguments(point, shapes),
             Some(interface) if interface.result.as_ref().is_some_and(|result| result.shape.is_none()) => {
                 Some(Vec::new())
@@ -389,8 +388,7 @@ impl ObligationCollector {
 /// Returns whether an actual argument may be absent, because it is an OPTIONAL dummy argument of the caller.
 fn may_be_absent(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
-    let symbol = point.symbol(reference).filter(|_| reference.as_name().is_some());
-    symbol.is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_optional)
+    reference.as_name().is_some() && point.variable(reference).is_some_and(|variable| variable.is_optional)
 }
 
 /// Returns whether a reference begins with an associate name whose selector has an unknown rank.

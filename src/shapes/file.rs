@@ -8,13 +8,13 @@ use std::sync::Arc;
 use camfort_diagnostics::counts::Additive;
 use camfort_diagnostics::{Finding, Severity};
 use camfort_math::symbolic::Term;
+use camfort_project::program::FileVariables;
 use camfort_project::program::calls::{CallSite, FileCalls, PublicProcedures};
-use camfort_project::program::effects::{CallChanges, ProgramEffects};
-use camfort_project::program::{DeclaredArrays, InitialValues, ProgramModel};
+use camfort_project::program::effects::CallChanges;
 use camfort_project::workspace::{FileView, SummaryLookup};
-use camfort_semantics::flow::{canonical_symbol, unit_flow};
-use camfort_semantics::names::{Resolved, SymbolId};
-use camfort_semantics::procedures::{ProcedureLocation, dummy_symbols};
+use camfort_semantics::flow::unit_flow;
+use camfort_semantics::names::SymbolId;
+use camfort_semantics::procedures::ProcedureLocation;
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::{ConditionSolver, SharedAnswers};
@@ -25,13 +25,12 @@ use super::collect::ObligationCollector;
 use super::kept::{FileShapeSummary, OutOfBoundsFinding};
 use super::mitigation::{ReportedOverruns, mitigation, within_actual_condition};
 use super::reasons::Mitigation;
-use super::schedule::{Schedule, ScheduledComponent};
+use super::schedule::ScheduledComponent;
 use super::storage::element_count;
 use super::{invocation, possible, provenance, statement, text};
 use crate::forward::{
     Callees, CheckedStatement, Footprint, ObligationSource, Point, PointVisitor, ProcedureSummary, ProgramFacts,
-    StatementObligations, SymbolicUnit, UnitCode, UnitParts, Verdict, VerdictCounts, check_statement, record_provisos,
-    regions,
+    StatementObligations, SymbolicUnit, UnitCode, Verdict, VerdictCounts, check_statement, record_provisos, regions,
 };
 
 /// Generates the proof obligations about array shapes and bounds for each statement.
@@ -124,71 +123,14 @@ pub(super) struct FileRequest<'v> {
 }
 
 /// A file under analysis, with the results for its units.
-pub(super) struct FileShapes<'v> {
-    tree: &'v Tree,
+pub(super) struct FileShapes {
     outcomes: BTreeMap<UnitId, UnitShapes>,
     public_summaries: PublicProcedures<Arc<ProcedureSummary>>,
 }
 
-/// Provides the summaries of the procedures that the units of a file call.
-struct FileCallees<'v> {
-    file: &'v FileContext<'v>,
-    effects: &'v ProgramEffects,
-    summaries: &'v RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
-    satisfied_provisos: &'v RefCell<SatisfiedProvisos>,
-}
-
-/// The context in which the units of a file are analysed.
-pub(super) struct FileContext<'v> {
-    pub(super) tree: &'v Tree,
-    pub(super) resolved: &'v Resolved,
-    pub(super) calls: &'v FileCalls<'v>,
-    other_summaries: &'v SummaryLookup<'v, FileShapeSummary>,
-}
-
-impl FileCallees<'_> {
-    fn procedure_summary(&self, location: &ProcedureLocation<'_>) -> Option<Arc<ProcedureSummary>> {
-        match *location {
-            ProcedureLocation::ThisFile(unit) => self.summaries.borrow().get(&unit).cloned(),
-            ProcedureLocation::OtherFile { file, module, name } => {
-                self.file.other_summaries.procedure_summary(file, module, name, self.file.tree)
-            }
-        }
-    }
-}
-
-impl Callees for FileCallees<'_> {
-    fn sites(&self, statement: StatementId) -> &[CallSite<'_>] {
-        self.file.calls.sites(statement)
-    }
-
-    fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>> {
-        let locations = self.file.calls.summarised_callees(site);
-        if locations.is_empty() {
-            vec![None]
-        } else {
-            locations.iter().map(|location| self.procedure_summary(location)).collect()
-        }
-    }
-
-    fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_> {
-        self.effects.call_changes(&self.file.calls.procedures, site)
-    }
-
-    fn may_change_implicitly(&self, variable: &str) -> bool {
-        self.effects.may_change_implicitly(variable)
-    }
-
-    fn record_provisos(&self, site: &CallSite<'_>, proviso_results: &[bool]) {
-        if let Some(ProcedureLocation::ThisFile(unit)) = site.known_callee() {
-            self.satisfied_provisos.borrow_mut().add_call(unit, proviso_results);
-        }
-    }
-}
-
-impl<'v> FileShapes<'v> {
+impl FileShapes {
     /// Combines the results of the components of a file.
-    pub(super) fn new(calls: &FileCalls<'v>, components: Vec<Arc<ComponentShapes>>) -> Self {
+    pub(super) fn new(calls: &FileCalls<'_>, components: Vec<Arc<ComponentShapes>>) -> Self {
         let (mut outcomes, mut procedures) = (BTreeMap::new(), BTreeMap::new());
         let mut provisos = SatisfiedProvisos::default();
         for component in &components {
@@ -202,7 +144,7 @@ impl<'v> FileShapes<'v> {
             outcome.resolve_provisional(provisos.0.get(unit).map_or(&[], Vec::as_slice));
         }
         let public_summaries = PublicProcedures::new(&calls.procedures, |unit| procedures.get(&unit).cloned());
-        FileShapes { tree: calls.procedures.tree, outcomes, public_summaries }
+        FileShapes { outcomes, public_summaries }
     }
 
     /// Returns the units that have an error or a warning.
@@ -216,35 +158,28 @@ impl<'v> FileShapes<'v> {
         let mut file_shapes = FileShapeSummary { procedures: self.public_summaries, ..FileShapeSummary::default() };
         for outcome in self.outcomes.into_values() {
             file_shapes.counts.add(&outcome.counts);
-            file_shapes.findings.push((outcome.findings, outcome.out_of_bounds));
+            for mut out_of_bounds in outcome.out_of_bounds {
+                out_of_bounds.finding_index += file_shapes.findings.len();
+                file_shapes.out_of_bounds.push(out_of_bounds);
+            }
+            file_shapes.findings.extend(outcome.findings);
         }
         file_shapes
     }
-}
 
-/// Formats the proof obligations of a file and their verdicts as text.
-pub(super) fn dump(
-    view: &FileView<'_>,
-    program: &ProgramModel,
-    summaries: &SummaryLookup<'_, FileShapeSummary>,
-    solver: DecisionProcedure,
-    facts: ProgramFacts<'_>,
-) -> String {
-    let request = FileRequest { solver, answers: Arc::default(), facts, report_possible: false, dump: true };
-    let schedule = Schedule::new(view, program, summaries);
-    let shapes = FileShapes::new(schedule.calls(), schedule.run(schedule.new_components(), &request, None));
-    let texts =
-        shapes.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", shapes.tree.unit_path(unit), outcome.dump));
-    texts.collect::<Vec<_>>().join("\n")
+    /// Formats the proof obligations of the units and their verdicts as text.
+    pub(super) fn dump(&self, tree: &Tree) -> String {
+        let texts = self.outcomes.iter().map(|(&unit, outcome)| format!("{}\n{}", tree.unit_path(unit), outcome.dump));
+        texts.collect::<Vec<_>>().join("\n")
+    }
 }
 
 /// The inputs for analysing the program units of one file.
 pub(super) struct UnitAnalysis<'v> {
-    pub(super) context: FileContext<'v>,
-    pub(super) declared_arrays: DeclaredArrays<'v>,
-    initial_values: InitialValues<'v>,
-    changed_by_internal: BTreeSet<SymbolId>,
-    pub(super) request: &'v FileRequest<'v>,
+    pub(super) calls: &'v FileCalls<'v>,
+    variables: FileVariables<'v>,
+    other_summaries: &'v SummaryLookup<'v, FileShapeSummary>,
+    request: &'v FileRequest<'v>,
     pub(super) path: &'v Path,
     /// The summaries of the current component and its callees.
     pub(super) summaries: RefCell<BTreeMap<UnitId, Arc<ProcedureSummary>>>,
@@ -292,12 +227,10 @@ impl<'v> UnitAnalysis<'v> {
         summaries: &'v SummaryLookup<'v, FileShapeSummary>,
         request: &'v FileRequest<'v>,
     ) -> Self {
-        let (tree, resolved, procedures) = (view.tree(), view.names(), &calls.procedures);
         UnitAnalysis {
-            context: FileContext { tree, resolved, calls, other_summaries: summaries },
-            declared_arrays: DeclaredArrays::new(tree, resolved),
-            initial_values: InitialValues::new(tree, resolved),
-            changed_by_internal: procedures.changed_by_internal(&procedures.internal_effects()),
+            calls,
+            variables: FileVariables::new(&calls.procedures),
+            other_summaries: summaries,
             request,
             path: view.path(),
             summaries: RefCell::default(),
@@ -324,50 +257,36 @@ impl<'v> UnitAnalysis<'v> {
     }
 
     fn analyse_unit(&self, unit: UnitId) -> UnitShapes {
-        self.with_unit(unit, |symbolic_unit| self.outcome(symbolic_unit, unit))
-            .unwrap_or_else(|| self.unanalysed_result(unit))
-    }
-
-    /// Returns the result for a unit that cannot be analysed, which counts as one undecided obligation.
-    fn unanalysed_result(&self, unit: UnitId) -> UnitShapes {
-        if self.context.calls.procedures.statements(unit).is_empty() {
+        if self.calls.procedures.statements(unit).is_empty() {
             return UnitShapes::default();
         }
+        // A unit that cannot be analysed counts as one undecided obligation.
         let counts = VerdictCounts { obligations: 1, undecided: 1, ..VerdictCounts::default() };
-        UnitShapes { counts, ..UnitShapes::default() }
+        let outcome = self.with_unit(unit, |symbolic_unit| self.outcome(symbolic_unit, unit));
+        outcome.unwrap_or(UnitShapes { counts, ..UnitShapes::default() })
+    }
+
+    fn procedure_summary(&self, location: &ProcedureLocation<'_>) -> Option<Arc<ProcedureSummary>> {
+        match *location {
+            ProcedureLocation::ThisFile(unit) => self.summaries.borrow().get(&unit).cloned(),
+            ProcedureLocation::OtherFile { file, module, name } => {
+                self.other_summaries.procedure_summary(file, module, name, self.calls.procedures.tree)
+            }
+        }
     }
 
     /// Runs a closure on a fresh symbolic unit, if the unit can be analysed.
     pub(super) fn with_unit<R>(&self, unit: UnitId, action: impl FnOnce(&mut SymbolicUnit<'_>) -> R) -> Option<R> {
-        let (tree, resolved) = (self.context.tree, self.context.resolved);
-        let procedures = &self.context.calls.procedures;
+        let procedures = &self.calls.procedures;
+        let (tree, resolved) = (procedures.tree, procedures.resolved);
         let statements = procedures.statements(unit).to_vec();
         if statements.is_empty() {
             return None;
         }
-        let effects = procedures.effects(unit);
-        let flow = unit_flow(tree, resolved, unit, statements, effects);
+        let flow = unit_flow(tree, resolved, unit, statements, procedures.effects(unit));
         let regions = regions(tree, &flow)?;
-        let dummies = dummy_symbols(tree, resolved, unit).into_iter();
-        let dummies = dummies.map(|symbol| Some(canonical_symbol(resolved, symbol?))).collect();
-        let callees = FileCallees {
-            file: &self.context,
-            effects: self.request.facts.effects,
-            summaries: &self.summaries,
-            satisfied_provisos: &self.satisfied_provisos,
-        };
-        let parts = UnitParts {
-            tree,
-            resolved,
-            flow: &flow,
-            declared_arrays: &self.declared_arrays,
-            initial_values: &self.initial_values,
-            callees: &callees,
-            dummies,
-            changed_by_internal: &self.changed_by_internal,
-        };
         let solver = ConditionSolver::new(self.request.solver, self.request.answers.clone());
-        let code = UnitCode::new(parts);
+        let code = UnitCode::new(tree, resolved, &flow, &self.variables, self);
         Some(action(&mut SymbolicUnit::new(&code, regions, &ShapeObligationSource, self.request.facts, solver)))
     }
 
@@ -409,11 +328,40 @@ impl<'v> UnitAnalysis<'v> {
         outcome.findings.extend(possible::findings(symbolic_unit, &statements));
         outcome.findings.extend(provenance::contradicted_facts(symbolic_unit));
         if self.request.dump {
-            outcome.dump = crate::forward::dump(symbolic_unit, &statements, &text::obligation_text);
+            outcome.dump = crate::forward::dump(symbolic_unit, &statements, text::obligation_text);
         }
-        if let Some(procedure) = self.summary(symbolic_unit, unit, &statements, footprints) {
+        if let Some(procedure) = self.summary(symbolic_unit, &statements, footprints) {
             self.summaries.borrow_mut().insert(unit, Arc::new(procedure));
         }
         outcome
+    }
+}
+
+impl Callees for UnitAnalysis<'_> {
+    fn sites(&self, statement: StatementId) -> &[CallSite<'_>] {
+        self.calls.sites(statement)
+    }
+
+    fn summaries(&self, site: &CallSite<'_>) -> Vec<Option<Arc<ProcedureSummary>>> {
+        let locations = self.calls.summarised_callees(site);
+        if locations.is_empty() {
+            vec![None]
+        } else {
+            locations.iter().map(|location| self.procedure_summary(location)).collect()
+        }
+    }
+
+    fn changes(&self, site: &CallSite<'_>) -> CallChanges<'_> {
+        self.request.facts.effects.call_changes(&self.calls.procedures, site)
+    }
+
+    fn may_change_implicitly(&self, variable: &str) -> bool {
+        self.request.facts.effects.may_change_implicitly(variable)
+    }
+
+    fn record_provisos(&self, site: &CallSite<'_>, proviso_results: &[bool]) {
+        if let Some(ProcedureLocation::ThisFile(unit)) = site.known_callee() {
+            self.satisfied_provisos.borrow_mut().add_call(unit, proviso_results);
+        }
     }
 }

@@ -98,9 +98,7 @@ impl ObligationCollector {
             return None;
         }
         let (value, upper_bound) = (point.integer(dim), constant(rank as i64));
-        let in_range = Condition::at_most(&constant(1), &value)
-            .zip(Condition::at_most(&value, &upper_bound))
-            .map(|(lower_check, upper_check)| Condition::all([lower_check, upper_check]));
+        let in_range = point.unit.store.within_bounds(&value, &constant(1), Some(&upper_bound));
         let subject = Subject::Sizes {
             available: Amount::new("the rank is", upper_bound),
             required: Amount::new("DIM is", value.clone()),
@@ -237,13 +235,8 @@ impl ObligationCollector {
     /// Marks each argument of the intrinsic that is a whole dummy array without an explicit shape. The caller of the
     /// enclosing procedure is responsible for passing arrays whose shapes conform.
     fn mark_contracts(&mut self, point: &Point<'_, '_>, arguments: &IntrinsicArguments<'_>) {
-        for argument in &arguments.list.items {
-            let Some(ExpressionKind::Reference(reference)) = argument.expression().map(|argument| &argument.kind)
-            else {
-                continue;
-            };
-            let Some(symbol) = reference.as_name().and_then(|_| point.symbol(reference)) else { continue };
-            let variable = point.unit.code.resolved.symbol(symbol);
+        for reference in arguments.list.items.iter().filter_map(Argument::reference) {
+            let Some(variable) = reference.as_name().and_then(|_| point.variable(reference)) else { continue };
             let is_explicit = variable.shape.as_ref().is_some_and(|shape| shape.is_explicit);
             if variable.is_dummy && !is_explicit {
                 let name = point.unit.code.tree.names.text(variable.name);

@@ -20,8 +20,10 @@ pub type DescribeReads = fn(&FileView<'_>, &[(StatementId, &str)]) -> Vec<Vec<No
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct FileShapeSummary {
     pub procedures: PublicProcedures<Arc<ProcedureSummary>>,
-    /// The findings of each program unit, with a list of the findings among them that concern out-of-bounds subscripts.
-    pub findings: Vec<(Vec<Finding>, Vec<OutOfBoundsFinding>)>,
+    /// The findings, in the order of the program units.
+    pub findings: Vec<Finding>,
+    /// The findings that concern out-of-bounds subscripts.
+    pub out_of_bounds: Vec<OutOfBoundsFinding>,
     /// The number of proof obligations with each verdict, such as *holds* or *fails*.
     pub counts: VerdictCounts,
 }
@@ -29,7 +31,7 @@ pub struct FileShapeSummary {
 /// A finding about an out-of-bounds subscript.
 #[derive(Debug, Serialize, Deserialize, Clone)]
 pub struct OutOfBoundsFinding {
-    /// The index of the finding among the findings of its program unit.
+    /// The index of the finding among the findings of its program unit or file.
     pub finding_index: usize,
     pub statement: StatementId,
     pub array: String,
@@ -44,16 +46,12 @@ impl StoredSummary for FileShapeSummary {
 }
 
 impl FileShapeSummary {
-    fn all_findings(&self) -> impl Iterator<Item = &Finding> {
-        self.findings.iter().flat_map(|(findings, _)| findings)
-    }
-
     /// Downgrades each error and warning to a note, unless `general` has a finding on the same statement. `general` is
     /// the result for the same file with fewer known constants.
     pub(super) fn downgrade_unconfirmed(&mut self, general: &FileShapeSummary, reason: &Mitigation) {
         let confirmed_locations: FxHashSet<&Location> =
-            general.all_findings().map(|finding| &finding.location).collect();
-        for finding in self.findings.iter_mut().flat_map(|(findings, _)| findings) {
+            general.findings.iter().map(|finding| &finding.location).collect();
+        for finding in &mut self.findings {
             if finding.severity > Severity::Note && !confirmed_locations.contains(&finding.location) {
                 finding.lower_severity(reason.clone());
             }
@@ -62,17 +60,11 @@ impl FileShapeSummary {
 
     /// Returns the findings. `describe` supplies a note on the reads of each array that is accessed out of bounds.
     pub fn findings(&self, view: &FileView<'_>, describe: Option<DescribeReads>) -> Vec<Finding> {
-        let (mut findings, mut indices, mut reads) = (Vec::new(), Vec::new(), Vec::new());
-        for (unit_findings, out_of_bounds) in &self.findings {
-            for OutOfBoundsFinding { finding_index, statement, array } in out_of_bounds {
-                indices.push(findings.len() + finding_index);
-                reads.push((*statement, array.as_str()));
-            }
-            findings.extend(unit_findings.iter().cloned());
-        }
+        let mut findings = self.findings.clone();
+        let reads = Vec::from_iter(self.out_of_bounds.iter().map(|access| (access.statement, access.array.as_str())));
         if let Some(describe) = describe.filter(|_| !reads.is_empty()) {
-            for (index, notes) in indices.into_iter().zip(describe(view, &reads)) {
-                findings[index].notes.extend(notes);
+            for (access, notes) in self.out_of_bounds.iter().zip(describe(view, &reads)) {
+                findings[access.finding_index].notes.extend(notes);
             }
         }
         findings

@@ -33,12 +33,10 @@ impl<'j> ReportedOverruns<'j> {
 
 /// Returns the reason why the finding of a statement is only a note, if there is one.
 pub(super) fn mitigation(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement) -> Option<Mitigation> {
-    let blamed_obligations: Vec<&Obligation> = match &statement.verdict {
-        Verdict::Fails(number, _) => vec![&statement.obligations[*number]],
-        Verdict::Contradicts(_) | Verdict::OnlyIf(_) => statement.unproved_obligations().collect(),
-        Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => return None,
-    };
-    for obligation in blamed_obligations {
+    if !statement.verdict.is_reported() {
+        return None;
+    }
+    for obligation in statement.blamed_obligations() {
         let guarded_path = Condition::all([statement.path_condition.clone(), obligation.guard.clone()]);
         let reason = tolerance_mitigation(unit, statement, obligation)
             .or_else(|| switch_mitigation(unit, &guarded_path))

@@ -5,26 +5,19 @@ use camfort_diagnostics::{Finding, Location};
 use camfort_math::symbolic::Condition;
 
 use super::rules;
-use crate::forward::{CheckedStatement, Counterexample, FactContradiction, Obligation, Subject, SymbolicUnit, Verdict};
+use crate::forward::{CheckedStatement, FactContradiction, Subject, SymbolicUnit};
 
 const MAX_SHOWN_FACTS: usize = 5;
 
 /// Adds one remark to a statement's finding for each program fact on which the finding depends.
 pub(super) fn add_fact_remarks(unit: &mut SymbolicUnit<'_>, statement: &CheckedStatement, finding: &mut Finding) {
-    let blamed_obligations: Vec<&Obligation> = match (&statement.verdict, &statement.counterexample) {
-        (Verdict::Fails(number, _), _) | (_, Some(Counterexample { obligation: number, .. })) => {
-            vec![&statement.obligations[*number]]
-        }
-        _ => statement.unproved_obligations().collect(),
-    };
-    let mut conditions: Vec<Condition> =
-        blamed_obligations.iter().map(|obligation| obligation.condition.clone()).collect();
+    let mut conditions = Vec::from_iter(statement.blamed_obligations().map(|obligation| obligation.condition.clone()));
     // The range of a loop matters if a subscript depends on its variable.
     let variables = unit.store.dependency_closure(&conditions);
     let is_related = |conjunct: &&Condition| conjunct.any_variable(&mut |variable| variables.contains(&variable));
     conditions.extend(statement.path_condition.conjuncts().iter().filter(is_related).cloned());
     let mut arrays: Vec<&str> = Vec::new();
-    for obligation in blamed_obligations {
+    for obligation in statement.blamed_obligations() {
         match &obligation.subject {
             Subject::Subscript(subscript) => arrays.push(&subscript.array),
             Subject::Shapes { .. } | Subject::Sizes { .. } | Subject::Callee { .. } => {

@@ -22,7 +22,7 @@ use camfort_syntax::{UnitId, declarative};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
-use super::file::{ComponentShapes, FileRequest, UnitAnalysis};
+use super::file::{ComponentShapes, FileRequest, FileShapes, UnitAnalysis};
 use super::kept::FileShapeSummary;
 
 /// The number of executable statements from which the results of a file's components are stored. A smaller file is
@@ -69,7 +69,7 @@ impl<'v> Schedule<'v> {
         Schedule { view, program, other_summaries: summaries, calls: traced_calls, components }
     }
 
-    pub(super) fn calls(&self) -> &FileCalls<'v> {
+    fn calls(&self) -> &FileCalls<'v> {
         self.calls.get()
     }
 
@@ -98,7 +98,7 @@ impl<'v> Schedule<'v> {
         mut is_wanted: Vec<bool>,
         request: &FileRequest<'v>,
         cache: Option<&ResultCache>,
-    ) -> Vec<Arc<ComponentShapes>> {
+    ) -> FileShapes {
         for (index, component) in self.components.iter().enumerate().rev() {
             if is_wanted[index] {
                 component.callees.iter().for_each(|&callee| is_wanted[callee] = true);
@@ -121,7 +121,7 @@ impl<'v> Schedule<'v> {
                 StoredComponents(keys.iter().filter_map(keyed_result).collect())
             }),
         }
-        results.into_iter().filter_map(OnceLock::into_inner).collect()
+        FileShapes::new(self.calls(), results.into_iter().filter_map(OnceLock::into_inner).collect())
     }
 
     /// Fills in the missing results of the wanted components.

@@ -35,8 +35,7 @@ pub(super) fn obligations(point: &mut Point<'_, '_>) -> StatementObligations {
 /// Returns the headers of the FORALL constructs around a statement, outermost first.
 fn forall_headers<'t>(point: &Point<'_, 't>) -> Vec<&'t ConcurrentHeader> {
     let tree = point.unit.code.tree;
-    let constructs = tree.construct_ids_around(point.statement);
-    let openings = constructs.filter_map(|construct| tree.constructs[construct].headers.first().copied());
+    let openings = tree.constructs_around(point.statement).filter_map(|construct| construct.headers.first().copied());
     let mut headers: Vec<&ConcurrentHeader> = Vec::new();
     for opening in openings.filter(|&opening| opening != point.statement) {
         if let StatementKind::ForallConstruct(header) = &tree.statements[opening].kind {
@@ -231,11 +230,7 @@ impl ObligationCollector {
     }
 
     fn allocated_extent(&mut self, point: &mut Point<'_, '_>, object: &Reference, dimension: &Argument) {
-        let (lower, upper) = match &dimension.value {
-            ArgumentValue::Expression(upper) => (None, Some(upper)),
-            ArgumentValue::Section(section) => (section.lower.as_deref(), section.upper.as_deref()),
-            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return,
-        };
+        let [lower, upper] = dimension.allocation_bounds();
         let Some(upper) = upper.filter(|upper| point.is_integer(upper)) else { return };
         if lower.is_some_and(|lower| !point.is_integer(lower)) {
             return;
@@ -285,12 +280,9 @@ fn as_expression(reference: &Reference) -> Expression {
 /// Returns the opening statement of the innermost WHERE construct around `statement`. Returns `None` if `statement` is
 /// that opening statement itself.
 fn where_header(point: &Point<'_, '_>, statement: StatementId) -> Option<StatementId> {
-    let tree = point.unit.code.tree;
-    let constructs = tree.construct_ids_around(statement);
-    constructs
-        .filter(|&construct| tree.constructs[construct].kind == ConstructKind::Where)
-        .filter_map(|construct| tree.constructs[construct].headers.first().copied())
-        .find(|&header| header != statement)
+    let constructs = point.unit.code.tree.constructs_around(statement);
+    let where_constructs = constructs.filter(|construct| construct.kind == ConstructKind::Where);
+    where_constructs.filter_map(|construct| construct.headers.first().copied()).find(|&header| header != statement)
 }
 
 /// Returns whether an assignment reallocates its left side to the shape of its right side.

@@ -4,7 +4,6 @@
 use camfort_math::symbolic::{
     Atom, Condition, Term, any_variable, constant, difference, product, substitute, sum, variable_term,
 };
-use camfort_semantics::flow::canonical_symbol;
 use camfort_semantics::names::SymbolId;
 use camfort_source::Span;
 use camfort_syntax::{Argument, ArgumentValue, ExpressionKind, Reference};
@@ -71,10 +70,9 @@ impl ObligationCollector {
 
 /// Returns the dummy array of explicit shape or assumed size that a reference begins with.
 fn dummy_array(point: &Point<'_, '_>, reference: &Reference) -> Option<SymbolId> {
-    let symbol =
-        canonical_symbol(point.unit.code.resolved, point.symbol(reference).filter(|_| reference.parts.len() == 1)?);
+    let symbol = point.unit.code.first_symbol(point.statement, reference).filter(|_| reference.parts.len() == 1)?;
     let is_dummy = point.unit.code.resolved.symbol(symbol).is_dummy && point.unit.code.dummies.contains(&Some(symbol));
-    (is_dummy && point.unit.code.declared_arrays.has_explicit_shape(symbol)).then_some(symbol)
+    (is_dummy && point.unit.code.file.declared_arrays.has_explicit_shape(symbol)).then_some(symbol)
 }
 
 /// Returns the scalar dummy string of constant length that a reference names, and that length.

@@ -186,10 +186,8 @@ impl ObligationCollector {
 /// Returns whether a dimension of an array is declared empty, or with index 0 only (`0:maxnests` with `maxnests = 0`).
 /// A program that is configured like this does not use the array.
 fn is_declared_empty(point: &Point<'_, '_>, array: &Reference, dimensions: &[DimensionBounds]) -> bool {
-    let is_declared = point.symbol(array).is_some_and(|symbol| {
-        let variable = point.unit.code.resolved.symbol(symbol);
-        !variable.is_allocatable && !variable.is_pointer && array.parts.len() == 1
-    });
+    let is_declared = array.parts.len() == 1
+        && point.variable(array).is_some_and(|variable| !variable.is_allocatable && !variable.is_pointer);
     let is_empty = |bounds: &DimensionBounds| {
         let extent = bounds.extent.as_ref().and_then(Term::as_constant);
         extent == Some(0) || extent == Some(1) && bounds.lower.as_constant() == Some(0)
@@ -201,7 +199,7 @@ fn is_declared_empty(point: &Point<'_, '_>, array: &Reference, dimensions: &[Dim
 /// found.
 fn may_be_substring(point: &Point<'_, '_>, array: &Reference, list: &ArgumentList) -> bool {
     let is_section = matches!(list.items.as_slice(), [argument] if matches!(argument.value, ArgumentValue::Section(_)));
-    is_section && point.symbol(array).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_doubtful)
+    is_section && point.variable(array).is_some_and(|variable| variable.is_doubtful)
 }
 
 /// The context of one subscript: its array, its source spans and its dimension.

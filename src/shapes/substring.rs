@@ -25,10 +25,8 @@ impl ObligationCollector {
             _ => return None,
         };
         let ArgumentValue::Section(section) = &range.value else { return None };
-        let resolved = point.unit.code.resolved;
-        let variable = resolved.symbol(point.symbol(reference)?);
-        let type_ =
-            resolved.type_of(point.unit.code.tree, point.statement, reference).filter(|_| !variable.is_doubtful)?;
+        let variable = point.variable(reference).filter(|variable| !variable.is_doubtful)?;
+        let type_ = point.type_of(reference)?;
         // Old code declares a dummy argument or an overlay with the length 1 to mean any length.
         let is_open = |&length: &i64| length == 1 && (variable.is_dummy || variable.is_equivalenced);
         let length = type_.length.filter(|length| !is_open(length)).map(constant);

@@ -5,26 +5,24 @@ use std::sync::Arc;
 
 use camfort_math::symbolic::Term;
 use camfort_semantics::names::SymbolId;
-use camfort_semantics::procedures::ProcedureHeading;
+use camfort_semantics::procedures::{HeadingVariable, ProcedureHeading};
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{Intent, StatementKind, UnitId, construct_part, declarative, jump};
 
 use super::file::UnitAnalysis;
 use super::text;
 use crate::forward::{
-    AssumptionOptions, CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SymbolicUnit,
-    summarise,
+    CheckedStatement, DummySummary, Footprint, ProcedureSummary, ReturnCondition, SymbolicUnit, UnitCode, summarise,
 };
 
 impl UnitAnalysis<'_> {
     pub(super) fn summary(
         &self,
         unit: &mut SymbolicUnit<'_>,
-        id: UnitId,
         statements: &[CheckedStatement],
         mut footprints: BTreeMap<SymbolId, Footprint>,
     ) -> Option<ProcedureSummary> {
-        let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
+        let heading = &ProcedureHeading::new(unit.code.tree, unit.code.resolved, unit.code.flow.unit)?;
         let mut summary = ProcedureSummary {
             result_extents: result_extents(unit, heading),
 
@@ -36,8 +34,7 @@ impl UnitAnalysis<'_> {
         for (dummy, symbol) in summary.dummies.iter_mut().zip(&unit.code.dummies) {
             dummy.footprint = symbol.and_then(|symbol| footprints.remove(&symbol)).unwrap_or_default();
         }
-        let options = AssumptionOptions { file: self.path, text: &text::obligation_text };
-        Some(summarise(unit, summary, statements, &options))
+        Some(summarise(unit, summary, statements, text::obligation_text))
     }
 
     /// Creates the initial summaries of mutually recursive procedures.
@@ -50,7 +47,7 @@ impl UnitAnalysis<'_> {
     /// Returns the initial summary of a procedure in a recursive cycle, built from its declarations. It is assumed
     /// to change every argument that they allow it to change.
     fn initial_summary(&self, id: UnitId) -> Option<ProcedureSummary> {
-        let heading = &ProcedureHeading::new(self.context.tree, self.context.resolved, id)?;
+        let heading = &ProcedureHeading::new(self.calls.procedures.tree, self.calls.procedures.resolved, id)?;
         let mut summary = self.with_unit(id, |unit| self.declared_summary(unit, heading, |_, _| true))?;
         for dummy in &mut summary.dummies {
             (dummy.has_explicit_shape, dummy.dimensions) = (false, None);
@@ -69,7 +66,7 @@ impl UnitAnalysis<'_> {
         ProcedureSummary {
             name: heading.name.to_owned(),
             file: self.path.to_path_buf(),
-            dummies: self.dummies(unit, heading, is_changed),
+            dummies: dummies(unit, heading, is_changed),
             result_extents: None,
 
             may_stop: true,
@@ -81,37 +78,33 @@ impl UnitAnalysis<'_> {
             variables: Vec::new(),
         }
     }
+}
 
-    fn dummies(
-        &self,
-        unit: &mut SymbolicUnit<'_>,
-        heading: &ProcedureHeading<'_>,
-        is_changed: impl Fn(&SymbolicUnit<'_>, SymbolId) -> bool,
-    ) -> Vec<DummySummary> {
-        let resolved = self.context.resolved;
-        let mut dummies = Vec::new();
-        for (dummy, symbol) in heading.dummies.iter().zip(unit.code.dummies.clone()) {
-            let variable = symbol.map(|symbol| resolved.symbol(symbol));
-            let key = symbol.map(|symbol| ArrayKey::new(symbol, &[]));
-            let has_shape = variable.is_some_and(|variable| variable.shape.is_some());
-            let is_explicit = has_shape && symbol.is_some_and(|symbol| self.declared_arrays.has_explicit_shape(symbol));
-            let dimensions = key.and_then(|key| unit.entry_dimensions(&key)).map(|dimensions| dimensions.to_vec());
-            let is_changed =
-                symbol.is_none_or(|symbol| !resolved.symbol(symbol).is_input() && is_changed(unit, symbol));
-            let type_ = variable.and_then(|variable| variable.type_);
-            let is_structure = type_.is_some_and(|type_| type_.derived().is_some());
-            dummies.push(DummySummary {
-                name: dummy.name.to_owned(),
-                is_changed,
-                is_deferred: variable.is_none_or(|variable| variable.is_allocatable || variable.is_pointer),
-                type_: type_.filter(|_| !is_structure),
-                has_explicit_shape: is_explicit,
-                dimensions,
-                footprint: Footprint::default(),
-            });
-        }
-        dummies
+/// Describes the dummy arguments of a procedure. `is_changed` decides about those that are not declared as inputs.
+fn dummies(
+    unit: &mut SymbolicUnit<'_>,
+    heading: &ProcedureHeading<'_>,
+    is_changed: impl Fn(&SymbolicUnit<'_>, SymbolId) -> bool,
+) -> Vec<DummySummary> {
+    let UnitCode { resolved, file, .. } = *unit.code;
+    let mut dummies = Vec::new();
+    for &HeadingVariable { name, symbol } in &heading.dummies {
+        let variable = symbol.map(|symbol| resolved.symbol(symbol));
+        let key = symbol.map(|symbol| ArrayKey::new(symbol, &[]));
+        let has_shape = variable.is_some_and(|variable| variable.shape.is_some());
+        let type_ = variable.and_then(|variable| variable.type_);
+        dummies.push(DummySummary {
+            name: name.to_owned(),
+            dimensions: key.and_then(|key| unit.entry_dimensions(&key)).map(|dimensions| dimensions.to_vec()),
+            is_changed: symbol.is_none_or(|symbol| !resolved.symbol(symbol).is_input() && is_changed(unit, symbol)),
+            is_deferred: variable.is_none_or(|variable| variable.is_allocatable || variable.is_pointer),
+            type_: type_.filter(|type_| type_.derived().is_none()),
+            has_explicit_shape: has_shape
+                && symbol.is_some_and(|symbol| file.declared_arrays.has_explicit_shape(symbol)),
+            footprint: Footprint::default(),
+        });
     }
+    dummies
 }
 
 /// Returns the extents of a function's result. The list is empty for a scalar.

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 use camfort_guard::ProgramComparison;
 use camfort_guard::pairing::{Correspondence, Lifetime, UnitPair, VariablePair, unqualified_name};
 use camfort_interpreter::program::{File, Program, ProgramUnit, UnitKey};
+use camfort_project::workspace::Memo;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
 use camfort_semantics::names::{DerivedTypeTable, SymbolType, TypeId};
@@ -183,13 +184,13 @@ pub(crate) struct ProgramPair<'p> {
     pub(crate) programs: &'p [Program<'p>; 2],
     pub(crate) surroundings: &'p Surroundings,
     /// The changes of the units that have been compared, by their two versions.
-    changes: Mutex<FxHashMap<[UnitKey; 2], Arc<UnitChanges>>>,
+    changes: Memo<[UnitKey; 2], Arc<UnitChanges>>,
     module_literals: [OnceLock<Literals>; 2],
 }
 
 impl<'p> ProgramPair<'p> {
     pub(crate) fn new(programs: &'p [Program<'p>; 2], surroundings: &'p Surroundings) -> Self {
-        ProgramPair { programs, surroundings, changes: Mutex::default(), module_literals: Default::default() }
+        ProgramPair { programs, surroundings, changes: Memo::default(), module_literals: Default::default() }
     }
 
     pub(crate) fn edited_files(&self, side: Side) -> impl Iterator<Item = &'p File> + use<'p> {
@@ -238,13 +239,7 @@ impl<'p> ProgramPair<'p> {
     }
 
     pub(crate) fn changes(&self, units: [ProgramUnit<'_>; 2]) -> Arc<UnitChanges> {
-        let table = || self.changes.lock().unwrap_or_else(PoisonError::into_inner);
-        let key = units.map(ProgramUnit::key);
-        let known = table().get(&key).cloned();
-        known.unwrap_or_else(|| {
-            let changes = Arc::new(UnitChanges::new(self, units));
-            Arc::clone(table().entry(key).or_insert(changes))
-        })
+        self.changes.get_or_compute(&units.map(ProgramUnit::key), || Arc::new(UnitChanges::new(self, units)))
     }
 }
 

@@ -14,8 +14,8 @@ use std::cell::LazyCell;
 
 use camfort_interpreter::program::{Entity, File, ProgramUnit};
 use camfort_project::workspace::Side::{New, Old};
+use camfort_syntax::Intent;
 use camfort_syntax::directives::Directives;
-use camfort_syntax::{Intent, UnitKind};
 use rustc_hash::FxHashMap;
 
 use self::cuda::changed_device_use;
@@ -128,11 +128,11 @@ fn variants_by_procedure<'p>(source: &FilePair, pairs: &[&'p ProgramPair<'p>]) -
     let mut all_variants: Vec<Vec<Variant<'p>>> = Vec::new();
     for &pair in pairs {
         let [old_file, new_file] = versions_of(pair.programs, source);
-        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit) || is_module(unit)) {
+        for unit in new_file.into_iter().flat_map(units).filter(|&unit| is_compared(unit) || unit.is_module()) {
             let Some(old) = pair.counterpart(New, unit, old_file) else { continue };
             let variant = Variant { pair, units: [old, unit] };
             // A module has nothing to run. It is listed only to report a change of its CUDA attributes or lines.
-            if is_module(unit) && changed_device_use(&variant).is_none() {
+            if unit.is_module() && changed_device_use(&variant).is_none() {
                 continue;
             }
             match all_variants.iter_mut().find(|variants| variants[0].units[New].path() == unit.path()) {
@@ -142,10 +142,6 @@ fn variants_by_procedure<'p>(source: &FilePair, pairs: &[&'p ProgramPair<'p>]) -
         }
     }
     all_variants
-}
-
-fn is_module(unit: ProgramUnit<'_>) -> bool {
-    matches!(unit.file.tree.units[unit.id].kind, UnitKind::Module | UnitKind::Submodule)
 }
 
 /// Finds out in which ways one procedure has changed. `directives` is a cache.

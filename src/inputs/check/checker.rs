@@ -11,10 +11,9 @@ use camfort_source::limits;
 use rustc_hash::FxHashMap;
 
 use super::facts::{DataFault, DataFaultKind, DataPath};
-use crate::code::base_variable;
 use crate::data::{Cursor, FormatSteps, FormattedReader, ListReader};
 use crate::evaluate::{Cell, Data, DataEvaluator, Store, assigned_value, trip_count};
-use crate::expression::{DataExpression, DataVariableId, Value};
+use crate::expression::{DataExpression, DataVariableId, Value, base_variable};
 use crate::plan::*;
 
 /// The place where execution continues after a sequence of plan steps.
@@ -37,6 +36,8 @@ pub(super) enum Continuation {
 /// A data file that is being read.
 pub(super) struct OpenDataFile<'d> {
     data: &'d DataPath,
+    /// The index of the file in the list of files being checked.
+    pub(super) index: usize,
     pub(super) cursor: Cursor<'static>,
     pub(super) list_reader: ListReader,
     pub(super) formatted_reader: FormattedReader,
@@ -55,8 +56,6 @@ pub(super) struct OpenDataFile<'d> {
     backspaces: (usize, u32),
     /// The furthest line from which REWIND or BACKSPACE moved back. All earlier lines have been read.
     furthest_line: u32,
-    pub(super) decimal_comma: bool,
-    pub(super) blank_zero: bool,
 }
 
 impl OpenDataFile<'_> {
@@ -99,16 +98,17 @@ pub(super) const MAX_FAULTS: usize = 1000;
 /// Checks data files against a program's reading plan.
 pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
     let mut result = CheckedData::default();
-    let mut files: Vec<Option<(usize, OpenDataFile<'_>)>> = plan.files.iter().map(|_| None).collect();
+    let mut files: Vec<Option<OpenDataFile<'_>>> = plan.files.iter().map(|_| None).collect();
     for (index, data_file) in data_files.iter().enumerate() {
         let Some(file) = plan.files.get(data_file.file) else { continue };
         match open_cursor(data_file) {
             Ok(mut cursor) => {
-                if has_backspace(&plan.steps) {
+                if all_steps(&plan.steps).any(|step| matches!(step, Step::Back(_))) {
                     cursor.keep_lines();
                 }
                 let open_file = OpenDataFile {
                     data: data_file,
+                    index,
                     cursor,
                     list_reader: ListReader::new(file.decimal_comma),
                     formatted_reader: FormattedReader::new(),
@@ -120,10 +120,8 @@ pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
                     is_after_record: false,
                     backspaces: (0, 0),
                     furthest_line: 0,
-                    decimal_comma: file.decimal_comma,
-                    blank_zero: file.blank_zero,
                 };
-                files[data_file.file] = Some((index, open_file));
+                files[data_file.file] = Some(open_file);
             }
             Err(error) => result.unreadable.push((data_file.path.clone(), error.to_string())),
         }
@@ -144,7 +142,7 @@ pub fn check_data_files(plan: &Plan, data_files: &[DataPath]) -> CheckedData {
     if checker.execute_top_level(&plan.steps) && !checker.is_guessing {
         checker.report_unread_data();
     }
-    for (_, file) in checker.files.iter_mut().flatten() {
+    for file in checker.files.iter_mut().flatten() {
         if file.is_position_unknown && (!file.was_ever_read || file.cursor.peek().is_some()) {
             result.unchecked.push((file.data.path.clone(), file.cursor.position().line));
         }
@@ -170,7 +168,7 @@ fn open_cursor(data_file: &DataPath) -> std::io::Result<Cursor<'static>> {
 
 pub(super) struct Checker<'p, 'd> {
     pub(super) plan: &'p Plan,
-    pub(super) files: Vec<Option<(usize, OpenDataFile<'d>)>>,
+    pub(super) files: Vec<Option<OpenDataFile<'d>>>,
     pub(super) store: Store,
     pub(super) sequence_number: u64,
     faults: Vec<DataFault>,
@@ -263,7 +261,7 @@ impl<'p> Checker<'p, '_> {
             }
             Step::Either(branches) => return self.execute_branches(branches),
             Step::Rewind(file) => self.rewind(*file),
-            Step::Back(file) => self.files[*file].iter_mut().for_each(|(_, file)| file.backspace()),
+            Step::Back(file) => self.files[*file].iter_mut().for_each(OpenDataFile::backspace),
             Step::Forget(_) | Step::Move(_) | Step::Reopen(_) => self.forget_effects(step),
             Step::Lost(_) => return Continuation::AbortCheck,
         }
@@ -271,7 +269,7 @@ impl<'p> Checker<'p, '_> {
     }
 
     fn rewind(&mut self, file: usize) {
-        let Some((_, file)) = &mut self.files[file] else { return };
+        let Some(file) = &mut self.files[file] else { return };
         file.record_furthest_line();
         // Faults that were already found would be reported again.
         file.is_position_unknown &= file.may_be_overwritten || !self.faults.is_empty();
@@ -318,7 +316,7 @@ impl<'p> Checker<'p, '_> {
         let is_first = !is_again
             && self.plan.is_approximate
             && self.loop_depth == 0
-            && branch.of.iter().any(|step| self.may_read_checked_file(step));
+            && all_reads(&branch.of).any(|read| self.is_untouched(read.file));
         self.guessed_conditions.extend(is_first.then_some(&branch.when));
         self.is_guessing |= is_first;
         is_again || is_first
@@ -326,19 +324,13 @@ impl<'p> Checker<'p, '_> {
 
     /// Returns whether anything has been read from the data files being checked.
     fn has_begun_reading(&self) -> bool {
-        self.files.iter().flatten().any(|(_, file)| file.was_ever_read)
+        self.files.iter().flatten().any(|file| file.was_ever_read)
     }
 
     /// Returns whether the input file with this index in the reading plan is being checked and has certainly not been
     /// read yet.
     fn is_untouched(&self, file: usize) -> bool {
-        matches!(&self.files[file], Some((_, file)) if !file.is_position_unknown && !file.was_ever_read)
-    }
-
-    /// Returns whether a step may start reading one of the data files being checked.
-    fn may_read_checked_file(&self, step: &Step) -> bool {
-        matches!(step, Step::Read(read) if self.is_untouched(read.file))
-            || step.nested_steps().into_iter().flatten().any(|step| self.may_read_checked_file(step))
+        matches!(&self.files[file], Some(file) if !file.is_position_unknown && !file.was_ever_read)
     }
 
     fn execute_loop(&mut self, repeat: &'p Repeat) -> Continuation {
@@ -376,8 +368,7 @@ impl<'p> Checker<'p, '_> {
             }
             // An uncounted repetition never ends if it reads nothing new.
             if iteration_space.is_none() {
-                let lines: u64 =
-                    self.files.iter().flatten().map(|(_, file)| u64::from(file.cursor.position().line)).sum();
+                let lines: u64 = self.files.iter().flatten().map(|file| u64::from(file.cursor.position().line)).sum();
                 (most_lines, idle_rounds) = if lines > most_lines { (lines, 0) } else { (most_lines, idle_rounds + 1) };
                 if self.sequence_number == previous_number || limits::exceeds!(idle_rounds, MAX_IDLE_ROUNDS) {
                     return Continuation::AbortSequence;
@@ -418,29 +409,19 @@ impl<'p> Checker<'p, '_> {
     }
 
     pub(super) fn forget_position(&mut self, file: usize) {
-        if let Some(Some((_, file))) = self.files.get_mut(file) {
+        if let Some(Some(file)) = self.files.get_mut(file) {
             file.is_position_unknown = true;
         }
     }
 
     fn forget_contents(&mut self, file: usize) {
-        if let Some((_, file)) = &mut self.files[file] {
+        if let Some(file) = &mut self.files[file] {
             (file.is_position_unknown, file.may_be_overwritten) = (true, true);
         }
     }
 
     pub(super) fn forget_items(&mut self, read: &'p ReadStep) {
-        fn forget_item(item: &PlanItem, store: &mut Store) {
-            match item {
-                PlanItem::Value(target, _) => base_variable(target).iter().for_each(|variable| store.forget(*variable)),
-                PlanItem::Loop(variable, .., items) => {
-                    store.forget(*variable);
-                    items.iter().for_each(|item| forget_item(item, store));
-                }
-                PlanItem::Unknown(_) => {}
-            }
-        }
-        read.items.iter().for_each(|item| forget_item(item, &mut self.store));
+        read.items.iter().for_each(|item| item.for_each_defined_variable(&mut |variable| self.store.forget(variable)));
         if let PlannedForm::Namelist(_, variables) = &read.form {
             variables.iter().for_each(|member| self.store.forget(member.variable));
         }
@@ -467,7 +448,7 @@ impl<'p> Checker<'p, '_> {
 
     /// Reports unread data at the end of the files.
     fn report_unread_data(&mut self) {
-        for (file_index, file) in self.files.iter_mut().flatten() {
+        for file in self.files.iter_mut().flatten() {
             if file.is_position_unknown || file.has_reached_end {
                 continue;
             }
@@ -480,13 +461,7 @@ impl<'p> Checker<'p, '_> {
                     file.cursor.advance();
                 } else {
                     let read = PlanSite { source: 0, line: 0 };
-                    self.faults.push(DataFault::new(
-                        read,
-                        *file_index,
-                        start,
-                        String::new(),
-                        DataFaultKind::UnreadData,
-                    ));
+                    self.faults.push(DataFault::new(read, file.index, start, String::new(), DataFaultKind::UnreadData));
                     break;
                 }
             }
@@ -498,11 +473,6 @@ impl<'p> Checker<'p, '_> {
             self.faults.push(DataFault { is_approximate: fault.is_approximate || self.is_guessing, ..fault });
         }
     }
-}
-
-/// Returns whether any of the steps, including nested steps, is a BACKSPACE.
-fn has_backspace(steps: &[Step]) -> bool {
-    steps.iter().any(|step| matches!(step, Step::Back(_)) || step.nested_steps().into_iter().any(has_backspace))
 }
 
 /// Returns whether a plan step may end the program, or jump out of more than `depth` enclosing loops and blocks.

@@ -4,13 +4,12 @@ use std::rc::Rc;
 
 use super::checker::{Checker, Continuation, GROUP_BITS};
 use super::facts::{DataFault, DataFaultKind, ErrorReaction};
-use crate::code::base_variable;
 use crate::data::{
     DataPosition, Field, FormatSpecification, FormatSteps, GroupEnd, GroupRead, IoCondition, NamelistElement,
     NamelistEvent, NamelistVariable, Scanned, ValueFault, read_group,
 };
 use crate::evaluate::{Cell, ReadOrigin, trip_count};
-use crate::expression::{DataExpression, DataType, DataVariableId, Value, expression_text};
+use crate::expression::{DataExpression, DataType, DataVariableId, Value, base_variable, expression_text};
 use crate::plan::*;
 
 /// The target of an input item: its variable, its element index if known, and its type.
@@ -29,7 +28,7 @@ impl<'p> Checker<'p, '_> {
                 Continuation::AbortSequence
             };
         }
-        let Some((_, file)) = &mut self.files[read.file] else { return Continuation::AbortSequence };
+        let Some(file) = &mut self.files[read.file] else { return Continuation::AbortSequence };
         if file.is_position_unknown || file.has_reached_end {
             return Continuation::AbortSequence;
         }
@@ -40,8 +39,8 @@ impl<'p> Checker<'p, '_> {
             PlannedForm::List | PlannedForm::Format(_) | PlannedForm::Other(_) => self.read_items(read),
         };
         match outcome {
-            ReadOutcome::Completed => {
-                if let (PlannedForm::List | PlannedForm::Format(_), Some((_, file))) =
+            Ok(()) => {
+                if let (PlannedForm::List | PlannedForm::Format(_), Some(file)) =
                     (&read.form, &mut self.files[read.file])
                 {
                     file.is_after_record = true;
@@ -49,19 +48,19 @@ impl<'p> Checker<'p, '_> {
                 self.check_conditions(read);
                 self.execute_steps(&read.then)
             }
-            ReadOutcome::EndOfFile => self.handle_end_of_file(read, first_line),
-            ReadOutcome::Failed => match &read.error {
+            Err(ReadEnd::EndOfFile) => self.handle_end_of_file(read, first_line),
+            Err(ReadEnd::Failed) => match &read.error {
                 Some(Caught::Steps(steps) | Caught::Perhaps(steps)) => self.execute_steps(steps),
                 Some(Caught::Fails(_)) | None => Continuation::AbortSequence,
             },
-            ReadOutcome::Unknown => Continuation::AbortSequence,
+            Err(ReadEnd::Unknown) => Continuation::AbortSequence,
         }
     }
 
     fn handle_end_of_file(&mut self, read: &'p ReadStep, first_line: u32) -> Continuation {
         let expected_item = self.describe_expected(read);
-        let Some((file_index, file)) = &mut self.files[read.file] else { return Continuation::AbortSequence };
-        let (file_index, position) = (*file_index, file.cursor.position());
+        let Some(file) = &mut self.files[read.file] else { return Continuation::AbortSequence };
+        let (file_index, position) = (file.index, file.cursor.position());
         if let Some(Caught::Steps(steps) | Caught::Perhaps(steps)) = &read.end {
             file.has_reached_end = true;
             return self.execute_steps(steps);
@@ -95,32 +94,31 @@ impl<'p> Checker<'p, '_> {
     fn read_items(&mut self, read: &'p ReadStep) -> ReadOutcome {
         if let PlannedForm::Format(format) = &read.form {
             if !self.formats.contains_key(format.as_str()) {
-                let Some(specification) = FormatSpecification::parse(format) else { return ReadOutcome::Unknown };
+                let specification = FormatSpecification::parse(format).ok_or(ReadEnd::Unknown)?;
                 self.formats.insert(format, Rc::new(FormatSteps::new(&specification)));
             }
             self.format = self.formats.get(format.as_str()).cloned();
         }
-        let Some((_, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
-        let decimal_comma = read.decimal_comma.unwrap_or(file.decimal_comma);
+        let Some(file) = &mut self.files[read.file] else { return Err(ReadEnd::Unknown) };
+        let decimal_comma = read.decimal_comma.unwrap_or(self.plan.files[read.file].decimal_comma);
         match &read.form {
-            PlannedForm::Format(_) => file.formatted_reader.restart(decimal_comma, file.blank_zero),
+            PlannedForm::Format(_) => {
+                file.formatted_reader.restart(decimal_comma, self.plan.files[read.file].blank_zero)
+            }
             PlannedForm::List | PlannedForm::Namelist(..) | PlannedForm::Other(_) => {
                 file.list_reader.restart(decimal_comma)
             }
         }
         for item in &read.items {
-            match self.read_item(read, item) {
-                ReadOutcome::Completed => {}
-                outcome => return outcome,
-            }
+            self.read_item(read, item)?;
         }
-        let Some((_, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
+        let Some(file) = &mut self.files[read.file] else { return Err(ReadEnd::Unknown) };
         let has_record = match (&read.form, &self.format) {
             (PlannedForm::Format(_), Some(steps)) => file.formatted_reader.finish(&mut file.cursor, steps),
             (PlannedForm::Format(_), None) => false,
             _ => file.list_reader.finish(&mut file.cursor),
         };
-        if has_record { ReadOutcome::Completed } else { ReadOutcome::EndOfFile }
+        if has_record { Ok(()) } else { Err(ReadEnd::EndOfFile) }
     }
 
     fn read_item(&mut self, read: &'p ReadStep, item: &'p PlanItem) -> ReadOutcome {
@@ -146,22 +144,16 @@ impl<'p> Checker<'p, '_> {
                     }
                     _ => {}
                 }
-                let Some(indices) = self.evaluator(false).element_indices(reference) else {
-                    return ReadOutcome::Unknown;
-                };
-                for number in indices {
-                    match self.read_value(read, target(Some(number)), reference) {
-                        ReadOutcome::Completed => {}
-                        outcome => return outcome,
-                    }
+                for number in self.evaluator(false).element_indices(reference).ok_or(ReadEnd::Unknown)? {
+                    self.read_value(read, target(Some(number)), reference)?;
                 }
-                ReadOutcome::Completed
+                Ok(())
             }
             PlanItem::Loop(variable, lower, limit, step, items) => {
                 let evaluator = self.evaluator(false);
                 let bounds = [lower, limit, step].map(|bound| evaluator.evaluate_integer(bound));
-                let [Some(lower), Some(upper), Some(step)] = bounds else { return ReadOutcome::Unknown };
-                let Some(count) = trip_count(lower, upper, step) else { return ReadOutcome::Unknown };
+                let [Some(lower), Some(upper), Some(step)] = bounds else { return Err(ReadEnd::Unknown) };
+                let count = trip_count(lower, upper, step).ok_or(ReadEnd::Unknown)?;
                 for iteration in 0..count {
                     if let Some(cell) = self.store.cell_mut(*variable, 0) {
                         cell.value = Some(Value::Integer(lower + iteration * step));
@@ -171,17 +163,15 @@ impl<'p> Checker<'p, '_> {
                         self.loop_limits.push((*variable, limit));
                         let outcome = self.read_item(read, item);
                         self.loop_limits.pop();
-                        if outcome != ReadOutcome::Completed {
-                            return outcome;
-                        }
+                        outcome?;
                     }
                 }
                 if let Some(cell) = self.store.cell_mut(*variable, 0) {
                     cell.value = Some(Value::Integer(lower + count * step));
                 }
-                ReadOutcome::Completed
+                Ok(())
             }
-            PlanItem::Unknown(_) => ReadOutcome::Unknown,
+            PlanItem::Unknown(_) => Err(ReadEnd::Unknown),
         }
     }
 
@@ -193,27 +183,27 @@ impl<'p> Checker<'p, '_> {
             _ => (data_type, 1),
         };
         for _ in 0..count {
-            let Some((file_index, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
-            let file_index = *file_index;
+            let Some(file) = &mut self.files[read.file] else { return Err(ReadEnd::Unknown) };
+            let file_index = file.index;
             let input = match (&read.form, &self.format) {
                 (PlannedForm::Format(_), Some(steps)) => {
                     file.formatted_reader.read_item(&mut file.cursor, steps, part_type)
                 }
-                (PlannedForm::Format(_), None) => return ReadOutcome::Unknown,
+                (PlannedForm::Format(_), None) => return Err(ReadEnd::Unknown),
                 _ => file.list_reader.read_item(&mut file.cursor, part_type),
             };
             match input {
-                Scanned::EndOfFile => return ReadOutcome::EndOfFile,
+                Scanned::EndOfFile => return Err(ReadEnd::EndOfFile),
                 Scanned::Invalid(fault) => {
                     if self.report_invalid_value(read, file_index, fault, target, reference) {
-                        return ReadOutcome::Failed;
+                        return Err(ReadEnd::Failed);
                     }
                 }
                 input if count == 1 => self.store_value(read, file_index, target, input),
                 _ => self.store_value(read, file_index, target, Scanned::Value(unknown_field())),
             }
         }
-        ReadOutcome::Completed
+        Ok(())
     }
 
     /// Stores an input value in the variable or array element that the READ names.
@@ -253,7 +243,7 @@ impl<'p> Checker<'p, '_> {
         if let Some(variable) = variable {
             self.store.set(variable, number, Cell::default());
         }
-        let Some((_, file)) = &mut self.files[read.file] else { return is_caught };
+        let Some(file) = &mut self.files[read.file] else { return is_caught };
         match (&read.form, is_caught) {
             (PlannedForm::Format(_), true) => file.formatted_reader.abandon(&mut file.cursor),
             (PlannedForm::Format(_), false) => {}
@@ -266,10 +256,10 @@ impl<'p> Checker<'p, '_> {
     fn read_namelist(&mut self, read: &'p ReadStep, group: &str, variables: &'p [PlanGroupVariable]) -> ReadOutcome {
         let descriptions: Option<Vec<NamelistVariable>> =
             variables.iter().map(|member| self.namelist_variable(member)).collect();
-        let Some(descriptions) = descriptions else { return ReadOutcome::Unknown };
-        let Some((file_index, file)) = &mut self.files[read.file] else { return ReadOutcome::Unknown };
-        let file_index = *file_index;
-        let decimal_comma = read.decimal_comma.unwrap_or(file.decimal_comma);
+        let descriptions = descriptions.ok_or(ReadEnd::Unknown)?;
+        let Some(file) = &mut self.files[read.file] else { return Err(ReadEnd::Unknown) };
+        let file_index = file.index;
+        let decimal_comma = read.decimal_comma.unwrap_or(self.plan.files[read.file].decimal_comma);
         let mut events = Vec::new();
         let on_event = &mut |event| events.push(event);
         let GroupRead { end, io_condition } =
@@ -301,10 +291,10 @@ impl<'p> Checker<'p, '_> {
         }
         self.sequence_number = base_number + ((variables.len() as u64 + 1) << GROUP_BITS);
         match end {
-            _ if io_condition == Some(IoCondition::EndOfFile) && is_caught => ReadOutcome::EndOfFile,
-            _ if io_condition == Some(IoCondition::Error) && is_caught => ReadOutcome::Failed,
-            GroupEnd::Complete => ReadOutcome::Completed,
-            GroupEnd::Missing | GroupEnd::Unclosed => ReadOutcome::EndOfFile,
+            _ if io_condition == Some(IoCondition::EndOfFile) && is_caught => Err(ReadEnd::EndOfFile),
+            _ if io_condition == Some(IoCondition::Error) && is_caught => Err(ReadEnd::Failed),
+            GroupEnd::Complete => Ok(()),
+            GroupEnd::Missing | GroupEnd::Unclosed => Err(ReadEnd::EndOfFile),
         }
     }
 
@@ -316,11 +306,12 @@ impl<'p> Checker<'p, '_> {
     }
 }
 
-/// The outcome of a READ.
+/// The outcome of a READ. It is `Ok` if the READ completed. Any invalid values have then been reported.
+type ReadOutcome = Result<(), ReadEnd>;
+
+/// The reason why a READ does not complete.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum ReadOutcome {
-    /// The READ completed. Any invalid values have been reported.
-    Completed,
+enum ReadEnd {
     EndOfFile,
     /// The READ encountered an invalid value, and the program handles the error.
     Failed,

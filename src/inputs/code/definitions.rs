@@ -1,7 +1,7 @@
 //! The variables that a READ statement assigns.
 
-use super::graph::{InputItem, NodeKind, ReadForm, ReadStatement};
-use crate::expression::{DataExpression, DataVariableId};
+use super::graph::{NodeKind, ReadForm, ReadStatement};
+use crate::expression::{DataVariableId, base_variable};
 
 /// Returns the variables that a READ may define.
 pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
@@ -9,19 +9,8 @@ pub(crate) fn defined_variables(read: &ReadStatement) -> Vec<DataVariableId> {
     if let ReadForm::Namelist(_, variables) = &read.form {
         definitions.extend(variables.iter().map(|member| member.variable));
     }
-    read.items.iter().for_each(|item| add_item_variables(item, &mut definitions));
+    read.items.iter().for_each(|item| item.for_each_defined_variable(&mut |variable| definitions.push(variable)));
     definitions
-}
-
-fn add_item_variables(item: &InputItem, definitions: &mut Vec<DataVariableId>) {
-    match item {
-        InputItem::Reference(reference, _) => definitions.extend(base_variable(reference)),
-        InputItem::Loop { variable, items, .. } => {
-            definitions.push(*variable);
-            items.iter().for_each(|item| add_item_variables(item, definitions));
-        }
-        InputItem::Unknown(_) => {}
-    }
 }
 
 /// Returns the variables that a node may change.
@@ -34,16 +23,5 @@ pub(crate) fn changed_variables(kind: &NodeKind) -> Vec<DataVariableId> {
         NodeKind::Read(read) => defined_variables(read),
         NodeKind::Open(statement) => statement.new_unit.into_iter().collect(),
         _ => Vec::new(),
-    }
-}
-
-/// Returns the variable that a reference names: `a` for `a`, `a(i)` or `a(1:n)`.
-pub(crate) fn base_variable(reference: &DataExpression) -> Option<DataVariableId> {
-    match reference {
-        DataExpression::Variable(variable)
-        | DataExpression::Element(variable, _)
-        | DataExpression::Section(variable, _) => Some(*variable),
-        DataExpression::Substring(parent, ..) => base_variable(parent),
-        _ => None,
     }
 }

@@ -10,7 +10,8 @@ use camfort_semantics::names::{ScopeId, Shape, SymbolId, SymbolType};
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
-use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, LetterCase};
+use crate::expression::{DataExpression, DataVariable, DataVariableId, LetterCase};
+use crate::plan::{PlanGroupVariable, PlanItem};
 
 /// A line of a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -112,7 +113,7 @@ pub struct Module {
     /// The values that the module's variables have when the program begins, by name.
     pub initial_values: FxHashMap<String, DataExpression>,
     /// The module's namelist groups by name, if all their variables are known.
-    pub groups: FxHashMap<String, Vec<GroupVariable>>,
+    pub groups: FxHashMap<String, Vec<PlanGroupVariable>>,
     /// The variables of the module's namelist groups.
     pub variables: Vec<CodeVariable>,
 }
@@ -166,6 +167,19 @@ pub struct ProcedureCode {
     /// The nodes of the procedure's control-flow graph.
     pub nodes: Vec<CodeNode>,
     pub entry: CodeNodeId,
+}
+
+impl ProcedureCode {
+    /// Returns the variable that has this owner and this path.
+    pub(crate) fn find_variable(&self, owner: &Owner, path: &str) -> Option<DataVariableId> {
+        let index = self.variables.iter().position(|variable| variable.owner == *owner && variable.path == path)?;
+        Some(DataVariableId(u32::try_from(index).ok()?))
+    }
+
+    /// Returns the path of the source file or included file that contains a line.
+    pub(crate) fn path_of(&self, site: CodeLine) -> &str {
+        self.paths.get(site.file as usize).filter(|_| site.file > 0).unwrap_or(&self.path)
+    }
 }
 
 /// The conversion of a string to upper or lower case.
@@ -251,7 +265,7 @@ pub struct ReadStatement {
     pub is_internal: bool,
     /// The form of the input.
     pub form: ReadForm,
-    pub items: Vec<InputItem>,
+    pub items: Vec<PlanItem>,
     /// Whether `,` is the decimal symbol, or `None` if the statement does not specify `DECIMAL=`.
     pub decimal_comma: Option<bool>,
     pub next: CodeNodeId,
@@ -268,7 +282,7 @@ pub enum ReadForm {
     /// Formatted. Holds the format text, including its parentheses.
     Formatted(String),
     /// A namelist group and its variables.
-    Namelist(String, Vec<GroupVariable>),
+    Namelist(String, Vec<PlanGroupVariable>),
     /// A namelist group of a module. The group's variables are filled in when the program is inlined.
     UsedNamelist(UsedGroup),
     /// A form of input that is not modelled, such as unformatted, direct-access or non-advancing input. Holds a
@@ -278,45 +292,6 @@ pub enum ReadForm {
 
 /// The input form for a namelist group whose variables are unknown.
 pub(crate) const UNKNOWN_GROUP: ReadForm = ReadForm::Unmodelled("a namelist group");
-
-/// A variable of a namelist group.
-#[derive(Clone, PartialEq, Debug)]
-pub struct GroupVariable {
-    /// The name, including components, such as `grid%nx`.
-    pub name: String,
-    pub variable: DataVariableId,
-    /// The number of dimensions that belong to each part of the name: `[1, 1]` for `s(2)%v(3)`.
-    pub dimensions: Vec<usize>,
-}
-
-/// An input item of a READ.
-#[derive(Clone, PartialEq, Debug)]
-pub enum InputItem {
-    /// A variable, an array element or an array section, with its type.
-    Reference(DataExpression, DataType),
-    /// An implied DO.
-    Loop {
-        variable: DataVariableId,
-        lower: DataExpression,
-        upper: DataExpression,
-        step: DataExpression,
-        /// The items of each iteration.
-        items: Vec<InputItem>,
-    },
-    /// An item that consumes an unknown amount of data. Holds its source text.
-    Unknown(String),
-}
-
-impl InputItem {
-    /// Returns whether the item consumes an unknown amount of data.
-    pub fn has_unknown(&self) -> bool {
-        match self {
-            InputItem::Reference(..) => false,
-            InputItem::Loop { items, .. } => items.iter().any(InputItem::has_unknown),
-            InputItem::Unknown(_) => true,
-        }
-    }
-}
 
 /// An OPEN statement.
 #[derive(Clone, PartialEq, Debug)]
@@ -417,6 +392,14 @@ pub struct Invocation {
     pub next: CodeNodeId,
 }
 
+impl Invocation {
+    /// Returns whether the argument at `position` is present.
+    pub(crate) fn presence_at(&self, position: usize) -> Presence {
+        let (listed, default) = &self.presence;
+        *listed.get(position).unwrap_or(default)
+    }
+}
+
 /// Whether an argument is present.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Presence {
@@ -425,6 +408,18 @@ pub enum Presence {
     /// The argument is present exactly if the caller's dummy argument at this position is present.
     SameAsDummy(usize),
     Unknown,
+}
+
+impl Presence {
+    /// Returns whether the argument is present, if that is known. `dummies` says so for the caller's dummy arguments.
+    pub(crate) fn in_caller(self, dummies: &[Option<bool>]) -> Option<bool> {
+        match self {
+            Presence::Present => Some(true),
+            Presence::Absent => Some(false),
+            Presence::SameAsDummy(position) => *dummies.get(position)?,
+            Presence::Unknown => None,
+        }
+    }
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -472,16 +467,30 @@ pub(crate) fn topological_order(nodes: &[CodeNode], entry: CodeNodeId) -> Vec<Co
     order
 }
 
-/// Returns the allowed nodes from which one of the targets can be reached through allowed nodes.
-pub(crate) fn nodes_reaching(
-    predecessors: &[Vec<CodeNodeId>],
-    mut pending: Vec<CodeNodeId>,
-    is_allowed: &dyn Fn(CodeNodeId) -> bool,
-) -> FxHashSet<CodeNodeId> {
+/// Returns the position of each node in `order`, and its predecessors among the nodes of `order`.
+pub(crate) fn positions_and_predecessors(
+    nodes: &[CodeNode],
+    order: &[CodeNodeId],
+) -> (Vec<usize>, Vec<Vec<CodeNodeId>>) {
+    let (mut positions, mut predecessors) = (vec![0; nodes.len()], vec![Vec::new(); nodes.len()]);
+    for (position, &node) in order.iter().enumerate() {
+        positions[node] = position;
+        successors(&nodes[node].kind).into_iter().for_each(|next| predecessors[next].push(node));
+    }
+    (positions, predecessors)
+}
+
+/// Returns the nodes of a graph that are reached from the `pending` ones by way of `neighbours`, such as predecessors
+/// or callers. The search enters only allowed nodes.
+pub(crate) fn transitive_closure(
+    neighbours: &[Vec<usize>],
+    mut pending: Vec<usize>,
+    is_allowed: &dyn Fn(usize) -> bool,
+) -> FxHashSet<usize> {
     let mut visited = FxHashSet::default();
     while let Some(node) = pending.pop() {
         if is_allowed(node) && visited.insert(node) {
-            pending.extend(&predecessors[node]);
+            pending.extend(&neighbours[node]);
         }
     }
     visited

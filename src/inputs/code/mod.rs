@@ -4,12 +4,12 @@ mod definitions;
 mod graph;
 mod renaming;
 
-pub(super) use definitions::{base_variable, changed_variables, defined_variables};
+pub(super) use definitions::{changed_variables, defined_variables};
 pub use graph::FileCode;
 pub(super) use graph::{
     ActualArgument, BlockLayout, CallKind, Callee, CalleeKey, CaseConversion, CodeLine, CodeNode, CodeNodeId,
-    CodeVariable, DoLoop, GroupVariable, InputItem, Invocation, MemberLayout, Module, NodeKind, OpenStatement, Owner,
-    Positioning, Presence, ProcedureCode, ReadForm, ReadStatement, UNKNOWN_GROUP, UsedGroup, nodes_reaching,
-    successors, topological_order,
+    CodeVariable, DoLoop, Invocation, MemberLayout, Module, NodeKind, OpenStatement, Owner, Positioning, Presence,
+    ProcedureCode, ReadForm, ReadStatement, UNKNOWN_GROUP, UsedGroup, positions_and_predecessors, successors,
+    topological_order, transitive_closure,
 };
 pub(super) use renaming::{has_same_layout, renamed, renamed_by, renamed_item};

@@ -1,7 +1,7 @@
 //! Maps the variables of a procedure to those of the inlined program.
 
-use super::graph::InputItem;
 use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
+use crate::plan::PlanItem;
 
 /// Returns whether two declarations agree in type and rank, and put each array element at the same position in array
 /// element order.
@@ -45,16 +45,14 @@ pub(crate) fn renamed_by(
     })
 }
 
-pub(crate) fn renamed_item(item: &InputItem, mapping: &[DataVariableId]) -> InputItem {
+pub(crate) fn renamed_item(item: &PlanItem, mapping: &[DataVariableId]) -> PlanItem {
     match item {
-        InputItem::Reference(reference, data_type) => InputItem::Reference(renamed(reference, mapping), *data_type),
-        InputItem::Loop { variable, lower, upper, step, items } => InputItem::Loop {
-            variable: mapping.get(variable.index()).copied().unwrap_or(*variable),
-            lower: renamed(lower, mapping),
-            upper: renamed(upper, mapping),
-            step: renamed(step, mapping),
-            items: items.iter().map(|item| renamed_item(item, mapping)).collect(),
-        },
-        InputItem::Unknown(text) => InputItem::Unknown(text.clone()),
+        PlanItem::Value(reference, data_type) => PlanItem::Value(renamed(reference, mapping), *data_type),
+        PlanItem::Loop(variable, lower, upper, step, items) => {
+            let variable = mapping.get(variable.index()).copied().unwrap_or(*variable);
+            let [lower, upper, step] = [lower, upper, step].map(|bound| renamed(bound, mapping));
+            PlanItem::Loop(variable, lower, upper, step, items.iter().map(|item| renamed_item(item, mapping)).collect())
+        }
+        PlanItem::Unknown(text) => PlanItem::Unknown(text.clone()),
     }
 }

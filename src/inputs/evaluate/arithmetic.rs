@@ -48,6 +48,20 @@ pub(crate) fn zip_elements(left: Data, right: Data, function: &impl Fn(&Value, &
     }
 }
 
+/// Returns the conjunction of possibly unknown operands if `deciding_value` is false, and their disjunction if it is
+/// true. The operands after a deciding one are not evaluated.
+pub(crate) fn connective(operands: impl IntoIterator<Item = Option<bool>>, deciding_value: bool) -> Option<bool> {
+    let mut result = Some(!deciding_value);
+    for operand in operands {
+        match operand {
+            Some(value) if value == deciding_value => return Some(deciding_value),
+            None => result = None,
+            Some(_) => {}
+        }
+    }
+    result
+}
+
 /// Returns the Fortran kind of the result of a binary operation that has a real operand.
 fn real_kind(left: &Value, right: &Value) -> u8 {
     let kind = |value: &Value| match value {

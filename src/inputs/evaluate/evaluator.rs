@@ -8,7 +8,7 @@ use camfort_source::limits;
 use camfort_syntax::intrinsics::wrap_to_kind;
 use smallvec::SmallVec;
 
-use super::arithmetic::{Data, apply_operator, elements, map_elements, negate, zip_elements};
+use super::arithmetic::{Data, apply_operator, connective, elements, map_elements, negate, zip_elements};
 use super::cells::{ReadOrigin, Store, element_index};
 use super::functions::{self, substring};
 use super::internal::read_from_text;
@@ -52,20 +52,15 @@ impl DataEvaluator<'_> {
 
     /// Evaluates a condition, if its value is known.
     pub(crate) fn evaluate_condition(&self, condition: &DataExpression) -> Option<bool> {
+        let evaluate = |operand| self.evaluate_condition(operand);
         match condition {
-            DataExpression::And(conjuncts) => self.evaluate_connective(conjuncts, false),
-            DataExpression::Or(disjuncts) => self.evaluate_connective(disjuncts, true),
+            DataExpression::And(conjuncts) => connective(conjuncts.iter().map(evaluate), false),
+            DataExpression::Or(disjuncts) => connective(disjuncts.iter().map(evaluate), true),
             DataExpression::Not(operand) => self.evaluate_condition(operand).map(|value| !value),
             DataExpression::All { variable, lower, upper, step, condition } => {
-                let mut result = Some(true);
-                for value in self.counter_values(lower, upper, *step)? {
-                    match self.with_counter(*variable, value, |evaluator| evaluator.evaluate_condition(condition)) {
-                        Some(false) => return Some(false),
-                        None => result = None,
-                        Some(true) => {}
-                    }
-                }
-                result
+                let holds_for =
+                    |value| self.with_counter(*variable, value, |evaluator| evaluator.evaluate_condition(condition));
+                connective(self.counter_values(lower, upper, *step)?.map(holds_for), false)
             }
             _ => match self.evaluate_scalar(condition)? {
                 Value::Logical(value) => Some(value),
@@ -87,19 +82,6 @@ impl DataEvaluator<'_> {
         let lower = i64::try_from(lower).ok()?;
         let count = i64::try_from(count).ok().filter(|&count| !limits::exceeds!(i128::from(count), MAX_ELEMENTS))?;
         Some((0..count).map(move |iteration| lower + iteration * step))
-    }
-
-    /// Evaluates the conjunction of `operands` if `deciding_value` is false, and their disjunction if it is true.
-    fn evaluate_connective(&self, operands: &[DataExpression], deciding_value: bool) -> Option<bool> {
-        let mut result = Some(!deciding_value);
-        for operand in operands {
-            match self.evaluate_condition(operand) {
-                Some(value) if value == deciding_value => return Some(deciding_value),
-                None => result = None,
-                Some(_) => {}
-            }
-        }
-        result
     }
 
     /// Evaluates a scalar expression, if its value is known.

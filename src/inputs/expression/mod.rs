@@ -9,7 +9,7 @@ mod value;
 
 pub(super) use simplify::simplified;
 pub(super) use text::expression_text;
-pub(super) use tree::CONCATENATE;
+pub(super) use tree::{CONCATENATE, base_variable};
 pub use tree::{DataExpression, DataOperator, DataSubscript, DataVariable, DataVariableId, InternalRead};
 pub(super) use types::{converted, type_of};
 pub(super) use value::LetterCase;

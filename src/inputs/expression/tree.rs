@@ -485,6 +485,17 @@ fn fold_integers(operator: DataOperator, left: i128, right: i128) -> Option<Valu
     }
 }
 
+/// Returns the variable that a reference names: `a` for `a`, `a(i)` or `a(1:n)`.
+pub(crate) fn base_variable(reference: &DataExpression) -> Option<DataVariableId> {
+    match reference {
+        DataExpression::Variable(variable)
+        | DataExpression::Element(variable, _)
+        | DataExpression::Section(variable, _) => Some(*variable),
+        DataExpression::Substring(parent, ..) => base_variable(parent),
+        _ => None,
+    }
+}
+
 impl DataSubscript {
     fn for_each_operand<'e>(&'e self, visit: &mut dyn FnMut(&'e DataExpression)) {
         match self {

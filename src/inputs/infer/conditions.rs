@@ -10,7 +10,7 @@
 //! variable, or only for the first iteration if the loop can exit early. Only paths from a READ to the failure point
 //! are visited.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
 use camfort_source::limits;
@@ -18,11 +18,11 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::code::{
-    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, base_variable, changed_variables, defined_variables,
-    nodes_reaching, successors, topological_order,
+    CodeLine, CodeNodeId, DoLoop, NodeKind, ReadStatement, changed_variables, defined_variables,
+    positions_and_predecessors, successors, topological_order, transitive_closure,
 };
 use crate::evaluate::{DataEvaluator, Store};
-use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, converted, simplified};
+use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, base_variable, converted, simplified};
 use crate::inline::InlinedProgram;
 
 /// The maximum number of passes that propagate conditions around loops.
@@ -74,12 +74,8 @@ struct LoopEffects {
 impl<'p> ProgramFlow<'p> {
     pub(crate) fn new(program: &'p InlinedProgram) -> Self {
         let order = topological_order(&program.nodes, program.entry);
-        let mut predecessors = vec![Vec::new(); program.nodes.len()];
-        for &node in &order {
-            for next in successors(&program.nodes[node].kind) {
-                predecessors[next].push(node);
-            }
-        }
+        let (position, predecessors) = positions_and_predecessors(&program.nodes, &order);
+
         let mut always_fails = vec![false; program.nodes.len()];
         let mut pending: Vec<CodeNodeId> =
             order.iter().copied().filter(|&node| matches!(program.nodes[node].kind, NodeKind::Fail(_))).collect();
@@ -95,10 +91,9 @@ impl<'p> ProgramFlow<'p> {
                 }
             }
         }
-        let mut position = vec![0; program.nodes.len()];
-        order.iter().enumerate().for_each(|(index, &node)| position[node] = index);
+
         let reads = |node: &CodeNodeId| matches!(program.nodes[*node].kind, NodeKind::Read(_) | NodeKind::Unmodelled);
-        let before_reads = nodes_reaching(&predecessors, order.iter().copied().filter(reads).collect(), &|_| true);
+        let before_reads = transitive_closure(&predecessors, order.iter().copied().filter(reads).collect(), &|_| true);
         let mut is_end_of_input = vec![false; program.nodes.len()];
         order.iter().for_each(|&node| is_end_of_input[node] = !before_reads.contains(&node));
         let loops = FxHashMap::default();
@@ -121,7 +116,8 @@ impl<'p> ProgramFlow<'p> {
     }
 
     fn loop_effects(&self, head: CodeNodeId) -> LoopEffects {
-        let nodes = nodes_reaching(&self.predecessors, self.back_edge_sources(head).collect(), &|node| node != head);
+        let nodes =
+            transitive_closure(&self.predecessors, self.back_edge_sources(head).collect(), &|node| node != head);
         let is_exit = |node: &CodeNodeId| {
             let next = successors(&self.program.nodes[*node].kind);
             next.iter().any(|next| *next != head && !nodes.contains(next) && !self.always_fails[*next])
@@ -165,12 +161,11 @@ impl<'p> ProgramFlow<'p> {
         failures
     }
 
-    /// Returns the READs and the nodes that are reachable from them.
-    fn reachable_from_reads(&self) -> FixedBitSet {
+    /// Returns the `pending` nodes and the nodes that are reachable from them in at most `max_steps` steps.
+    pub(super) fn downstream_nodes(&self, mut pending: VecDeque<CodeNodeId>, max_steps: usize) -> FixedBitSet {
         let mut reachable = FixedBitSet::with_capacity(self.program.nodes.len());
-        let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
-        let mut pending: Vec<CodeNodeId> = self.order.iter().copied().filter(is_read).collect();
-        while let Some(node) = pending.pop() {
+        for _ in 0..max_steps {
+            let Some(node) = pending.pop_front() else { break };
             if !reachable.put(node) {
                 pending.extend(successors(&self.program.nodes[node].kind));
             }
@@ -182,7 +177,8 @@ impl<'p> ProgramFlow<'p> {
     /// included.
     pub(crate) fn conditions_by_read(&self, allows_approximate: bool) -> ConditionsByRead {
         let mut by_read = ConditionsByRead::default();
-        let after_reads = self.reachable_from_reads();
+        let is_read = |node: &CodeNodeId| matches!(self.program.nodes[*node].kind, NodeKind::Read(_));
+        let after_reads = self.downstream_nodes(self.order.iter().copied().filter(is_read).collect(), usize::MAX);
         for (site, message, nodes) in self.failures() {
             if !nodes.iter().any(|&node| after_reads.contains(node)) {
                 continue;

@@ -9,11 +9,9 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::connections::{ConnectionSource, Connections, FileNames, IoUnit};
-use crate::code::{
-    CodeNodeId, NodeKind, OpenStatement, Positioning, base_variable, defined_variables, renamed_by, successors,
-};
+use crate::code::{CodeNodeId, NodeKind, OpenStatement, Positioning, defined_variables, renamed_by, successors};
 use crate::evaluate::{DataEvaluator, Store};
-use crate::expression::{DataExpression, DataVariable, DataVariableId, Value};
+use crate::expression::{DataExpression, DataVariable, DataVariableId, Value, base_variable};
 use crate::inline::InlinedProgram;
 
 use super::conditions::ProgramFlow;

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use petgraph::unionfind::UnionFind;
 use rustc_hash::FxHashMap;
 
 use super::conditions::ProgramFlow;
@@ -25,8 +26,9 @@ pub(super) struct DataFiles {
 
 impl DataFiles {
     pub(super) fn new(flow: &ProgramFlow<'_>, states: &[Option<ConstantState>], names: &FileNames) -> Self {
-        let (connections, same_file_parents, same_name_parents, reads) = Default::default();
-        let mut search = FileSearch { flow, states, names, connections, same_file_parents, same_name_parents, reads };
+        let (connections, same_name, reads) = Default::default();
+        let same_file = UnionFind::new(0);
+        let mut search = FileSearch { flow, states, names, connections, same_file, same_name, reads };
         search.join_by_name();
         search.join_by_read();
         search.into_files()
@@ -61,10 +63,10 @@ struct FileSearch<'s, 'p> {
     states: &'s [Option<ConstantState>],
     names: &'s FileNames,
     connections: Vec<Connection>,
-    /// A union-find structure that groups the connections which refer to the same file.
-    same_file_parents: Vec<usize>,
-    /// A union-find structure that joins only OPENs with the same file name.
-    same_name_parents: Vec<usize>,
+    /// The groups of connections that refer to the same file.
+    same_file: UnionFind<usize>,
+    /// For each connection, a representative of the OPENs with the same file name.
+    same_name: Vec<usize>,
     /// The READs, each with a connection that it uses.
     reads: Vec<(CodeNodeId, usize)>,
 }
@@ -79,22 +81,7 @@ impl FileSearch<'_, '_> {
             return index;
         }
         self.connections.push(connection);
-        self.same_file_parents.push(self.same_file_parents.len());
-        self.same_file_parents.len() - 1
-    }
-
-    /// Returns the union-find representative of a connection. Connections to the same file have the same
-    /// representative.
-    fn root(&self, mut connection: usize) -> usize {
-        while self.same_file_parents[connection] != connection {
-            connection = self.same_file_parents[connection];
-        }
-        connection
-    }
-
-    fn join(&mut self, left: usize, right: usize) {
-        let (left_root, right_root) = (self.root(left), self.root(right));
-        self.same_file_parents[left_root.max(right_root)] = left_root.min(right_root);
+        self.same_file.new_set()
     }
 
     fn unit_of_open(&self, node: CodeNodeId, open: &OpenStatement) -> Option<IoUnit> {
@@ -122,7 +109,7 @@ impl FileSearch<'_, '_> {
                 // unless standard input is read as well.
                 (Some(&first), IoUnit::STANDARD_INPUT) if open_connections.len() < sources.len() => {
                     let default = self.find(Connection::Default(unit));
-                    if default.is_some_and(|default| self.root(default) != self.root(first)) {
+                    if default.is_some_and(|default| !self.same_file.equiv(default, first)) {
                         continue;
                     }
                     self.index(Connection::Default(unit))
@@ -131,7 +118,9 @@ impl FileSearch<'_, '_> {
                 (None, IoUnit::Number(_)) => self.index(Connection::Default(unit)),
                 (None, IoUnit::Symbolic(..)) => continue,
             };
-            open_connections.iter().for_each(|&open_connection| self.join(connection, open_connection));
+            for open_connection in open_connections {
+                self.same_file.union(connection, open_connection);
+            }
             self.reads.push((node, connection));
         }
     }
@@ -163,18 +152,18 @@ impl FileSearch<'_, '_> {
             }
             if open.file.is_none() || name.is_some() {
                 let first_connection = *first_connections.entry((unit, name)).or_insert(index);
-                self.join(first_connection, index);
+                self.same_file.union(first_connection, index);
                 continue;
             }
             for earlier_node in state.connections.earlier_opens(node, self.names).into_iter().flatten() {
                 let NodeKind::Open(earlier_open) = &program.nodes[earlier_node].kind else { continue };
                 if self.unit_of_open(earlier_node, earlier_open) == self.unit_of_open(node, open) {
                     let earlier_connection = self.index(Connection::Open(earlier_node));
-                    self.join(earlier_connection, index);
+                    self.same_file.union(earlier_connection, index);
                 }
             }
         }
-        self.same_name_parents = (0..self.same_file_parents.len()).map(|index| self.root(index)).collect();
+        self.same_name = self.same_file.clone().into_labeling();
     }
 
     /// Returns the files that are read.
@@ -182,7 +171,7 @@ impl FileSearch<'_, '_> {
         let mut files = DataFiles::default();
         let mut files_by_root: BTreeMap<usize, usize> = BTreeMap::new();
         for (node, connection) in std::mem::take(&mut self.reads) {
-            let file = *files_by_root.entry(self.root(connection)).or_insert_with(|| {
+            let file = *files_by_root.entry(self.same_file.find(connection)).or_insert_with(|| {
                 let unit = match self.connections[connection] {
                     Connection::Default(IoUnit::STANDARD_INPUT) => "*".to_owned(),
                     Connection::Default(IoUnit::Number(unit)) => unit.to_string(),
@@ -195,7 +184,7 @@ impl FileSearch<'_, '_> {
             files.file_by_read.insert(node, file);
         }
         let open_statements = self.opens();
-        let connected_file = |connection| files_by_root.get(&self.root(self.find(connection)?)).copied();
+        let connected_file = |connection| files_by_root.get(&self.same_file.find(self.find(connection)?)).copied();
         let file_of = |node: CodeNodeId| connected_file(Connection::Open(node));
         let mut names: Vec<BTreeSet<usize>> = vec![BTreeSet::new(); files.files.len()];
         for &(node, open) in &open_statements {
@@ -206,7 +195,7 @@ impl FileSearch<'_, '_> {
             {
                 plan_file.unit = unit.to_string();
             }
-            names[file].insert(self.same_name_parents[index]);
+            names[file].insert(self.same_name[index]);
             let name = self.states[node]
                 .as_ref()
                 .and_then(|state| constants::constant_file_name(self.flow.program, open, state));

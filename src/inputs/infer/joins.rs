@@ -1,8 +1,6 @@
 //! Finds the point where the paths after a branch join, even if some paths bypass that point, and decides whether a
 //! path may fail.
 
-use std::collections::VecDeque;
-
 use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashSet;
 
@@ -110,7 +108,7 @@ impl PlanBuilder<'_, '_> {
         // Usually the paths join at once.
         [QUICK_SEARCH_DEPTH, usize::MAX]
             .into_iter()
-            .all(|max_steps| self.fails_outside(start, &self.downstream_nodes(next, max_steps)))
+            .all(|max_steps| self.fails_outside(start, &self.flow.downstream_nodes([next].into(), max_steps)))
     }
 
     /// Returns whether a path from a node fails without passing a READ or one of the given nodes.
@@ -127,18 +125,5 @@ impl PlanBuilder<'_, '_> {
             }
         }
         false
-    }
-
-    /// Returns `start` and the nodes that are reachable from it in at most `max_steps` steps.
-    fn downstream_nodes(&self, start: CodeNodeId, max_steps: usize) -> FixedBitSet {
-        let mut reachable = FixedBitSet::with_capacity(self.program.nodes.len());
-        let mut pending = VecDeque::from([start]);
-        for _ in 0..max_steps {
-            let Some(node) = pending.pop_front() else { break };
-            if !reachable.put(node) {
-                pending.extend(successors(&self.program.nodes[node].kind));
-            }
-        }
-        reachable
     }
 }

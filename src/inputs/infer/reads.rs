@@ -2,7 +2,7 @@
 //! program's error handling.
 
 use super::structure::PlanBuilder;
-use crate::code::{CodeLine, CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
+use crate::code::{CodeLine, CodeNodeId, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
 use crate::data::FormatSpecification;
 use crate::expression::{DataExpression, expression_text};
 use crate::plan::*;
@@ -50,7 +50,7 @@ impl PlanBuilder<'_, '_> {
             file,
             form,
             decimal_comma: read.decimal_comma,
-            items: read.items.iter().map(plan_item).collect(),
+            items: read.items.clone(),
             needs: requirements.collect(),
             end,
             error,
@@ -133,28 +133,11 @@ impl PlanBuilder<'_, '_> {
                 PlannedForm::Other("a format".to_owned())
             }
             ReadForm::Formatted(format) => PlannedForm::Format(format.clone()),
-            ReadForm::Namelist(group, variables) => {
-                let variables = variables.iter().map(|member| PlanGroupVariable {
-                    name: member.name.clone(),
-                    variable: member.variable,
-                    dimensions: member.dimensions.clone(),
-                });
-                PlannedForm::Namelist(group.clone(), variables.collect())
-            }
+            ReadForm::Namelist(group, variables) => PlannedForm::Namelist(group.clone(), variables.clone()),
         }
     }
 }
 
 fn plan_site(site: CodeLine) -> PlanSite {
     PlanSite { source: site.file, line: site.line }
-}
-
-fn plan_item(item: &InputItem) -> PlanItem {
-    match item {
-        InputItem::Reference(reference, data_type) => PlanItem::Value(reference.clone(), *data_type),
-        InputItem::Loop { variable, lower, upper, step, items } => {
-            PlanItem::Loop(*variable, lower.clone(), upper.clone(), step.clone(), items.iter().map(plan_item).collect())
-        }
-        InputItem::Unknown(text) => PlanItem::Unknown(text.clone()),
-    }
 }

@@ -415,10 +415,5 @@ fn alternatives(
 /// Makes a sequence of `Exit` and `Cycle` steps conditional on `condition`. Returns `None` if `steps` contains any
 /// other kind of step.
 fn conditional_jumps(steps: &[Step], condition: &DataExpression) -> Option<Vec<Step>> {
-    let add_guard = |step: &Step| match step {
-        Step::Exit(jump_condition, level) => Some(Step::Exit(condition.clone().and(jump_condition.clone()), *level)),
-        Step::Cycle(jump_condition, level) => Some(Step::Cycle(condition.clone().and(jump_condition.clone()), *level)),
-        _ => None,
-    };
-    steps.iter().map(add_guard).collect()
+    steps.iter().map(|step| step.guarded_jump(condition)).collect()
 }

@@ -14,10 +14,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::targets::{CallTarget, SideEffects, TargetKey, converted_argument};
 use crate::code::{
     ActualArgument, BlockLayout, CallKind, CodeLine, CodeNode, CodeNodeId, CodeVariable, FileCode, Invocation,
-    NodeKind, Owner, Presence, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, base_variable, defined_variables,
-    has_same_layout, renamed, renamed_item, topological_order,
+    NodeKind, Owner, ProcedureCode, ReadForm, UNKNOWN_GROUP, UsedGroup, defined_variables, has_same_layout, renamed,
+    renamed_item, topological_order,
 };
-use crate::expression::{DataExpression, DataVariable, DataVariableId};
+use crate::expression::{DataExpression, DataVariable, DataVariableId, base_variable};
 
 /// The maximum number of nodes of a program. Further calls are not inlined.
 const MAX_NODES: usize = 20_000;
@@ -130,17 +130,6 @@ impl Activation<'_> {
             _ => None,
         })
     }
-
-    /// Returns whether the argument at `position` is present in `call`, a call that this procedure makes. Returns
-    /// `None` if the presence is unknown.
-    fn presence_of(&self, call: &Invocation, position: usize) -> Option<bool> {
-        match call.presence.0.get(position).unwrap_or(&call.presence.1) {
-            Presence::Present => Some(true),
-            Presence::Absent => Some(false),
-            Presence::SameAsDummy(position) => self.presence.get(*position).copied().flatten(),
-            Presence::Unknown => None,
-        }
-    }
 }
 
 /// A statement with a call that is not inlined.
@@ -224,8 +213,7 @@ impl Inliner<'_> {
     /// Maps a line of a procedure's file, or of an included file, to the corresponding `CodeLine` of the inlined
     /// program.
     fn map_site(&mut self, procedure: &ProcedureCode, site: CodeLine) -> CodeLine {
-        let path = usize::try_from(site.file).ok().filter(|&file| file > 0).and_then(|file| procedure.paths.get(file));
-        CodeLine { file: self.file_number(path.unwrap_or(&procedure.path)), ..site }
+        CodeLine { file: self.file_number(procedure.path_of(site)), ..site }
     }
 
     /// Returns the prefix of the key that identifies a variable throughout the inlined program.
@@ -494,7 +482,8 @@ impl Inliner<'_> {
         for (reference, value) in copy_outs {
             continuation = self.add_node(site, NodeKind::Assign(reference, value, continuation));
         }
-        let presence: Vec<Option<bool>> = (0..callee.dummy_count).map(|index| frame.presence_of(call, index)).collect();
+        let presence: Vec<Option<bool>> =
+            (0..callee.dummy_count).map(|index| call.presence_at(index).in_caller(frame.presence)).collect();
         self.in_progress.push(target.key());
         let mut entry = self.inline_procedure(callee, &bindings, &presence, continuation, reporting_call);
         self.in_progress.pop();

@@ -95,11 +95,7 @@ pub(super) fn converted_argument(
 ) -> Option<DataExpression> {
     let CaseConversion { case, length } = callee.case_conversion?;
     let mut string = match call.arguments.first()? {
-        ActualArgument::Variable(owner, path) => {
-            let index =
-                caller.variables.iter().position(|variable| variable.owner == *owner && variable.path == *path)?;
-            DataExpression::Variable(DataVariableId(u32::try_from(index).ok()?))
-        }
+        ActualArgument::Variable(owner, path) => DataExpression::Variable(caller.find_variable(owner, path)?),
         ActualArgument::Value(value) => value.clone(),
         ActualArgument::None => return None,
     };

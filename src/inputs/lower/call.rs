@@ -11,8 +11,8 @@ use camfort_syntax::{
 
 use super::references::ProcedureUse;
 use super::unit::UnitLowerer;
-use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence, base_variable};
-use crate::expression::{DataExpression, DataOperator, Value};
+use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence};
+use crate::expression::{DataExpression, DataOperator, Value, base_variable};
 
 /// The maximum number of actual arguments that are bound when a call is inlined.
 const MAX_ARGUMENTS: usize = 1000;

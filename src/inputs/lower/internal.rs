@@ -4,9 +4,10 @@ use camfort_semantics::flow::FlowPosition;
 use camfort_syntax::{Expression as Syntax, InputOutput, StatementId};
 
 use super::unit::UnitLowerer;
-use crate::code::{CodeNodeId, InputItem, NodeKind, ReadForm, ReadStatement, base_variable};
+use crate::code::{CodeNodeId, NodeKind, ReadForm, ReadStatement};
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
-use crate::expression::{DataExpression, DataOperator, DataType, InternalRead, expression_text};
+use crate::expression::{DataExpression, DataOperator, DataType, InternalRead, base_variable, expression_text};
+use crate::plan::PlanItem;
 
 impl<'t> UnitLowerer<'t> {
     /// Lowers a READ from the internal file `unit`.
@@ -72,11 +73,11 @@ impl<'t> UnitLowerer<'t> {
             return None;
         }
         let source = self.expressions.expression(id, unit);
-        let input_items: Vec<InputItem> = transfer.items.iter().flat_map(|item| self.input_items(id, item)).collect();
+        let input_items: Vec<PlanItem> = transfer.items.iter().flat_map(|item| self.input_items(id, item)).collect();
         let variables: Vec<_> = self.expressions.variables.iter().map(|code| code.variable.clone()).collect();
         let (mut items, mut targets) = (Vec::new(), Vec::new());
         for item in input_items {
-            let InputItem::Reference(target, data_type) = item else { return None };
+            let PlanItem::Value(target, data_type) = item else { return None };
             let is_variable_or_element = matches!(target, DataExpression::Variable(_) | DataExpression::Element(..));
             let is_modelled = !matches!(data_type, DataType::Complex(_) | DataType::Character(None));
             let overwrites_source = source.mentions(&|variable| Some(variable) == base_variable(&target));

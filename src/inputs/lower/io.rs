@@ -10,11 +10,10 @@ use camfort_syntax::{
 
 use super::expression::data_type;
 use super::unit::UnitLowerer;
-use crate::code::{
-    CallKind, CodeNodeId, InputItem, NodeKind, OpenStatement, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP,
-};
+use crate::code::{CallKind, CodeNodeId, NodeKind, OpenStatement, Positioning, ReadForm, ReadStatement, UNKNOWN_GROUP};
 use crate::evaluate::{END_OF_FILE, READ_ERROR};
 use crate::expression::{DataExpression, DataType, Value};
+use crate::plan::PlanItem;
 
 /// The input form for a READ whose format is not a constant.
 const UNKNOWN_FORMAT: ReadForm = ReadForm::Unmodelled("a format");
@@ -150,7 +149,7 @@ impl<'t> UnitLowerer<'t> {
         let (mut items, mut unknown_symbols) = (Vec::new(), Vec::new());
         for item in &transfer.items {
             let lowered_items = self.input_items(id, item);
-            if lowered_items.iter().any(InputItem::has_unknown) {
+            if lowered_items.iter().any(PlanItem::has_unknown) {
                 self.add_symbols(id, item, &mut unknown_symbols);
             }
             items.extend(lowered_items);
@@ -230,30 +229,30 @@ impl<'t> UnitLowerer<'t> {
 
     /// Lowers one entry of a READ's input list to input items.
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other item is unknown")]
-    pub(super) fn input_items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<InputItem> {
+    pub(super) fn input_items(&mut self, id: StatementId, item: &'t Syntax) -> Vec<PlanItem> {
         match &item.kind {
             ExpressionKind::Reference(reference) => {
-                self.reference_items(id, reference).unwrap_or_else(|| vec![InputItem::Unknown(self.source_text(item))])
+                self.reference_items(id, reference).unwrap_or_else(|| vec![PlanItem::Unknown(self.source_text(item))])
             }
             ExpressionKind::Parenthesised(operand) => self.input_items(id, operand),
             ExpressionKind::ImpliedDo(implied_do) => {
                 let variable = self.expressions.reference(id, &Reference::from_name(implied_do.variable));
                 let DataExpression::Variable(variable) = variable else {
-                    return vec![InputItem::Unknown(self.source_text(item))];
+                    return vec![PlanItem::Unknown(self.source_text(item))];
                 };
                 let lower = self.expressions.expression(id, &implied_do.lower);
                 let upper = self.expressions.expression(id, &implied_do.upper);
                 let step = implied_do.step.as_ref();
                 let step = step.map_or(DataExpression::integer(1), |step| self.expressions.expression(id, step));
                 let items = implied_do.items.iter().flat_map(|item| self.input_items(id, item)).collect();
-                vec![InputItem::Loop { variable, lower, upper, step, items }]
+                vec![PlanItem::Loop(variable, lower, upper, step, items)]
             }
-            _ => vec![InputItem::Unknown(self.source_text(item))],
+            _ => vec![PlanItem::Unknown(self.source_text(item))],
         }
     }
 
     /// Lowers a designator in an input list to input items, or returns `None` if the items are unknown.
-    fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<InputItem>> {
+    fn reference_items(&mut self, id: StatementId, reference: &'t Reference) -> Option<Vec<PlanItem>> {
         if self.expressions.structure_type(id, reference).is_some() {
             let symbol = self.resolved().symbol_at(id, reference.as_name()?.name);
             let symbol = symbol.filter(|&symbol| self.resolved().symbol(symbol).shape.is_none())?;
@@ -262,7 +261,7 @@ impl<'t> UnitLowerer<'t> {
             for leaf in leaves {
                 let item_type = leaf.type_.and_then(data_type)?;
                 let variable = self.expressions.variable(symbol, &leaf.path, leaf.type_, &leaf.bounds);
-                items.push(InputItem::Reference(DataExpression::Variable(variable), item_type));
+                items.push(PlanItem::Value(DataExpression::Variable(variable), item_type));
             }
             return Some(items);
         }
@@ -272,9 +271,9 @@ impl<'t> UnitLowerer<'t> {
             (DataExpression::Unknown, _) | (_, None) => None,
             (designator @ DataExpression::Substring(..), Some(_)) => {
                 let length = substring_length(&designator)?;
-                Some(vec![InputItem::Reference(designator, DataType::Character(Some(length)))])
+                Some(vec![PlanItem::Value(designator, DataType::Character(Some(length)))])
             }
-            (designator, Some(item_type)) => Some(vec![InputItem::Reference(designator, item_type)]),
+            (designator, Some(item_type)) => Some(vec![PlanItem::Value(designator, item_type)]),
         }
     }
 

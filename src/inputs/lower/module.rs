@@ -5,7 +5,8 @@ use camfort_syntax::{Name, StatementId, StatementKind};
 
 use super::leaves::Leaf;
 use super::unit::UnitLowerer;
-use crate::code::{GroupVariable, Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
+use crate::code::{Module, ReadForm, UNKNOWN_GROUP, UsedGroup};
+use crate::plan::PlanGroupVariable;
 
 impl UnitLowerer<'_> {
     /// Returns the initial values and namelist groups of the module that is being lowered.
@@ -47,7 +48,7 @@ impl UnitLowerer<'_> {
     }
 
     /// Returns the variables of a namelist group that is declared in the scope of a statement or in a host scope.
-    fn group_variables(&mut self, id: StatementId, name: Name) -> Option<Vec<GroupVariable>> {
+    fn group_variables(&mut self, id: StatementId, name: Name) -> Option<Vec<PlanGroupVariable>> {
         let mut variables = Vec::new();
         for symbol in namelist_symbols(self.tree(), self.resolved(), id, name) {
             for Leaf { path, type_, bounds, dimensions, .. } in self.expressions.leaves(symbol)? {
@@ -56,7 +57,7 @@ impl UnitLowerer<'_> {
                 let origin = self.resolved().origin(self.tree(), symbol);
                 let name = origin.map_or(self.text(self.resolved().symbol(symbol).name), |origin| origin.name);
                 let name = format!("{name}{}", path.replace("()", ""));
-                variables.push(GroupVariable { name, variable, dimensions });
+                variables.push(PlanGroupVariable { name, variable, dimensions });
             }
         }
         (!variables.is_empty()).then_some(variables)

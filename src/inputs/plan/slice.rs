@@ -3,8 +3,7 @@
 use rustc_hash::FxHashSet;
 
 use super::steps::{Branch, PlanItem, PlannedForm, ReadStep, Repeat, Step};
-use crate::code::base_variable;
-use crate::expression::{DataExpression, DataVariableId};
+use crate::expression::{DataExpression, DataVariableId, base_variable};
 
 /// The variables whose values affect how the program reads its input.
 type RelevantVariables = FxHashSet<DataVariableId>;
@@ -136,11 +135,8 @@ fn add_defined(step: &Step, definitions: &mut RelevantVariables) {
 fn as_conditional_jump(step: &Step) -> Option<Step> {
     let Step::Either(branches) = step else { return None };
     let [Branch { when: condition, of: body }] = branches.as_slice() else { return None };
-    match body.as_slice() {
-        [Step::Exit(guard, level)] => Some(Step::Exit(condition.clone().and(guard.clone()), *level)),
-        [Step::Cycle(guard, level)] => Some(Step::Cycle(condition.clone().and(guard.clone()), *level)),
-        _ => None,
-    }
+    let [jump] = body.as_slice() else { return None };
+    jump.guarded_jump(condition)
 }
 
 /// Removes a final jump that has no effect, because the end of the steps also leaves the block or starts the next

@@ -2,8 +2,9 @@
 //! format of `camfort-rs inputs --format json`.
 
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
-use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId};
+use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, base_variable};
 
 /// A reading plan.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -121,6 +122,15 @@ impl Step {
         }
     }
 
+    /// Makes an `Exit` or a `Cycle` conditional on `condition` too. Returns `None` for any other step.
+    pub(crate) fn guarded_jump(&self, condition: &DataExpression) -> Option<Step> {
+        match self {
+            Step::Exit(guard, level) => Some(Step::Exit(condition.clone().and(guard.clone()), *level)),
+            Step::Cycle(guard, level) => Some(Step::Cycle(condition.clone().and(guard.clone()), *level)),
+            _ => None,
+        }
+    }
+
     pub fn nested_steps(&self) -> Vec<&[Step]> {
         match self {
             Step::Read(read) => {
@@ -164,6 +174,25 @@ impl Step {
             | Step::Lost(_) => Vec::new(),
         }
     }
+}
+
+/// Returns the steps of a sequence, each followed by the steps that are nested in it at any depth.
+pub(crate) fn all_steps(steps: &[Step]) -> impl Iterator<Item = &Step> {
+    let mut sequences = SmallVec::<[_; 8]>::from_iter([steps.iter()]);
+    std::iter::from_fn(move || {
+        loop {
+            if let Some(step) = sequences.last_mut()?.next() {
+                sequences.extend(step.nested_steps().into_iter().rev().map(<[Step]>::iter));
+                return Some(step);
+            }
+            sequences.pop();
+        }
+    })
+}
+
+/// Returns the READs among the steps, including nested ones, in order.
+pub(crate) fn all_reads(steps: &[Step]) -> impl Iterator<Item = &ReadStep> {
+    all_steps(steps).filter_map(|step| if let Step::Read(read) = step { Some(read.as_ref()) } else { None })
 }
 
 /// A repetition.
@@ -300,6 +329,29 @@ pub enum PlanItem {
     Loop(DataVariableId, DataExpression, DataExpression, DataExpression, Vec<PlanItem>),
     /// An item that consumes an unknown amount of data. Holds its source text.
     Unknown(String),
+}
+
+impl PlanItem {
+    /// Returns whether the item consumes an unknown amount of data.
+    pub(crate) fn has_unknown(&self) -> bool {
+        match self {
+            PlanItem::Value(..) => false,
+            PlanItem::Loop(.., items) => items.iter().any(PlanItem::has_unknown),
+            PlanItem::Unknown(_) => true,
+        }
+    }
+
+    /// Calls `visit` with each variable that the item may define, including the variables of implied DO loops.
+    pub(crate) fn for_each_defined_variable(&self, visit: &mut dyn FnMut(DataVariableId)) {
+        match self {
+            PlanItem::Value(reference, _) => base_variable(reference).into_iter().for_each(visit),
+            PlanItem::Loop(variable, .., items) => {
+                visit(*variable);
+                items.iter().for_each(|item| item.for_each_defined_variable(visit));
+            }
+            PlanItem::Unknown(_) => {}
+        }
+    }
 }
 
 /// A condition that must hold after a READ.

@@ -5,15 +5,13 @@ use std::fmt::Write;
 use rustc_hash::FxHashSet;
 
 use super::steps::*;
-use crate::code::base_variable;
-use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, expression_text};
+use crate::expression::{DataExpression, DataOperator, DataVariableId, Value, base_variable, expression_text};
 
 /// Formats a reading plan as text, with one section for each input file.
 pub fn plan_text(plan: &Plan) -> String {
     let mut output = String::new();
     for (index, file) in plan.files.iter().enumerate() {
-        let mut variables = FxHashSet::default();
-        add_variables(&plan.steps, index, &mut variables);
+        let variables = variables_read_from(plan, index);
         let mut lines =
             PlanWriter { plan, file: index, variables, may_have_read: false, output: String::new(), depth: 1 };
         if file.is_scratch || !lines.reads_file(&plan.steps) {
@@ -57,28 +55,20 @@ fn write_missing_procedures(plan: &Plan, output: &mut String) {
     let _ = writeln!(output, "  procedures without source: {}{suffix}", names[..listed_count].join(", "));
 }
 
-/// Returns whether any step, including nested ones, satisfies a predicate.
-fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
-    steps.iter().any(|step| predicate(step) || step.nested_steps().into_iter().any(|steps| any_step(steps, predicate)))
-}
-
 /// The maximum number of consecutive conditional exits that are printed individually. The limit applies to exits that
 /// do not depend on the file's content. For a longer sequence, only the number of exits is printed.
 const MAX_PRINTED_EXITS: usize = 2;
 
-/// Adds to `read_variables` the variables that the steps read from the input `file`.
-fn add_variables(steps: &[Step], file: usize, read_variables: &mut FxHashSet<DataVariableId>) {
-    for step in steps {
-        if let Step::Read(read) = step
-            && read.file == file
-        {
-            read.items.iter().for_each(|item| add_item(item, read_variables));
-            if let PlannedForm::Namelist(_, variables) = &read.form {
-                read_variables.extend(variables.iter().map(|member| member.variable));
-            }
+/// Returns the variables that the program reads from the input `file`.
+fn variables_read_from(plan: &Plan, file: usize) -> FxHashSet<DataVariableId> {
+    let mut read_variables = FxHashSet::default();
+    for read in all_reads(&plan.steps).filter(|read| read.file == file) {
+        read.items.iter().for_each(|item| add_item(item, &mut read_variables));
+        if let PlannedForm::Namelist(_, variables) = &read.form {
+            read_variables.extend(variables.iter().map(|member| member.variable));
         }
-        step.nested_steps().into_iter().for_each(|steps| add_variables(steps, file, read_variables));
     }
+    read_variables
 }
 
 fn add_item(item: &PlanItem, read_variables: &mut FxHashSet<DataVariableId>) {
@@ -97,7 +87,7 @@ pub(crate) fn site_text(plan: &Plan, site: PlanSite) -> String {
 
 /// Returns whether a program is known to read nothing.
 pub fn reads_nothing(plan: &Plan) -> bool {
-    !any_step(&plan.steps, &|step| matches!(step, Step::Read(_) | Step::Lost(_)))
+    !all_steps(&plan.steps).any(|step| matches!(step, Step::Read(_) | Step::Lost(_)))
 }
 
 /// Returns whether the reading plan describes all of the program's input.
@@ -111,10 +101,7 @@ fn has_lost_step(steps: &[Step]) -> bool {
 
 /// Returns the location of the first `Step::Lost`, after which the program's input is unknown.
 fn first_lost_site(steps: &[Step]) -> Option<PlanSite> {
-    steps.iter().find_map(|step| match step {
-        Step::Lost(site) => Some(*site),
-        _ => step.nested_steps().into_iter().find_map(first_lost_site),
-    })
+    all_steps(steps).find_map(|step| if let Step::Lost(site) = step { Some(*site) } else { None })
 }
 
 /// Returns whether two conditions require different values of the same expression.
@@ -165,7 +152,7 @@ impl PlanWriter<'_> {
     /// file unknown.
     fn only_moves_position(&self, step: &Step) -> bool {
         let steps = std::slice::from_ref(step);
-        !self.reads_file(steps) && any_step(steps, &|step| matches!(step, Step::Move(file) if *file == self.file))
+        !self.reads_file(steps) && all_steps(steps).any(|step| matches!(step, Step::Move(file) if *file == self.file))
     }
 
     fn expression_text(&self, expression: &DataExpression) -> String {
@@ -174,12 +161,12 @@ impl PlanWriter<'_> {
 
     /// Returns whether any of the plan steps reads the input file being printed.
     fn reads_file(&self, steps: &[Step]) -> bool {
-        any_step(steps, &|step| matches!(step, Step::Read(read) if read.file == self.file))
+        all_reads(steps).any(|read| read.file == self.file)
     }
 
     /// Returns whether any of the plan steps is relevant to the input file being printed.
     fn concerns_file(&self, steps: &[Step]) -> bool {
-        any_step(steps, &|step| match step {
+        all_steps(steps).any(|step| match step {
             Step::Read(read) => read.file == self.file,
             Step::Rewind(file) | Step::Back(file) | Step::Move(file) | Step::Reopen(file) => *file == self.file,
             _ => false,
@@ -198,7 +185,7 @@ impl PlanWriter<'_> {
                 scan_end = index + counts.len();
                 if count > MAX_PRINTED_EXITS {
                     let is_jump = |step: &Step| matches!(step, Step::Exit(_, 1..) | Step::Cycle(..));
-                    let verb = if any_step(&steps[index..scan_end], &is_jump) { "jump" } else { "end" };
+                    let verb = if all_steps(&steps[index..scan_end]).any(is_jump) { "jump" } else { "end" };
                     self.write_line(&format!("may {verb} ({count} conditions on other values)"));
                     skip_end = scan_end;
                 }

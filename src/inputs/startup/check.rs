@@ -9,7 +9,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::conditions::{Consequence, ExecutedRead, ProgramConditions, StartupCondition};
 use super::values::{MAX_ELEMENTS, SymbolicValue, ValueOperation, apply, bound_pairs, truth};
 use crate::data::{SuppliedGroup, SuppliedValue};
-use crate::evaluate::{Data, elements, map_elements};
+use crate::evaluate::{Data, connective, elements, map_elements};
 use crate::expression::{DataType, Value};
 use crate::reasons::InputReason;
 
@@ -124,16 +124,11 @@ impl<'a> FileEvaluation<'a> {
     }
 
     fn evaluate_conjunction(&mut self, conditions: &[SymbolicValue]) -> Option<bool> {
-        let mut result = Some(true);
-        for &condition in conditions {
+        let truths = conditions.iter().map(|&condition| {
             self.evaluate(condition);
-            match truth(&self.cache[&condition]) {
-                Some(false) => return Some(false),
-                Some(true) => {}
-                None => result = None,
-            }
-        }
-        result
+            truth(&self.cache[&condition])
+        });
+        connective(truths, false)
     }
 
     /// Evaluates a value and its dependencies, and caches the results. A work list is used, because the graph is too

@@ -11,7 +11,7 @@ use super::conditions::StartupConditions;
 use super::derive;
 use super::program::{FlowTable, LinkedFile, LinkedProgram, ProcedureNumber};
 use super::run::SymbolicExecutor;
-use crate::code::{NodeKind, ReadForm, UNKNOWN_GROUP};
+use crate::code::{NodeKind, ReadForm, UNKNOWN_GROUP, transitive_closure};
 
 /// The total number of execution steps after which no further entry point is started.
 const MAX_STEPS: usize = 12_000_000;
@@ -33,14 +33,16 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
     let _phase = tracing::info_span!("conditions").entered();
     let program = LinkedProgram::new(files);
     let procedure_numbers = 0..program.procedure_count();
+    let callees =
+        Vec::from_iter(procedure_numbers.clone().map(|caller| program.called_procedures(caller).collect::<Vec<_>>()));
     let mut callers = vec![Vec::new(); procedure_numbers.len()];
     for caller in procedure_numbers.clone() {
-        program.called_procedures(caller).for_each(|callee| callers[callee].push(caller));
+        callees[caller].iter().for_each(|&callee| callers[callee].push(caller));
     }
     let readers: Vec<ProcedureNumber> =
         procedure_numbers.clone().filter(|&procedure| reads_group(&program, procedure)).collect();
     let mut leads_to_read = vec![false; procedure_numbers.len()];
-    for procedure in transitive_closure(readers.clone(), &|procedure| callers[procedure].clone()) {
+    for procedure in transitive_closure(&callers, readers.clone(), &|_| true) {
         leads_to_read[procedure] = true;
     }
     let roots = procedure_numbers.filter(|&procedure| leads_to_read[procedure] && callers[procedure].is_empty());
@@ -49,9 +51,8 @@ fn infer(files: &[LinkedFile]) -> StartupConditions {
     let (mut conditions, mut flows, mut steps) = (StartupConditions::default(), FlowTable::default(), 0);
     let mut started_entries = FxHashSet::default();
     for entry in [main_programs, other_roots, readers].concat() {
-        let procedures = transitive_closure(vec![entry], &|procedure| program.called_procedures(procedure).collect());
-        let is_needed =
-            program.code(entry).is_main || procedures.iter().any(|procedure| unreached_readers.contains(procedure));
+        let procedures = transitive_closure(&callees, vec![entry], &|_| true);
+        let is_needed = program.code(entry).is_main || !procedures.is_disjoint(&unreached_readers);
         if is_needed && started_entries.insert(entry) && !limits::exceeds!(steps, MAX_STEPS) {
             let trace = SymbolicExecutor::new(&program, &procedures, &mut flows, &leads_to_read).run(entry);
             tracing::debug!(
@@ -83,7 +84,7 @@ fn reads_by_procedure(
         if locations.is_empty() {
             continue;
         }
-        for procedure in transitive_closure(vec![reader], &|procedure| callers[procedure].clone()) {
+        for procedure in transitive_closure(callers, vec![reader], &|_| true) {
             let code = program.code(procedure);
             reads.entry((code.path.clone(), code.qualified_name.clone())).or_default().extend(locations.clone());
         }
@@ -101,17 +102,4 @@ fn reads_group(program: &LinkedProgram<'_>, procedure: ProcedureNumber) -> bool 
         .nodes
         .iter()
         .any(|node| matches!(&node.kind, NodeKind::Read(read) if is_known_group(&read.form)))
-}
-
-/// Returns the given procedures and all procedures that are reachable from them through `neighbours`.
-fn transitive_closure(
-    mut reachable: Vec<ProcedureNumber>,
-    neighbours: &dyn Fn(ProcedureNumber) -> Vec<ProcedureNumber>,
-) -> Vec<ProcedureNumber> {
-    let (mut visited, mut next): (FxHashSet<ProcedureNumber>, _) = (reachable.iter().copied().collect(), 0);
-    while let Some(&procedure) = reachable.get(next) {
-        reachable.extend(neighbours(procedure).into_iter().filter(|&neighbour| visited.insert(neighbour)));
-        next += 1;
-    }
-    reachable
 }

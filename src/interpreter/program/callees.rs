@@ -1,6 +1,6 @@
 //! Answers questions about the procedures that a run does not execute, from their summaries in `camfort-project`.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use camfort_project::program::Termination;
 use camfort_project::program::effects::{CodeEffects, EffectSummary, summarise};
@@ -8,9 +8,8 @@ use camfort_semantics::flow::{ends_program, may_jump};
 use camfort_semantics::names::{ProcedureInterface, ScopeId, Storage, SymbolKind};
 use camfort_source::contains_word;
 use camfort_syntax::{Intent, Reference, StatementId, StatementKind};
-use rustc_hash::FxHashMap;
 
-use super::{Entity, File, Program, ProgramUnit, UnitKey};
+use super::{Entity, File, Program, ProgramUnit};
 use crate::hash::hash_text;
 
 /// The maximum number of calls between a procedure and the statement with which it ends the program.
@@ -39,32 +38,11 @@ pub(crate) fn storage_key(storage: &Storage) -> u64 {
     }
 }
 
-/// A value for each procedure, which is computed on first use.
-#[derive(Debug)]
-pub(super) struct PerProcedure<T>(Mutex<FxHashMap<UnitKey, Arc<T>>>);
-
-impl<T> Default for PerProcedure<T> {
-    fn default() -> Self {
-        PerProcedure(Mutex::default())
-    }
-}
-
-impl<T> PerProcedure<T> {
-    /// Returns the value for a procedure. Two threads may both compute it, so that none waits for another.
-    fn get(&self, procedure: ProgramUnit<'_>, compute: impl FnOnce() -> T) -> Arc<T> {
-        let table = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(value) = table().get(&procedure.key()) {
-            return Arc::clone(value);
-        }
-        let value = Arc::new(compute());
-        Arc::clone(table().entry(procedure.key()).or_insert(value))
-    }
-}
-
 impl Program<'_> {
     /// Returns the effects of a procedure, with those of its internal procedures and its callees.
     pub(crate) fn effects(&self, procedure: ProgramUnit<'_>) -> Arc<EffectSummary> {
-        self.summaries.get(procedure, || self.with_callees(procedure.file, self.own_effects(procedure)))
+        let summarise = || Arc::new(self.with_callees(procedure.file, self.own_effects(procedure)));
+        self.summaries.get_or_compute(&procedure.key(), summarise)
     }
 
     /// Returns the effects of some statements of a file, and of their callees.
@@ -73,13 +51,10 @@ impl Program<'_> {
     }
 
     fn own_effects(&self, procedure: ProgramUnit<'_>) -> Arc<CodeEffects> {
-        self.own_effects.get(procedure, || {
-            let unit = &procedure.file.tree.units[procedure.id];
-            code_effects(
-                procedure.file,
-                &Vec::from_iter((unit.first.index()..=unit.last.index()).map(StatementId::new)),
-            )
-        })
+        let unit = &procedure.file.tree.units[procedure.id];
+        let statements = (unit.first.index()..=unit.last.index()).map(StatementId::new);
+        self.own_effects
+            .get_or_compute(&procedure.key(), || Arc::new(code_effects(procedure.file, &Vec::from_iter(statements))))
     }
 
     fn with_callees<'a>(&'a self, file: &'a File, code: Arc<CodeEffects>) -> EffectSummary {
@@ -150,7 +125,7 @@ impl Program<'_> {
 
     /// Returns whether a procedure ends the program on every path.
     pub(crate) fn never_returns(&self, procedure: ProgramUnit<'_>) -> bool {
-        *self.stops.get(procedure, || self.ends_program(procedure, 0))
+        self.stops.get_or_compute(&procedure.key(), || self.ends_program(procedure, 0))
     }
 
     /// Returns whether a statement that every call reaches ends the program. `depth` counts the callees on the way.

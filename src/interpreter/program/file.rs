@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 
+use camfort_semantics::flow::exited_construct;
 use camfort_semantics::flow::{ImplicitEffect, is_executable, own_statements};
 use camfort_semantics::names::{ExpressionContext, Resolved, ScopeId, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
@@ -174,12 +175,7 @@ impl File {
         let tree = &self.tree;
         let kind = tree.statements[id].kind.executed_statement();
         let (StatementKind::Cycle(name) | StatementKind::Exit(name)) = kind else { return None };
-        tree.constructs_around(id).find(|construct| match name {
-            Some(name) => {
-                tree.statements[construct.headers[0]].construct_name.is_some_and(|label| label.name == name.name)
-            }
-            None => construct.kind == ConstructKind::Do,
-        })
+        Some(&tree.constructs[exited_construct(tree, id, *name)?])
     }
 
     /// Returns the name of the OpenMP lock routine that a CALL statement calls. Like a directive, such a call has no

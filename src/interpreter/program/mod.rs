@@ -10,7 +10,7 @@ use std::sync::{Arc, OnceLock};
 
 use camfort_project::program::definitions::{Definitions, Place};
 use camfort_project::program::effects::{CodeEffects, EffectSummary};
-use camfort_project::workspace::Project;
+use camfort_project::workspace::{Memo, Project};
 use camfort_semantics::names::{ImportOrigin, ScopeId, Symbol, SymbolId, nearest_files};
 use camfort_semantics::values::accesses::Liveness;
 use camfort_source::Configuration;
@@ -19,7 +19,6 @@ use camfort_syntax::*;
 use oxc_index::{IndexVec, define_index_type};
 use rustc_hash::FxHashMap;
 
-use self::callees::PerProcedure;
 pub(crate) use self::callees::{always_aborts, storage_key};
 pub use self::derived::{Component, DerivedType, TypeKey};
 pub use self::file::{Declaration, File, declared_entities};
@@ -103,11 +102,20 @@ impl<'p> ProgramUnit<'p> {
         Liveness::new(&self.file.tree, &self.file.names, self.id)
     }
 
+    /// Returns whether the unit is a module or a submodule.
+    pub fn is_module(self) -> bool {
+        matches!(self.file.tree.units[self.id].kind, UnitKind::Module | UnitKind::Submodule)
+    }
+
+    /// Returns whether the unit is a module in which a lower-case name is public.
+    pub fn exports(self, name: &str) -> bool {
+        let Some(access) = self.file.names.accessibility(&self.file.tree, self.id) else { return false };
+        self.file.tree.names.get(name).map_or(!access.default_private, |name| access.is_public(&name))
+    }
+
     /// Returns the unit's host, if that is a procedure or a main program.
     pub fn host_procedure(self) -> Option<ProgramUnit<'p>> {
-        let units = &self.file.tree.units;
-        let is_procedure = |host: &UnitId| !matches!(units[*host].kind, UnitKind::Module | UnitKind::Submodule);
-        units[self.id].parent.filter(is_procedure).map(|id| ProgramUnit { id, ..self })
+        self.file.tree.units[self.id].parent.map(|id| ProgramUnit { id, ..self }).filter(|host| !host.is_module())
     }
 
     /// Returns the dummy arguments in order. An alternate return is `None`.
@@ -249,10 +257,10 @@ pub struct Program<'p> {
     files: IndexVec<FileId, OnceLock<Option<File>>>,
     /// The index of the project, which all its configurations share.
     pub(crate) definitions: Arc<Definitions>,
-    own_effects: PerProcedure<CodeEffects>,
-    summaries: PerProcedure<EffectSummary>,
+    own_effects: Memo<UnitKey, Arc<CodeEffects>>,
+    summaries: Memo<UnitKey, Arc<EffectSummary>>,
     /// Whether each procedure ends the program on every path.
-    stops: PerProcedure<bool>,
+    stops: Memo<UnitKey, bool>,
 }
 
 impl<'p> Program<'p> {
@@ -266,9 +274,9 @@ impl<'p> Program<'p> {
             files: paths.iter().map(|_| OnceLock::new()).collect(),
             paths,
             definitions: Arc::default(),
-            own_effects: PerProcedure::default(),
-            summaries: PerProcedure::default(),
-            stops: PerProcedure::default(),
+            own_effects: Memo::default(),
+            summaries: Memo::default(),
+            stops: Memo::default(),
         }
     }
 

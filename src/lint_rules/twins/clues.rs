@@ -345,7 +345,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
         let (tree, suspect_statement) = (self.context.tree, self.suspect.statement);
         let branch = |statement: StatementId| {
             let construct = tree.construct_of[statement]?;
-            Some((construct, tree.constructs[construct].headers.partition_point(|&header| header <= statement)))
+            Some((construct, tree.constructs[construct].branch_header(statement)))
         };
         branch(statement) == branch(suspect_statement)
     }

@@ -83,12 +83,8 @@ impl<'t> IndexList<'t> {
     pub(super) fn from_allocation(dimensions: &'t [Argument]) -> Self {
         let mut indices = IndexList::default();
         for dimension in dimensions {
-            match &dimension.value {
-                ArgumentValue::Section(section) => {
-                    indices.push_range(section.lower.as_deref(), section.upper.as_deref())
-                }
-                _ => indices.push_range(None, dimension.expression()),
-            }
+            let [lower, upper] = dimension.allocation_bounds();
+            indices.push_range(lower, upper);
         }
         indices
     }

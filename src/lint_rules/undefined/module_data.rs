@@ -4,7 +4,7 @@ use camfort_diagnostics::Finding;
 use camfort_math::symbolic::Condition;
 use camfort_semantics::names::SymbolId;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses};
-use camfort_syntax::{Attribute, ConstructKind, Name, Prefix, StatementKind, UnitId, UnitKind};
+use camfort_syntax::{Attribute, Prefix, StatementKind, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
 use super::reasons::UndefinedReason;
@@ -72,33 +72,18 @@ fn module_findings(context: &FileContext<'_>, module: UnitId) -> Vec<Finding> {
 /// Returns the variables that a module declares as private and without an initial value.
 fn private_without_value(file: &FileAccesses<'_>, module: UnitId) -> FxHashSet<SymbolId> {
     let (tree, resolved) = (file.procedures.tree, file.procedures.resolved);
-    let (mut is_private_by_default, mut declared_symbols) = (false, Vec::new());
-    let (mut private_names, mut public_names) = (FxHashSet::<Name>::default(), FxHashSet::<Name>::default());
-    for &id in file.procedures.statements(module) {
-        if tree.construct_of[id].is_some_and(|construct| tree.constructs[construct].kind != ConstructKind::Interface) {
-            continue;
-        }
-        let kind = &tree.statements[id].kind;
-        let (attributes, entities) = if let StatementKind::TypeDeclaration(declaration) = kind {
-            let without_value = declaration.entities.iter().filter(|entity| entity.initial.is_none());
-            declared_symbols.extend(without_value.filter_map(|entity| resolved.symbol_at(id, entity.name.name)));
-            (declaration.attributes.as_slice(), &declaration.entities)
-        } else if let StatementKind::AttributeStatement { attribute, entities, generics, .. } = kind {
-            is_private_by_default |= *attribute == Attribute::Private && entities.is_empty() && generics.is_empty();
-            (std::slice::from_ref(attribute), entities)
-        } else {
-            continue;
-        };
-        let names = entities.iter().map(|entity| entity.name.name);
+    let is_private = |name| resolved.accessibility(tree, module).is_some_and(|access| !access.is_public(&name));
+    let mut symbols = FxHashSet::default();
+    for &id in file.procedures.statements(module).iter().filter(|&&id| tree.construct_of[id].is_none()) {
         // An undefined macro may stand for PUBLIC.
-        if attributes.iter().any(|attribute| matches!(attribute, Attribute::Public | Attribute::Macro(..))) {
-            public_names.extend(names);
-        } else if attributes.contains(&Attribute::Private) {
-            private_names.extend(names);
+        if let StatementKind::TypeDeclaration(declaration) = &tree.statements[id].kind
+            && !declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Macro(..)))
+        {
+            let names =
+                declaration.entities.iter().filter(|entity| entity.initial.is_none()).map(|entity| entity.name.name);
+            symbols.extend(names.filter(|&name| is_private(name)).filter_map(|name| resolved.symbol_at(id, name)));
         }
     }
-    let is_private =
-        |name: Name| !public_names.contains(&name) && (is_private_by_default || private_names.contains(&name));
-    let symbols = declared_symbols.into_iter();
-    symbols.filter(|&id| is_plain_data(resolved.symbol(id)) && is_private(resolved.symbol(id).name)).collect()
+    symbols.retain(|&id| is_plain_data(resolved.symbol(id)));
+    symbols
 }

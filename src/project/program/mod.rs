@@ -18,6 +18,7 @@ mod declared_arrays;
 pub mod definitions;
 pub mod effects;
 mod failures;
+mod file_variables;
 mod graph;
 mod initial_values;
 mod model;
@@ -30,6 +31,7 @@ pub use declared_arrays::DeclaredArrays;
 pub use failures::{
     FailureOptions, FatalArgument, FatalProcedure, FatalValue, Termination, is_named_like_abort, is_named_like_stop,
 };
+pub use file_variables::FileVariables;
 pub use initial_values::InitialValues;
 pub use model::{FileModel, ProgramModel};
 pub use scan::{data_values, variable_name};

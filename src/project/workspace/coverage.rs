@@ -9,6 +9,7 @@ use camfort_source::{LineRole, SourceNote, Span, cuda_conditional_code, line_rol
 use camfort_syntax::{StatementKind, Tree};
 use serde::{Deserialize, Serialize};
 
+use super::reading::failures;
 use super::view::FileView;
 
 /// The coverage of one file or of a whole run, in all configurations. Lines of included files are not counted.
@@ -207,9 +208,7 @@ fn includes_gap(tree: &Tree) -> bool {
 fn skipped_text(tree: &Tree) -> Vec<(Span, LineCoverage)> {
     let source = &tree.source;
     let mut skipped = Vec::from_iter(source.inactive_spans.iter().map(|&span| (span, LineCoverage::Inactive)));
-    skipped.extend(tree.unparsed_statements().map(|(span, _)| (span, LineCoverage::Unparsed)));
-    let malformed = source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
-    skipped.extend(malformed.map(|&(span, _)| (span, LineCoverage::Unparsed)));
+    skipped.extend(failures(tree).map(|span| (span, LineCoverage::Unparsed)));
 
     let includes = source.missing_includes.iter().filter(|(_, file)| !is_library_header(file));
     skipped.extend(includes.map(|&(span, _)| (span, LineCoverage::MissingInclude)));

@@ -373,6 +373,11 @@ pub fn error_text(error: &io::Error) -> String {
 
 /// Returns whether a path has a Fortran extension.
 pub fn is_fortran(path: &Path) -> bool {
-    let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-    EXTENSIONS.iter().any(|fortran_extension| fortran_extension.eq_ignore_ascii_case(extension))
+    has_extension(path, &EXTENSIONS)
+}
+
+/// Returns whether a path has one of some extensions, in any letter case.
+pub(super) fn has_extension(path: &Path, extensions: &[&str]) -> bool {
+    path.extension()
+        .is_some_and(|extension| extensions.iter().any(|candidate| extension.eq_ignore_ascii_case(candidate)))
 }

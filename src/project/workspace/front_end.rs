@@ -10,7 +10,7 @@ use camfort_syntax::Tree;
 
 use super::project::Project;
 use super::reasons::ReadingReason;
-use super::syntax_faults::{SyntaxFault, syntax_faults};
+use super::syntax_faults::syntax_faults;
 
 /// The maximum number of findings of one rule in one file. One additional finding states how many were omitted.
 const MAX_FINDINGS_PER_RULE: usize = 20;
@@ -28,9 +28,7 @@ pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> V
         findings.push(UnlocatedFinding { doubt, ..finding });
     }
     let is_included = || !project.includers(&tree.source.texts.root().path).is_empty();
-    for SyntaxFault { rule, span, message, doubt: reason } in syntax_faults(tree, &is_included) {
-        findings.push(UnlocatedFinding { doubt: reason, ..UnlocatedFinding::new(rule, span, message) });
-    }
+    findings.extend(syntax_faults(tree, &is_included));
     for (span, note) in &resolved.notes {
         let (message, cause) = match note {
             NameNote::ModuleNotFound(module) => (format!("Module '{module}' was not found"), module),
@@ -43,18 +41,18 @@ pub(super) fn findings(tree: &Tree, resolved: &Resolved, project: &Project) -> V
 }
 
 /// A finding whose span has not been converted to a path, line and column yet.
-struct UnlocatedFinding {
-    rule: &'static Rule,
-    span: Span,
-    message: String,
-    cause: Option<String>,
-    help: Option<String>,
+pub(super) struct UnlocatedFinding {
+    pub rule: &'static Rule,
+    pub span: Span,
+    pub message: String,
+    pub cause: Option<String>,
+    pub help: Option<String>,
     /// The reason why the finding is only a note, if it is.
-    doubt: Option<ReadingReason>,
+    pub doubt: Option<ReadingReason>,
 }
 
 impl UnlocatedFinding {
-    fn new(rule: &'static Rule, span: Span, message: String) -> Self {
+    pub(super) fn new(rule: &'static Rule, span: Span, message: String) -> Self {
         UnlocatedFinding { rule, span, message, cause: None, help: None, doubt: None }
     }
 }

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 use camfort_diagnostics::paths;
 use camfort_source::HeaderChoice;
@@ -16,6 +16,7 @@ use super::digest::digest;
 use super::discovery::{self, Exclusions};
 use super::files::Files;
 use super::layout::ProgramLayout;
+use super::sharing::Memo;
 
 /// The extensions of files that exist to be included.
 const HEADER_EXTENSIONS: [&str; 4] = ["h", "inc", "fh", "h90"];
@@ -49,7 +50,7 @@ struct HeaderIndex {
     /// The programs in the directories, with a hash of them. Computed on first use.
     layout: OnceLock<(Arc<ProgramLayout>, u128)>,
     /// The matching files for each include file name that was looked up.
-    candidates: Mutex<FxHashMap<String, HeaderCandidates>>,
+    candidates: Memo<String, HeaderCandidates>,
 }
 
 impl HeaderSearch {
@@ -83,7 +84,7 @@ impl HeaderSearch {
             generated_files: OnceLock::new(),
             has_variants: OnceLock::new(),
             layout: OnceLock::new(),
-            candidates: Mutex::default(),
+            candidates: Memo::default(),
         })))
     }
 
@@ -132,7 +133,7 @@ impl HeaderSearch {
     /// Returns the include file names that were searched for so far.
     pub(super) fn searched_names(&self) -> BTreeSet<String> {
         let Some(index) = &self.0 else { return BTreeSet::new() };
-        index.candidates.lock().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
+        index.candidates.table().keys().cloned().collect()
     }
 
     /// Returns a hash of the paths and contents of all files that the include file name `name` may refer to, and
@@ -143,10 +144,7 @@ impl HeaderSearch {
 
     /// Returns whether the project keeps several versions of many include files, such as one for each experiment.
     pub(super) fn has_variants(&self) -> bool {
-        let is_header = |name: &OsString| {
-            let extension = Path::new(name).extension().unwrap_or_default();
-            HEADER_EXTENSIONS.iter().any(|header_extension| extension.eq_ignore_ascii_case(header_extension))
-        };
+        let is_header = |name: &OsString| discovery::has_extension(Path::new(name), &HEADER_EXTENSIONS);
         self.0.as_ref().is_some_and(|index| {
             let namesake_count =
                 || index.files().iter().filter(|(name, paths)| paths.len() > 1 && is_header(name)).count();
@@ -204,18 +202,14 @@ impl HeaderIndex {
 
     fn candidates(&self, name: &str) -> HeaderCandidates {
         record_header(name);
-        let cache = || self.candidates.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(candidates) = cache().get(name) {
-            return Arc::clone(candidates);
-        }
-        let suffix = paths::strip_root(Path::new(""), Path::new(name));
-        let same_name_files = suffix.file_name().and_then(|file_name| self.files().get(file_name));
-        let matching_paths = same_name_files.into_iter().flatten().filter(|path| path.ends_with(&suffix));
-        let hashed_paths = matching_paths
-            .filter_map(|path| Some((path.clone(), digest(&untraced(|| self.contents.read(path)).ok()?))));
-        let candidates: HeaderCandidates = Arc::new(hashed_paths.collect());
-        cache().insert(name.to_owned(), Arc::clone(&candidates));
-        candidates
+        self.candidates.get_or_compute(name, || {
+            let suffix = paths::strip_root(Path::new(""), Path::new(name));
+            let same_name_files = suffix.file_name().and_then(|file_name| self.files().get(file_name));
+            let matching_paths = same_name_files.into_iter().flatten().filter(|path| path.ends_with(&suffix));
+            let hashed_paths = matching_paths
+                .filter_map(|path| Some((path.clone(), digest(&untraced(|| self.contents.read(path)).ok()?))));
+            Arc::new(hashed_paths.collect())
+        })
     }
 
     fn files(&self) -> &FxHashMap<OsString, Vec<PathBuf>> {

@@ -4,14 +4,15 @@
 //! ignore the `*.f90` that they make from `*.F90`, and still track a few such files. The `ignore` crate matches the
 //! patterns, but does not read the index, so git lists the tracked files when they are first needed.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 
 use camfort_diagnostics::paths;
 use ignore::gitignore::{Gitignore, GitignoreBuilder};
 
 use super::git::{GitQuery, Repository, path_from_bytes};
+use super::sharing::Memo;
 use super::{discovery, files};
 
 /// The usual names of directories that hold build output.
@@ -21,7 +22,7 @@ const BUILD_DIRECTORIES: [&str; 3] = ["build", "_build", "target"];
 #[derive(Debug, Default)]
 pub(super) struct IgnoreRules {
     /// The directories that were looked up, as they were spelled. Those outside all repositories have no rules.
-    directories: Mutex<HashMap<PathBuf, Option<Arc<DirectoryRules>>>>,
+    directories: Memo<PathBuf, Option<Arc<DirectoryRules>>>,
 }
 
 impl IgnoreRules {
@@ -59,21 +60,16 @@ impl IgnoreRules {
     }
 
     fn rules(&self, directory: &Path) -> Option<Arc<DirectoryRules>> {
-        let cache = || self.directories.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(rules) = cache().get(directory) {
-            return rules.clone();
-        }
-
-        let real_path = paths::canonical(&Path::new(".").join(directory));
-        let rules = if real_path != directory {
-            self.rules(&real_path)
-        } else if directory.join(".git").exists() {
-            Some(Arc::new(DirectoryRules::for_root(real_path)))
-        } else {
-            self.locate(directory).map(|(parent, path)| Arc::new(parent.for_subdirectory(path)))
-        };
-        cache().insert(directory.to_path_buf(), rules.clone());
-        rules
+        self.directories.get_or_compute(directory, || {
+            let real_path = paths::canonical(&Path::new(".").join(directory));
+            if real_path != directory {
+                self.rules(&real_path)
+            } else if directory.join(".git").exists() {
+                Some(Arc::new(DirectoryRules::for_root(real_path)))
+            } else {
+                self.locate(directory).map(|(parent, path)| Arc::new(parent.for_subdirectory(path)))
+            }
+        })
     }
 }
 

@@ -12,14 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::hash::{Hash, Hasher};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
 
 use camfort_diagnostics::paths;
 use camfort_source::SourceForm;
 use camfort_source::form::form_of_extension;
-use rustc_hash::FxHashMap;
 
+use super::discovery::has_extension;
 use super::line_length::Tails;
+use super::sharing::Memo;
 use super::{discovery, files};
 
 /// The extensions of templates that the user copies and edits. They are valid source text.
@@ -44,7 +44,7 @@ pub(crate) struct ProgramLayout {
     /// The number of fixed-form files with code after column 72, less the number with remarks there.
     tail_balance: i64,
     /// The homes of the directories that were looked up, as they were spelled.
-    program_directory_cache: Mutex<FxHashMap<OsString, Option<PathBuf>>>,
+    program_directory_cache: Memo<OsString, Option<PathBuf>>,
 }
 
 impl Hash for ProgramLayout {
@@ -92,8 +92,7 @@ impl ProgramLayout {
                 .find(|&ancestor| self.program_directories.contains(ancestor))
                 .map(Path::to_path_buf)
         };
-        let mut cache = self.program_directory_cache.lock().unwrap_or_else(PoisonError::into_inner);
-        cache.entry(directory.as_os_str().to_owned()).or_insert_with(find).clone()
+        self.program_directory_cache.get_or_compute(directory.as_os_str(), find)
     }
 
     /// Returns the other sources that lie directly in a directory.
@@ -136,11 +135,6 @@ impl ProgramLayout {
     fn templates_of(&self, file: &Path) -> impl Iterator<Item = &PathBuf> {
         file.file_name().and_then(|name| self.templates.get(name)).into_iter().flatten()
     }
-}
-
-fn has_extension(path: &Path, extensions: &[&str]) -> bool {
-    path.extension()
-        .is_some_and(|extension| extensions.iter().any(|candidate| extension.eq_ignore_ascii_case(candidate)))
 }
 
 /// Returns whether the first program unit of a text is a main program. One that follows other units is usually a test

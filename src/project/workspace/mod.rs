@@ -69,7 +69,7 @@ pub use procedure_texts::ProcedureTexts;
 pub use project::Project;
 pub use reading::parse;
 pub use roots::SourceRoots;
-pub use sharing::{OnceMap, share_among_threads};
+pub use sharing::{Memo, OnceMap, share_among_threads};
 pub use side::Side;
 pub use summaries::{FileSummaries, PerFile, StoredSummary, SummaryLookup};
 pub use view::FileView;

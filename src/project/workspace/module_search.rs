@@ -4,9 +4,9 @@
 //! preprocessed file, the word MODULE may come from an included file or be assembled by a macro. If either is possible,
 //! the file is preprocessed first. Each included file is scanned only once.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use camfort_semantics::names::{self, ModuleSummary};
 use camfort_source::dependencies::record_file;
@@ -18,7 +18,7 @@ use super::digest::digest;
 use super::openings::{MODULE, QuickScan};
 use super::options::SourceOptions;
 use super::reading::{branch_model, first_prescan, parse_declarations, parse_declarations_in};
-use super::sharing::OnceMap;
+use super::sharing::{Memo, OnceMap};
 
 /// The module dependencies of a file.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -48,14 +48,14 @@ pub struct ModuleSearch<'o> {
     options: &'o SourceOptions,
     /// The result of the quick scan of each included file, by path. It is `None` if the file is unreadable or lies
     /// outside the permitted directories.
-    included: Mutex<HashMap<PathBuf, Option<Arc<QuickScan>>>>,
+    included: Memo<PathBuf, Option<Arc<QuickScan>>>,
     /// A hash of the name and the contents of each included file.
     included_digests: OnceMap<PathBuf, u128>,
 }
 
 impl<'o> ModuleSearch<'o> {
     pub fn new(options: &'o SourceOptions) -> Self {
-        ModuleSearch { options, included: Mutex::default(), included_digests: OnceMap::default() }
+        ModuleSearch { options, included: Memo::default(), included_digests: OnceMap::default() }
     }
 
     /// Returns the modules that a file defines and uses. An unreadable file has none.
@@ -90,7 +90,7 @@ impl<'o> ModuleSearch<'o> {
                 .get_or_init(path.clone(), || digest(&(path.file_name(), self.options.files.read(path).ok())))
         };
         let contents = BTreeSet::from_iter(included_files.iter().map(content));
-        let scans = self.included.lock().unwrap_or_else(PoisonError::into_inner);
+        let scans = self.included.table();
         let mut all_scans = included_files.iter().filter_map(|path| scans.get(path)?.as_deref()).chain([scan]);
         let is_open = overrides.expansion.is_some() || all_scans.any(|scan| scan.included_names.contains(&None));
         let name = if is_open { Some(path.as_os_str()) } else { path.file_name() };
@@ -181,17 +181,13 @@ impl<'o> ModuleSearch<'o> {
         includer: &Path,
         name: &str,
     ) -> Option<(PathBuf, Arc<QuickScan>)> {
-        let cache = || self.included.lock().unwrap_or_else(PoisonError::into_inner);
         let in_project =
             std::iter::once(name).filter_map(|name| Some(self.options.headers.find(source.path, name)?.path));
         include_candidates(includer, name, &source.include_path).chain(in_project).find_map(|path| {
             record_file(&path);
-            let cached_scan = cache().get(&path).cloned();
-            let scan = cached_scan.unwrap_or_else(|| {
+            let scan = self.included.get_or_compute(&path, || {
                 let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.contains(&path));
-                let scan = bytes.map(|bytes| Arc::new(QuickScan::from_text(&bytes)));
-                cache().insert(path.clone(), scan.clone());
-                scan
+                bytes.map(|bytes| Arc::new(QuickScan::from_text(&bytes)))
             });
             Some((path, scan?))
         })

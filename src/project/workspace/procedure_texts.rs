@@ -26,8 +26,8 @@ pub struct ProcedureTexts {
 impl ProcedureTexts {
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
         let is_procedure = |unit: &UnitId| {
-            use UnitKind::{Function, MainProgram, ModuleProcedure, Subroutine};
-            matches!(tree.units[*unit].kind, MainProgram | Subroutine | Function | ModuleProcedure)
+            let kind = tree.units[*unit].kind;
+            kind == UnitKind::MainProgram || kind.is_subprogram()
         };
         let outermost_procedure = |unit: UnitId| {
             std::iter::successors(Some(unit), |&inner| tree.units[inner].parent).filter(is_procedure).last()

@@ -332,7 +332,7 @@ fn may_depend_on_line_length(tree: &Tree) -> bool {
 }
 
 /// Returns the statements that could not be parsed, including text that does not form a statement.
-fn failures(tree: &Tree) -> impl Iterator<Item = Span> {
+pub(super) fn failures(tree: &Tree) -> impl Iterator<Item = Span> {
     let malformed_notes = tree.source.notes.iter().filter(|(_, note)| matches!(note, SourceNote::Malformed { .. }));
     tree.unparsed_statements().map(|(span, _)| span).chain(malformed_notes.map(|(span, _)| *span))
 }

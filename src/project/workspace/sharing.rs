@@ -1,12 +1,14 @@
 //! Shares work among threads, so that a large file does not hold up a run and no result is computed twice.
 
+use std::borrow::Borrow;
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::panic::resume_unwind;
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread::{Builder, scope};
 
 use camfort_source::dependencies::Traced;
+use rustc_hash::FxHashMap;
 
 use super::driver::STACK_BYTES;
 
@@ -56,5 +58,43 @@ impl<K: Eq + Hash, T: Clone> OnceMap<K, T> {
     pub fn get_or_init(&self, key: K, compute: impl FnOnce() -> T) -> T {
         let cell = Arc::clone(self.0.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default());
         cell.get_or_init(compute).clone()
+    }
+}
+
+/// A table of results that are computed on first use. Two threads may compute the same result, so that none waits for
+/// another.
+#[derive(Debug)]
+pub struct Memo<K, V>(Mutex<FxHashMap<K, V>>);
+
+impl<K, V> Default for Memo<K, V> {
+    fn default() -> Self {
+        Memo(Mutex::default())
+    }
+}
+
+impl<K: Eq + Hash, V: Clone> Memo<K, V> {
+    /// Returns the result for a key. `compute` creates it on first use, and may use the table itself.
+    pub fn get_or_compute<Q>(&self, key: &Q, compute: impl FnOnce() -> V) -> V
+    where
+        K: Borrow<Q>,
+        Q: Eq + Hash + ToOwned<Owned = K> + ?Sized,
+    {
+        if let Some(value) = self.table().get(key) {
+            return value.clone();
+        }
+        let value = compute();
+        self.table().entry(key.to_owned()).or_insert(value).clone()
+    }
+
+    /// Locks the results that have been computed so far.
+    pub(super) fn table(&self) -> MutexGuard<'_, FxHashMap<K, V>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<K: Clone + Eq + Hash, V: Clone> Memo<K, Traced<V>> {
+    /// Like [`Memo::get_or_compute`], but the current computation comes to depend on the inputs of the result.
+    pub(crate) fn get_or_trace(&self, key: &K, compute: impl FnOnce() -> V) -> V {
+        self.get_or_compute(key, || Traced::new(compute)).into_inner()
     }
 }

@@ -1,7 +1,7 @@
 //! Per-file summaries: the facts that an analysis exports from one file to others, apart from module declarations. Each
 //! file is summarised when another file first needs it, and the result is cached.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::hash::Hash;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use super::order::{DependencyOrder, FileDependencies, GraphPosition};
-use super::sharing::OnceMap;
+use super::sharing::{Memo, OnceMap};
 use super::{FileView, Project, ResultCache};
 use crate::program::calls::PublicProcedures;
 
@@ -22,26 +22,6 @@ use crate::program::calls::PublicProcedures;
 const MAX_SUMMARY_DEPTH: u8 = 3;
 /// The lookup depth of a computation that reached the limit.
 const LIMIT_REACHED: u8 = u8::MAX;
-
-/// A table that several threads fill. Two threads may compute the same entry at once, with equal results.
-#[derive(Debug)]
-struct SharedTable<K, T>(Mutex<HashMap<K, Arc<T>>>);
-
-impl<K, T> Default for SharedTable<K, T> {
-    fn default() -> Self {
-        SharedTable(Mutex::default())
-    }
-}
-
-impl<K: Eq + Hash, T> SharedTable<K, T> {
-    fn get(&self, key: &K) -> Option<Arc<T>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned()
-    }
-
-    fn extend(&self, entries: impl Iterator<Item = (K, Arc<T>)>) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).extend(entries);
-    }
-}
 
 /// A cache with one value per file. An unreadable file has `None`.
 #[derive(Debug)]
@@ -69,7 +49,7 @@ impl<T> PerFile<T> {
 /// remaining lookup depth or the pass, so that a summary never depends on the order of requests, even in cycles.
 #[derive(Debug)]
 pub struct FileSummaries<S> {
-    depth_limited: SharedTable<(PathBuf, u8), DepthLimitedSummary<S>>,
+    depth_limited: Memo<(PathBuf, u8), Arc<DepthLimitedSummary<S>>>,
     ordered: OnceMap<(PathBuf, Pass), StampedSummary<S>>,
     order: DependencyOrder,
 }
@@ -97,11 +77,7 @@ type StampedSummary<S> = Option<(u128, Arc<S>)>;
 
 impl<S> Default for FileSummaries<S> {
     fn default() -> Self {
-        FileSummaries {
-            depth_limited: SharedTable::default(),
-            ordered: OnceMap::default(),
-            order: DependencyOrder::default(),
-        }
+        FileSummaries { depth_limited: Memo::default(), ordered: OnceMap::default(), order: DependencyOrder::default() }
     }
 }
 
@@ -313,7 +289,7 @@ impl<'s, S> SummaryLookup<'s, S> {
             return None;
         };
         let key = (file.to_path_buf(), limit);
-        let entry = self.summaries.depth_limited.get(&key).unwrap_or_else(|| self.compute_summary(file, limit));
+        let entry = self.summaries.depth_limited.get_or_compute(&key, || self.compute_summary(file, limit));
         self.used_depth.fetch_max(entry.depth.saturating_add(1), Ordering::Relaxed);
         entry.summary.get().clone()
     }
@@ -327,7 +303,7 @@ impl<'s, S> SummaryLookup<'s, S> {
         // The result is the same for every limit that is at least the depth used.
         let equivalent_limits = if depth == LIMIT_REACHED { limit..limit + 1 } else { depth..MAX_SUMMARY_DEPTH };
         let entries = equivalent_limits.map(|limit| ((file.to_path_buf(), limit), entry.clone()));
-        self.summaries.depth_limited.extend(entries);
+        self.summaries.depth_limited.table().extend(entries);
         entry
     }
 }

@@ -6,11 +6,12 @@
 
 use std::cell::LazyCell;
 
-use camfort_diagnostics::{Rule, rules};
+use camfort_diagnostics::rules;
 use camfort_source::{Span, is_name_byte};
 use camfort_syntax::{StatementId, StatementKind, Tree, UnitId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::front_end::UnlocatedFinding;
 use super::reasons::ReadingReason;
 
 /// The minimum number of unparsed statements for which a file is assumed not to be Fortran. They must also be at least
@@ -22,17 +23,9 @@ const MAX_DELIBERATE_ERRORS: usize = 100;
 /// The number of consecutive words that marks a line as English prose. Few statements have that many words in a row.
 const MIN_SENTENCE_WORDS: usize = 4;
 
-/// A statement that cannot be parsed, or that leaves a construct unbalanced.
-pub(super) struct SyntaxFault {
-    pub(super) rule: &'static Rule,
-    pub(super) span: Span,
-    pub(super) message: String,
-    pub(super) doubt: Option<ReadingReason>,
-}
-
 /// Returns the unparsed statements and then the unbalanced constructs of a file, each in source order. `is_included`
 /// says whether another file includes this one.
-pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<SyntaxFault> {
+pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<UnlocatedFinding> {
     let failures = unparsed_statements(tree);
     let is_included = LazyCell::new(is_included);
     let is_foreign = failures.len() >= MIN_UNPARSED_FOR_NON_FORTRAN && 3 * failures.len() >= tree.statements.len();
@@ -51,12 +44,8 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
                 .or(is_deliberate.then_some(ReadingReason::Deliberate))
                 .or_else(|| statement_doubt(tree, id))
                 .or((index > 0).then_some(ReadingReason::Consequence));
-            faults.push(SyntaxFault {
-                rule: &rules::STATEMENT_NOT_UNDERSTOOD,
-                span,
-                message: reason.into(),
-                doubt: lowering_reason,
-            });
+            let finding = UnlocatedFinding::new(&rules::STATEMENT_NOT_UNDERSTOOD, span, reason.into());
+            faults.push(UnlocatedFinding { doubt: lowering_reason, ..finding });
         }
     }
     // After the first fault of a unit, its nesting is only a guess.
@@ -65,12 +54,8 @@ pub(super) fn syntax_faults(tree: &Tree, is_included: &dyn Fn() -> bool) -> Vec<
         let is_first = faulty_units.insert(tree.unit_of[id]);
         let lowering_reason =
             file_reason(span).or_else(|| nesting_doubt(tree, id)).or((!is_first).then_some(ReadingReason::Consequence));
-        faults.push(SyntaxFault {
-            rule: &rules::UNBALANCED_CONSTRUCT,
-            span,
-            message: message.into(),
-            doubt: lowering_reason,
-        });
+        let finding = UnlocatedFinding::new(&rules::UNBALANCED_CONSTRUCT, span, message.into());
+        faults.push(UnlocatedFinding { doubt: lowering_reason, ..finding });
     }
     faults
 }

@@ -1,15 +1,14 @@
 //! Analyses the procedures of a file, callees first.
 
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use camfort_project::program::calls::{CallComponent, CallResolution, CallSite, FileCalls, PublicProcedures};
 use camfort_project::program::effects::ProgramEffects;
-use camfort_project::program::{DeclaredArrays, FailureOptions, InitialValues, ProgramModel};
+use camfort_project::program::{FailureOptions, FileVariables, ProgramModel};
 use camfort_project::workspace::{FileView, StoredSummary, SummaryLookup};
 use camfort_semantics::flow::{FlowPosition, unit_flow};
-use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::ProcedureLocation;
 use camfort_solve::DecisionProcedure;
 use camfort_solve::conditions::SharedAnswers;
@@ -57,9 +56,7 @@ pub struct FileConditions<'v> {
     /// The procedures of the file and their calls.
     pub calls: FileCalls<'v>,
     effects: &'v ProgramEffects,
-    declared_arrays: DeclaredArrays<'v>,
-    initial_values: InitialValues<'v>,
-    changed_by_internal: BTreeSet<SymbolId>,
+    variables: FileVariables<'v>,
     other_summaries: &'v SummaryLookup<'v, PreconditionSummary>,
     options: &'v Options,
     unit_requirements: RefCell<BTreeMap<UnitId, Arc<UnitRequirements>>>,
@@ -74,21 +71,17 @@ impl<'v> FileConditions<'v> {
         options: &'v Options,
         earlier_summary: Option<&PreconditionSummary>,
     ) -> Self {
-        let (tree, resolved) = (view.tree(), view.names());
-        let mut conditions = FileConditions {
-            calls: FileCalls::new(view, &program.calls),
+        let calls = FileCalls::new(view, &program.calls);
+        let conditions = FileConditions {
+            variables: FileVariables::new(&calls.procedures),
+            calls,
             effects: &program.effects,
-            declared_arrays: DeclaredArrays::new(tree, resolved),
-            initial_values: InitialValues::new(tree, resolved),
-            changed_by_internal: BTreeSet::new(),
             other_summaries: summaries,
             options,
             unit_requirements: RefCell::default(),
         };
-        let procedures = &conditions.calls.procedures;
-        conditions.changed_by_internal = procedures.changed_by_internal(&procedures.internal_effects());
         match earlier_summary {
-            Some(summary) => conditions.unit_requirements = RefCell::new(summary.unit_requirements.clone()),
+            Some(summary) => conditions.unit_requirements.borrow_mut().clone_from(&summary.unit_requirements),
             None => conditions.analyse_all(),
         }
         conditions
@@ -152,10 +145,10 @@ impl<'v> FileConditions<'v> {
         let (tree, resolved) = (procedures.tree, procedures.resolved);
         let statements = Some(procedures.statements(unit).to_vec()).filter(|statements| !statements.is_empty())?;
         let flow = &unit_flow(tree, resolved, unit, statements, procedures.effects(unit));
-        let variables = &UnitVariables::new(tree, resolved, flow, &self.declared_arrays);
+        let variables = &UnitVariables::new(tree, resolved, flow, &self.variables.declared_arrays);
         let unknowns = &UnknownValues::new(tree);
-        let changes = &UnitChanges::new(variables, self, &self.changed_by_internal);
-        let lowering = &ExpressionLowering::new(variables, unknowns, changes, &self.initial_values);
+        let changes = &UnitChanges::new(variables, self, &self.variables.changed_by_internal);
+        let lowering = &ExpressionLowering::new(variables, unknowns, changes, &self.variables.initial_values);
         let statements = &StatementTransformer::new(lowering);
         let callees = self;
         Some(action(&BackwardUnit {
@@ -169,6 +162,27 @@ impl<'v> FileConditions<'v> {
             lowering,
             statements,
         }))
+    }
+
+    fn callee_with_contract<'c>(&'c self, site: &'c CallSite<'c>) -> Callee<'c> {
+        let changes = self.effects.call_changes(&self.calls.procedures, site);
+        Callee { site, contract: self.contract(site), changes }
+    }
+
+    /// Returns the callee's contract. If the call has several possible callees, returns a contract that covers them
+    /// all.
+    fn contract(&self, site: &CallSite<'_>) -> Option<Arc<ProcedureContract>> {
+        let contracts =
+            self.calls.summarised_callees(site).into_iter().map(|location| self.procedure_contract(location));
+        let contracts: Vec<Arc<ProcedureContract>> = contracts.collect::<Option<_>>()?;
+        if let [contract] = contracts.as_slice() {
+            return Some(Arc::clone(contract));
+        }
+        // Contracts are merged by position, so each argument must have the same position in all of them.
+        let positions =
+            |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|dummy| dummy.name.as_str()));
+        let is_aligned = contracts.windows(2).all(|neighbours| positions(&neighbours[0]) == positions(&neighbours[1]));
+        ProcedureContract::merge(&contracts).filter(|_| is_aligned).map(Arc::new)
     }
 }
 
@@ -189,28 +203,5 @@ impl CalleeLookup for FileConditions<'_> {
 
     fn has_namesakes(&self, name: &str) -> bool {
         self.calls.externals().has_namesakes(name)
-    }
-}
-
-impl FileConditions<'_> {
-    fn callee_with_contract<'c>(&'c self, site: &'c CallSite<'c>) -> Callee<'c> {
-        let changes = self.effects.call_changes(&self.calls.procedures, site);
-        Callee { site, contract: self.contract(site), changes }
-    }
-
-    /// Returns the callee's contract. If the call has several possible callees, returns a contract that covers them
-    /// all.
-    fn contract(&self, site: &CallSite<'_>) -> Option<Arc<ProcedureContract>> {
-        let contracts =
-            self.calls.summarised_callees(site).into_iter().map(|location| self.procedure_contract(location));
-        let contracts: Vec<Arc<ProcedureContract>> = contracts.collect::<Option<_>>()?;
-        if let [contract] = contracts.as_slice() {
-            return Some(Arc::clone(contract));
-        }
-        // Contracts are merged by position, so each argument must have the same position in all of them.
-        let positions =
-            |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|dummy| dummy.name.as_str()));
-        let is_aligned = contracts.windows(2).all(|neighbours| positions(&neighbours[0]) == positions(&neighbours[1]));
-        ProcedureContract::merge(&contracts).filter(|_| is_aligned).map(Arc::new)
     }
 }

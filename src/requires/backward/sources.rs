@@ -4,6 +4,7 @@ use camfort_project::program::{FailureOptions, FatalProcedure, FatalValue, Termi
 use camfort_semantics::flow::FlowPosition;
 use camfort_semantics::procedures::StopReport;
 use camfort_source::limits;
+use camfort_syntax::visit::walk_expressions;
 use camfort_syntax::{
     BinaryOperator, ExpressionKind, Reference, Statement, StatementId, StatementKind, construct_part, declarative, jump,
 };
@@ -190,8 +191,7 @@ impl FailingStatement<'_> {
 
     /// Returns the character constants that are passed in a call.
     fn string_arguments(&self, procedure: &Reference) -> Option<String> {
-        let arguments = procedure.parts.last()?.lists.iter().flat_map(|list| &list.items);
-        let arguments = arguments.filter_map(|argument| argument.expression());
+        let arguments = procedure.arguments().filter_map(|argument| argument.expression());
         let texts = arguments.filter_map(|argument| string_value(&self.unit.lowering.expression(self.id, argument)));
         Some(texts.collect::<Vec<_>>().join(": ")).filter(|text| !text.is_empty())
     }
@@ -302,16 +302,15 @@ fn is_always_evaluated(kind: &StatementKind, span: camfort_source::Span) -> bool
     }
     let mut is_always_evaluated = true;
     let names = camfort_syntax::NameTable::default();
-    camfort_syntax::visit::walk_expressions(&names, kind, &mut |expression| {
-        camfort_syntax::visit::walk_subexpressions(expression, &mut |subexpression| {
-            if let ExpressionKind::Binary(operations) = &subexpression.kind {
-                is_always_evaluated &= !operations.rest.iter().any(|(operator, operand)| {
-                    matches!(operator, BinaryOperator::And | BinaryOperator::Or) && operand.span.encloses(span)
-                });
-            } else if matches!(subexpression.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Conditional(..)) {
-                is_always_evaluated &= !subexpression.span.encloses(span);
-            }
-        });
+    walk_expressions(&names, kind, &mut |expression| {
+        if let ExpressionKind::Binary(operations) = &expression.kind {
+            is_always_evaluated &= !operations.rest.iter().any(|(operator, operand)| {
+                matches!(operator, BinaryOperator::And | BinaryOperator::Or) && operand.span.encloses(span)
+            });
+        } else if matches!(expression.kind, ExpressionKind::ImpliedDo(_) | ExpressionKind::Conditional(..)) {
+            is_always_evaluated &= !expression.span.encloses(span);
+        }
     });
+
     is_always_evaluated
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use camfort_semantics::flow::FlowPosition;
-use camfort_semantics::names::{SymbolId, SymbolKind};
+use camfort_semantics::names::SymbolId;
 use camfort_semantics::procedures::transferred_namelist;
 use camfort_source::limits;
 use camfort_syntax::visit::walk_references;
@@ -248,7 +248,7 @@ fn failing_calls(
             let callee = unit.changes.subroutine_call(statement).and_then(|callee| callee.contract.as_deref());
             calls.push(FailingCall {
                 statement,
-                callee: callee.map(|callee| callee.name.to_string()),
+                callee: callee.map(|callee| callee.name.clone()),
                 is_conditional: !path_condition.is_logical(true),
                 callee_only_reports: callee.is_some_and(|callee| callee.only_reports),
                 has_message: callee.is_some_and(takes_message),
@@ -335,11 +335,7 @@ fn output_variables(unit: &BackwardUnit<'_>, procedure: &ProcedureContract) -> V
             }
             let Some(value) = unit.lowering.reference(id, reference) else { return };
             let is_intrinsic_scalar = value.rank() == 0 && value.type_() != Type::Other;
-            let is_named_constant = matches!(value.kind(), Kind::Value(variable)
-            if unit.variables.symbol_of(&variable.root).is_some_and(|symbol| {
-                matches!(unit.resolved.symbol(symbol).kind, SymbolKind::Parameter(_))
-            }));
-            if is_intrinsic_scalar && !is_named_constant && root_variable(&value).is_some_and(|root| is_output(&root)) {
+            if is_intrinsic_scalar && root_variable(&value).is_some_and(|root| is_output(&root)) {
                 outputs.insert(value);
             }
         });

@@ -69,8 +69,7 @@ impl ExpressionContext<'_> {
     /// Resolves a designator or a function reference of the statement.
     pub fn resolve_reference(&self, reference: &Reference) -> ResolvedExpression {
         let has_lists = reference.parts.iter().any(|part| !part.lists.is_empty());
-        let classes =
-            if has_lists { self.resolved.classify(self.tree, self.statement, reference) } else { Default::default() };
+        let classes = if has_lists { self.classify(reference) } else { Default::default() };
 
         let mut designator: Option<ResolvedExpression> = None;
         for (position, part) in reference.parts.iter().enumerate() {

@@ -1,6 +1,6 @@
 //! The ways in which control may leave a loop before its last iteration is complete.
 
-use camfort_syntax::{StatementId, StatementKind, Tree};
+use camfort_syntax::{Construct, ConstructId, ConstructKind, Identifier, StatementId, StatementKind, Tree};
 use oxc_index::IndexSlice;
 use rustc_hash::FxHashMap;
 
@@ -87,4 +87,13 @@ pub fn do_loop_exits(
     let range = |do_loop: &Loop| LoopRange { first: do_loop.first_position, last: do_loop.last_position, is_do: true };
     let ranges: Vec<_> = loops.clone().map(range).collect();
     loops.map(|do_loop| do_loop.header).zip(early_exits(tree, statements, control, &ranges)).collect()
+}
+
+/// Returns the construct that an EXIT or a CYCLE refers to: the one with its name, or else the innermost loop.
+pub fn exited_construct(tree: &Tree, id: StatementId, name: Option<Identifier>) -> Option<ConstructId> {
+    let name_of = |construct: &Construct| Some(tree.statements[*construct.headers.first()?].construct_name?.name);
+    tree.construct_ids_around(id).find(|&construct| match name {
+        Some(name) => name_of(&tree.constructs[construct]) == Some(name.name),
+        None => tree.constructs[construct].kind == ConstructKind::Do,
+    })
 }

@@ -1,14 +1,15 @@
 //! The control-flow graph of a unit: basic blocks and their edges.
 
 use camfort_syntax::{
-    Construct, ConstructId, ConstructKind, DoControl, Name, RankCase, Statement, StatementId, StatementKind, Tree,
-    TypeGuard, construct_part, declarative,
+    Construct, ConstructId, ConstructKind, DoControl, RankCase, Statement, StatementId, StatementKind, Tree, TypeGuard,
+    construct_part, declarative,
 };
 use fixedbitset::FixedBitSet;
 use oxc_index::{IndexSlice, IndexVec, define_index_type, index_vec};
 use petgraph::graph::{DiGraph, NodeIndex};
 use smallvec::{SmallVec, smallvec};
 
+use super::exits::exited_construct;
 use super::jumps::Jumps;
 use super::loops::LoopNest;
 use super::position::FlowPosition;
@@ -293,11 +294,13 @@ impl Successors<'_> {
             }
             Kind::GoTo(_) | Kind::AssignedGoTo(..) | Kind::ArithmeticIf(..) => jump_targets().collect(),
             Kind::Return(_) | StatementKind::Stop { .. } => NextPositions::new(),
-            Kind::Cycle(name) => match self.enclosing_loop(id, name.map(|name| name.name)) {
-                Some(construct) => self.next_iteration(construct),
-                None => self.fall_through(position, id),
+            Kind::Cycle(name) => match exited_construct(self.tree, id, *name) {
+                Some(construct) if self.tree.constructs[construct].kind == ConstructKind::Do => {
+                    self.next_iteration(construct)
+                }
+                Some(_) | None => self.fall_through(position, id),
             },
-            Kind::Exit(name) => match self.exited_construct(id, name.map(|name| name.name)) {
+            Kind::Exit(name) => match exited_construct(self.tree, id, *name) {
                 Some(construct) => self.after_construct(construct),
                 None => self.fall_through(position, id),
             },
@@ -331,7 +334,7 @@ impl Successors<'_> {
     /// Otherwise it is the next position.
     fn fall_through(&self, position: FlowPosition, id: StatementId) -> NextPositions {
         let ends_here = |&construct: &ConstructId| self.tree.constructs[construct].last == id;
-        for construct in self.enclosing_constructs(id).take_while(ends_here) {
+        for construct in self.tree.construct_ids_around(id).take_while(ends_here) {
             let shape = &self.tree.constructs[construct];
             if shape.kind == ConstructKind::Do && shape.end.is_none() {
                 return self.next_iteration(construct);
@@ -370,31 +373,6 @@ impl Successors<'_> {
             Some(outer_loop) => self.next_iteration(outer_loop),
             None => self.skip_later_branches(self.position(last + 1)),
         }
-    }
-
-    /// Returns the loop that CYCLE continues: the loop with the given construct name, or else the innermost loop.
-    fn enclosing_loop(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
-        self.enclosing_constructs(id).find(|&construct| {
-            let is_loop = self.tree.constructs[construct].kind == ConstructKind::Do;
-            is_loop && (name.is_none() || self.construct_name(construct) == name)
-        })
-    }
-
-    /// Returns the construct that EXIT leaves: the named construct of any kind, or the innermost loop.
-    fn exited_construct(&self, id: StatementId, name: Option<Name>) -> Option<ConstructId> {
-        match name {
-            None => self.enclosing_loop(id, None),
-            Some(_) => self.enclosing_constructs(id).find(|&construct| self.construct_name(construct) == name),
-        }
-    }
-
-    fn enclosing_constructs(&self, id: StatementId) -> impl Iterator<Item = ConstructId> + '_ {
-        self.tree.construct_ids_around(id)
-    }
-
-    fn construct_name(&self, construct: ConstructId) -> Option<Name> {
-        let header = *self.tree.constructs[construct].headers.first()?;
-        self.tree.statements[header].construct_name.map(|name| name.name)
     }
 }
 

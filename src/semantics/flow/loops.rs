@@ -1,9 +1,6 @@
 //! The loops of a unit and their induction variables.
 
-use camfort_syntax::{
-    ConcurrentHeader, ConstructKind, DoControl, Expression, ExpressionKind, StatementId, StatementKind, Tree,
-    UnaryOperator,
-};
+use camfort_syntax::{ConstructKind, DoControl, StatementId, StatementKind, Tree};
 use oxc_index::{IndexSlice, IndexVec, define_index_type};
 
 use super::position::FlowPosition;
@@ -135,37 +132,26 @@ fn induction_variables(
     id: StatementId,
     kind: &StatementKind,
 ) -> (Vec<InductionVariable>, bool) {
-    let step_of = |step: Option<&Expression>| step.map_or(Some(1), |step| constant_step(tree, resolved, id, step));
-    let header_variables = |header: &ConcurrentHeader| {
-        let variables = header.controls.iter().filter_map(|control| {
-            let symbol = resolved.symbol_at(id + usize::from(!is_one_line(kind)), control.variable.name)?;
-            Some(InductionVariable { symbol, step: step_of(control.step.as_ref()) })
-        });
-        variables.collect()
-    };
-    if let StatementKind::Do { control: DoControl::Counted { variable, step, .. }, .. } = kind {
-        let symbol = variable.as_name().and_then(|name| resolved.symbol_at(id, name.name));
-        let variable = symbol.map(|symbol| InductionVariable { symbol, step: step_of(step.as_deref()) });
-        return (variable.into_iter().filter(|variable| variable.step != Some(0)).collect(), true);
+    let is_concurrent = matches!(
+        kind,
+        StatementKind::Do { control: DoControl::Concurrent(_), .. }
+            | StatementKind::ForallConstruct(_)
+            | StatementKind::Forall { .. }
+    );
+    let lookup_statement = id + usize::from(is_concurrent && !is_one_line(kind));
+    let mut variables = Vec::new();
+    for (variable, _, _, step) in kind.loop_controls() {
+        let step = step.map_or(Some(1), |step| resolved.integer_constant(tree, id, step));
+        if let Some(symbol) = resolved.symbol_at(lookup_statement, variable.name)
+            && (is_concurrent || step != Some(0))
+        {
+            variables.push(InductionVariable { symbol, step });
+        }
     }
-    if let StatementKind::Do { control: DoControl::Concurrent(header), .. }
-    | StatementKind::ForallConstruct(header)
-    | StatementKind::Forall { header, .. } = kind
-    {
-        return (header_variables(header), false);
-    }
-    (Vec::new(), true)
+    (variables, !is_concurrent)
 }
 
 /// Returns whether a loop's header and body are one statement, as in a one-line FORALL.
 fn is_one_line(kind: &StatementKind) -> bool {
     matches!(kind, StatementKind::Forall { .. })
-}
-
-/// Returns the value of a constant step. A signed literal is read without evaluation.
-fn constant_step(tree: &Tree, resolved: &Resolved, id: StatementId, step: &Expression) -> Option<i64> {
-    if let ExpressionKind::Unary(UnaryOperator::Minus, operand) = &step.kind {
-        return resolved.integer_constant(tree, id, operand).and_then(i64::checked_neg);
-    }
-    resolved.integer_constant(tree, id, step)
 }

@@ -30,7 +30,7 @@ mod values;
 pub use branch::BranchChoice;
 pub use dump::dump;
 pub use effects::{Definition, DefinitionId, DefinitionKind, Effects, ImplicitEffect, Use, VariableId, Variables};
-pub use exits::{EarlyExits, LoopRange, do_loop_exits, early_exits};
+pub use exits::{EarlyExits, LoopRange, do_loop_exits, early_exits, exited_construct};
 pub use forest::{LoopForest, NaturalLoops};
 pub use graph::{Block, BlockId, ControlFlow};
 pub use grouped::Grouped;

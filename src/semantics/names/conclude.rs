@@ -104,8 +104,7 @@ impl Resolution<'_> {
     /// Tests whether a USE statement lists a name whose declaration was not found. Such a name hides an intrinsic.
     fn is_missing_import(&self, id: SymbolId) -> bool {
         let (symbol, scopes) = (self.resolved.symbol(id), &self.resolved.scopes.all);
-        let enclosing_scopes = std::iter::successors(Some(symbol.scope), |&scope| scopes[scope].parent);
-        let mut uses = enclosing_scopes.flat_map(|scope| &scopes[scope].uses);
+        let mut uses = self.resolved.scopes_around(symbol.scope).flat_map(|scope| &scopes[scope].uses);
         symbol.is_doubtful && uses.any(|import| import.remote_by_local.contains_key(&symbol.name))
     }
 

@@ -13,7 +13,7 @@ use camfort_syntax::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::symbol::{BaseType, Bounds, SymbolType};
+use super::symbol::{BaseType, Bounds, Shape, SymbolKind, SymbolType};
 
 /// The maximum nesting depth of a constant expression. No real program exceeds it.
 const DEPTH_LIMIT: u32 = 64;
@@ -64,18 +64,46 @@ pub struct TypedLiteral<N> {
 pub(super) trait Environment<N> {
     /// Returns the lower-case text of a name.
     fn text<'a>(&'a self, name: &'a N) -> &'a str;
-    /// Returns the value of a scalar integer named constant.
-    fn integer_parameter(&self, name: &N) -> Option<i64>;
-    /// Returns the value of a real named constant, or its first elements.
-    fn real_values(&self, name: &N) -> Option<Arc<[f64]>>;
-    /// Returns the elements of an integer array constant of rank 1.
-    fn elements(&self, name: &N) -> Option<Arc<[i64]>>;
-    /// Returns the bounds of each dimension of an array. The list is empty for a scalar.
-    fn bounds(&self, name: &N) -> Option<Vec<Bounds>>;
-    /// Returns the type of a data object.
-    fn type_of(&self, name: &N) -> Option<SymbolType>;
-    /// Returns whether the program declares the name, so that it is not an intrinsic.
-    fn is_declared(&self, name: &N) -> bool;
+    /// Returns the entity that a name refers to.
+    fn entity<'a>(&'a self, name: &'a N) -> VisibleEntity<'a>;
+}
+
+/// The entity that a name refers to, whether or not the file has a symbol for it yet. The default value stands for a
+/// name that was not found.
+#[derive(Default)]
+pub(super) struct VisibleEntity<'a> {
+    /// Whether the program declares the name, so that it is not an intrinsic.
+    pub is_declared: bool,
+    pub is_derived_type: bool,
+    /// The value of a scalar integer named constant.
+    pub integer: Option<i64>,
+    /// The value of a real named constant, or its first elements.
+    pub real_values: Option<&'a Arc<[f64]>>,
+    /// The elements of an integer array constant of rank 1.
+    pub elements: Option<&'a Arc<[i64]>>,
+    pub type_: Option<SymbolType>,
+    pub shape: Option<&'a Shape>,
+}
+
+impl<'a> VisibleEntity<'a> {
+    /// Describes an entity by the fields that a symbol and the export of a module have in common.
+    pub(super) fn new(
+        kind: &SymbolKind,
+        type_: Option<SymbolType>,
+        shape: &'a Option<Shape>,
+        elements: &'a Option<Arc<[i64]>>,
+        real_values: &'a Option<Arc<[f64]>>,
+    ) -> Self {
+        VisibleEntity {
+            is_declared: !matches!(kind, SymbolKind::Intrinsic),
+            is_derived_type: matches!(kind, SymbolKind::DerivedType),
+            integer: if let SymbolKind::Parameter(value) = kind { *value } else { None },
+            real_values: real_values.as_ref(),
+            elements: elements.as_ref(),
+            type_,
+            shape: shape.as_ref(),
+        }
+    }
 }
 
 impl<N: Clone> Constant<N> {
@@ -243,11 +271,11 @@ pub(super) fn evaluate<N>(constant: &Constant<N>, environment: &impl Environment
     match constant {
         Constant::Integer(value) => Some(*value),
         Constant::Typed(literal) => literal.value,
-        Constant::Name(name) => environment.integer_parameter(name),
+        Constant::Name(name) => environment.entity(name).integer,
         Constant::Negate(operand) => evaluate(operand, environment)?.checked_neg(),
         Constant::Chain(first, rest) => evaluate_chain(first, rest, environment),
         Constant::Call(name, arguments) => {
-            if environment.is_declared(name) {
+            if environment.entity(name).is_declared {
                 return evaluate_element(name, arguments, environment);
             }
             evaluate_intrinsic(intrinsics::function(environment.text(name))?, arguments, environment)
@@ -285,8 +313,8 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
     }
     match constant {
         Constant::Typed(literal) => literal.real_value,
-        Constant::Name(name) if environment.bounds(name).is_some_and(|bounds| !bounds.is_empty()) => None,
-        Constant::Name(name) => environment.real_values(name)?.first().copied(),
+        Constant::Name(name) if environment.entity(name).shape.is_some_and(|shape| !shape.bounds.is_empty()) => None,
+        Constant::Name(name) => environment.entity(name).real_values?.first().copied(),
         Constant::Negate(operand) => Some(-evaluate_real(operand, environment)?),
         Constant::Chain(first, rest) => {
             // The operations before the first real operand are integer operations: `1/2*x` is 0.
@@ -302,8 +330,8 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
             }
             value.is_finite().then_some(value)
         }
-        Constant::Call(name, arguments) if environment.is_declared(name) => {
-            environment.real_values(name)?.get(element_number(name, arguments, environment)?).copied()
+        Constant::Call(name, arguments) if environment.entity(name).is_declared => {
+            environment.entity(name).real_values?.get(element_number(name, arguments, environment)?).copied()
         }
         Constant::Call(name, arguments) => {
             let is_conversion = matches!(environment.text(name), "real" | "dble" | "float");
@@ -320,7 +348,7 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
 pub(super) fn evaluate_elements<N>(constant: &Constant<N>, environment: &impl Environment<N>) -> Option<Arc<[i64]>> {
     match constant {
         Constant::Array(values) => values.iter().map(|value| evaluate(value, environment)).collect(),
-        Constant::Name(name) => environment.elements(name),
+        Constant::Name(name) => environment.entity(name).elements.cloned(),
         _ => None,
     }
 }
@@ -334,13 +362,14 @@ pub(super) fn evaluate_real_elements<N: Clone>(
 }
 
 fn evaluate_element<N>(name: &N, arguments: &[Constant<N>], environment: &impl Environment<N>) -> Option<i64> {
-    environment.elements(name)?.get(element_number(name, arguments, environment)?).copied()
+    environment.entity(name).elements?.get(element_number(name, arguments, environment)?).copied()
 }
 
 /// Returns the number (from 0) of the element that a subscript selects in an array of rank 1.
 fn element_number<N>(name: &N, arguments: &[Constant<N>], environment: &impl Environment<N>) -> Option<usize> {
     let [index] = arguments else { return None };
-    usize::try_from(evaluate(index, environment)?.checked_sub(environment.bounds(name)?.first()?.lower?)?).ok()
+    let index = evaluate(index, environment)?;
+    usize::try_from(index.checked_sub(environment.entity(name).shape?.bounds.first()?.lower?)?).ok()
 }
 
 fn evaluate_intrinsic<N>(
@@ -384,8 +413,8 @@ fn integer_kind<N>(constant: &Constant<N>, unknown_kind: i64, environment: &impl
     match constant {
         Constant::Negate(operand) => kind_of(operand),
         Constant::Chain(first, rest) => rest.iter().map(|(_, operand)| operand).chain([&**first]).try_fold(0, wider),
-        Constant::Name(name) | Constant::Call(name, _) if environment.is_declared(name) => {
-            Some(environment.type_of(name)?.kind.unwrap_or(unknown_kind))
+        Constant::Name(name) | Constant::Call(name, _) if environment.entity(name).is_declared => {
+            Some(environment.entity(name).type_?.kind.unwrap_or(unknown_kind))
         }
         Constant::Call(name, arguments) => {
             let function = intrinsics::function(environment.text(name))?;
@@ -407,7 +436,7 @@ fn evaluate_array_inquiry<N>(
     environment: &impl Environment<N>,
 ) -> Option<i64> {
     let bounds = match array {
-        Constant::Name(array) => environment.bounds(array)?,
+        Constant::Name(array) => environment.entity(array).shape?.bounds.clone(),
         Constant::Array(values) => vec![Bounds { lower: Some(1), upper: i64::try_from(values.len()).ok() }],
         _ => return None,
     };
@@ -442,7 +471,7 @@ fn evaluate_kind<N>(argument: &Constant<N>, environment: &impl Environment<N>) -
         },
         Constant::Negate(operand) => return evaluate_kind(operand, environment),
         Constant::Name(name) => {
-            let type_ = environment.type_of(name)?;
+            let type_ = environment.entity(name).type_?;
             (type_.base, type_.kind)
         }
         _ => return None,
@@ -458,7 +487,7 @@ fn evaluate_kind<N>(argument: &Constant<N>, environment: &impl Environment<N>) -
 fn evaluate_length<N>(argument: &Constant<N>, environment: &impl Environment<N>) -> Option<i64> {
     match argument {
         Constant::Typed(literal) => literal.length,
-        Constant::Name(name) => environment.type_of(name)?.length,
+        Constant::Name(name) => environment.entity(name).type_?.length,
         _ => None,
     }
 }

@@ -557,11 +557,7 @@ fn is_statement_function_form(target: &Reference) -> bool {
     let [arguments] = lists.as_slice() else { return false };
     let mut dummies = Vec::with_capacity(arguments.items.len());
     arguments.items.iter().all(|argument| {
-        let ArgumentValue::Expression(Expression { kind: ExpressionKind::Reference(reference), .. }) = &argument.value
-        else {
-            return false;
-        };
-        let Some(name) = reference.as_name() else { return false };
+        let Some(name) = argument.reference().and_then(Reference::as_name) else { return false };
         let is_new = argument.keyword.is_none() && dummies.len() < 64 && !dummies.contains(&name.name);
         dummies.push(name.name);
         is_new

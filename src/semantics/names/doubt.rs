@@ -71,7 +71,7 @@ impl Resolved {
     /// statement's module.
     fn missing_modules(&self, tree: &Tree, scope: ScopeId, name: Name) -> Vec<String> {
         let mut modules: Vec<String> = Vec::new();
-        for id in std::iter::successors(Some(scope), |&scope| self.parent_scope(scope)) {
+        for id in self.scopes_around(scope) {
             let Some(current_scope) = self.scopes.all.get(id) else { break };
             for (import, target) in current_scope.uses.iter().zip(self.use_targets.get(id).into_iter().flatten()) {
                 let Some(remote) = import.remote_name(&name) else { continue };

@@ -7,7 +7,9 @@ use camfort_syntax::{
     ArraySpec, DimensionSpec, Expression, IntrinsicType, KindSelector, Length, Name, NameTable, TypeSpec, TypeSpecKind,
 };
 
-use super::constant::{Constant, Environment, evaluate, evaluate_elements, evaluate_real, evaluate_real_elements};
+use super::constant::{
+    Constant, Environment, VisibleEntity, evaluate, evaluate_elements, evaluate_real, evaluate_real_elements,
+};
 use super::declared::*;
 use super::symbol::{
     BaseType, Bounds, DerivedTypeTable, InterfaceDummy, MemberIndex, ProcedureInterface, Shape, SymbolKind, SymbolType,
@@ -117,6 +119,18 @@ impl EntityProperties {
     /// Returns the properties of an unknown symbol.
     pub fn unknown() -> Self {
         EntityProperties { kind: SymbolKind::Unknown, type_: None, shape: None, elements: None, real_values: None }
+    }
+
+    /// Returns the properties that a declaration has before it is evaluated. Only a derived type has any: its id, which
+    /// is counted from `first_type`.
+    pub(super) fn unresolved<N>(declaration: &Declared<N>, first_type: u32) -> Self {
+        let DeclaredKind::DerivedType(index) = declaration.kind else { return EntityProperties::unknown() };
+        let type_ = SymbolType::plain(BaseType::Derived(TypeId::from_raw(first_type + index)));
+        EntityProperties { kind: SymbolKind::DerivedType, type_: Some(type_), ..EntityProperties::unknown() }
+    }
+
+    pub(super) fn as_entity(&self) -> VisibleEntity<'_> {
+        VisibleEntity::new(&self.kind, self.type_, &self.shape, &self.elements, &self.real_values)
     }
 }
 

@@ -39,7 +39,7 @@ impl ExpressionContext<'_> {
     pub fn intrinsic<'r>(&self, reference: &'r Reference) -> Option<(&'static Intrinsic, &'r ArgumentList)> {
         let [part] = reference.parts.as_slice() else { return None };
         let [arguments] = part.lists.as_slice() else { return None };
-        if self.resolved.classify(self.tree, self.statement, reference).as_slice() != [PartClass::Intrinsic] {
+        if self.classify(reference).as_slice() != [PartClass::Intrinsic] {
             return None;
         }
         Some((intrinsics::function(self.tree.names.text(part.name.name))?, arguments))

@@ -66,7 +66,7 @@ impl Resolved {
     pub fn specifics<'a>(&'a self, tree: &'a Tree, scope: ScopeId, text: &str) -> Specifics<'a> {
         let name = tree.names.get(text);
         let mut result = Specifics { procedures: Vec::new(), is_complete: true };
-        for scope in std::iter::successors(Some(scope), |&scope| self.parent_scope(scope)) {
+        for scope in self.scopes_around(scope) {
             let Some(current_scope) = self.scopes.all.get(scope) else { break };
             result.is_complete &= current_scope.unseen_code.iter().all(|code| match code {
                 UnseenCode::Anything => false,
@@ -101,8 +101,7 @@ impl Resolved {
     /// Returns the procedure that a name refers to inside a module, even if it is private. Both names are in lower
     /// case.
     pub fn procedure_in_module<'a>(&'a self, module: &str, name: &'a str) -> Option<SpecificProcedure<'a>> {
-        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
-        self.procedure_from_lookup(self.index.find(module, name, true))
+        self.procedure_from_lookup(self.index.find_inside(module, name))
     }
 
     /// Returns the procedure that a name refers to in a scope of this file.
@@ -142,14 +141,11 @@ impl Resolved {
     }
 
     fn procedure_from_lookup<'a>(&'a self, lookup: LookupResult<'a>) -> Option<SpecificProcedure<'a>> {
-        let LookupResult::Symbol(id, symbol) = lookup else { return None };
-        let (module, file) = self.index.module_name_and_file(id)?;
+        let LookupResult::Symbol(_, symbol) = lookup else { return None };
+        let origin = self.origin_of(lookup)?;
         let interface = interface(&symbol.properties.kind);
-        let name = if interface.is_some_and(|interface| interface.is_external) {
-            SpecificName::External(&symbol.name)
-        } else {
-            SpecificName::InModule(ImportOrigin { module, file, name: &symbol.name })
-        };
+        let is_external = interface.is_some_and(|interface| interface.is_external);
+        let name = if is_external { SpecificName::External(origin.name) } else { SpecificName::InModule(origin) };
         Some(SpecificProcedure { name, interface })
     }
 }

@@ -9,12 +9,8 @@ use super::symbol::ScopeId;
 /// Attaches an interface to the symbol that each contained procedure or interface body has in its host's scope.
 pub(super) fn attach_interfaces(tree: &Tree, scopes: &mut Scopes) {
     for (id, unit) in tree.units.iter_enumerated() {
-        let opening = unit.opening.and_then(|opening| tree.statements.get(opening));
-        let (subprogram, is_function) = match opening.map(|statement| &statement.kind) {
-            Some(StatementKind::Function(subprogram)) => (subprogram, true),
-            Some(StatementKind::Subroutine(subprogram)) => (subprogram, false),
-            _ => continue,
-        };
+        let Some(subprogram) = tree.subprogram(id) else { continue };
+        let is_function = matches!(tree.opening(id), Some(StatementKind::Function(_)));
         let procedure_scope = Scopes::for_unit(id);
         let Some(host) = scopes.get(procedure_scope).parent else { continue };
         let mut interface = interface_of(subprogram, is_function, scopes.get(procedure_scope));

@@ -62,7 +62,7 @@ mod tests;
 pub use branches::merge_branches;
 pub use classify::PartClasses;
 pub use common::{CommonBlock, CommonMember};
-pub use declared::{DeclaredBinding, ModuleSummary, PassedObject, Properties};
+pub use declared::{Accessibility, DeclaredBinding, ModuleSummary, PassedObject, Properties};
 pub use dispatch::SpecificBinding;
 pub use doubt::UnknownReason;
 pub use expression::ExpressionContext;

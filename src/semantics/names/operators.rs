@@ -105,7 +105,7 @@ impl ExpressionContext<'_> {
 
     fn family_of_reference(&self, reference: &Reference) -> Option<TypeFamily> {
         let first = reference.parts.first()?;
-        let symbol = self.resolved.symbol_at(self.statement, first.name.name);
+        let symbol = self.first_symbol(reference);
         if symbol.is_some_and(|symbol| self.resolved.classify_first_part(symbol, first) == PartClass::Intrinsic) {
             return None;
         }

@@ -147,7 +147,7 @@ impl Resolution<'_> {
                 let candidate = resolved.symbol(candidate);
                 candidate.name != symbol.name || resolved.scopes.unit_scope(candidate.scope) == unit
             };
-            let enclosing_scopes = std::iter::successors(Some(symbol.scope), |&scope| resolved.parent_scope(scope));
+            let enclosing_scopes = resolved.scopes_around(symbol.scope);
             let outermost =
                 enclosing_scopes.filter_map(|scope| first.get(&(scope, origin)).copied()).filter(is_seen).last();
             links.push((id, outermost.filter(|&candidate| candidate != id)));
@@ -229,12 +229,7 @@ impl Resolution<'_> {
                 if is_type && !is_constant {
                     continue;
                 }
-                let mut properties = EntityProperties::unknown();
-                if let DeclaredKind::DerivedType(index) = declaration.kind {
-                    let id = TypeId::from_raw(self.resolved.index.type_count() + index);
-                    properties.kind = SymbolKind::DerivedType;
-                    properties.type_ = Some(SymbolType::plain(BaseType::Derived(id)));
-                }
+                let properties = EntityProperties::unresolved(declaration, self.resolved.index.type_count());
                 self.add_symbol(scope, name, properties, attributes, span);
             }
         }
@@ -310,10 +305,7 @@ impl Resolution<'_> {
     /// interface.
     fn declare_separate_procedures(&mut self) {
         for (id, unit) in self.tree.units.iter_enumerated() {
-            let opening = unit.opening.and_then(|id| self.tree.statements.get(id));
-            let Some(StatementKind::ModuleProcedure { names, .. }) = opening.map(|statement| &statement.kind) else {
-                continue;
-            };
+            let Some(StatementKind::ModuleProcedure { names, .. }) = self.tree.opening(id) else { continue };
             let (UnitKind::ModuleProcedure, Some(name)) = (unit.kind, names.first()) else { continue };
             let scope = Scopes::for_unit(id);
             let Some(host) = self.resolved.scopes.get(scope).parent else { continue };

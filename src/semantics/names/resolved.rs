@@ -5,14 +5,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use camfort_source::Span;
-use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, StatementKind, Tree, UnitId};
+use camfort_syntax::{Expression, Name, NameTable, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind};
 use oxc_index::IndexVec;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::chains::ScopeIndex;
 use super::common::CommonBlock;
 use super::constant::{Constant, Environment, evaluate, evaluate_real};
-use super::declared::{DeclaredBinding, PassedObject};
+use super::declared::{Accessibility, DeclaredBinding, PassedObject};
 use super::index::{LookupResult, ModuleIndex, UseTarget};
 use super::scope_view::ScopeView;
 use super::scopes::{FILE_SCOPE, HostAssociation, Scope, ScopeKind, Scopes, UnseenCode};
@@ -126,9 +126,19 @@ impl Resolved {
         self.scopes.get(scope).saves_all
     }
 
+    /// Returns which names a module declares to be PUBLIC or PRIVATE, or `None` if the unit is not a module.
+    pub fn accessibility(&self, tree: &Tree, unit: UnitId) -> Option<&Accessibility<Name>> {
+        (tree.units[unit].kind == UnitKind::Module).then(|| &self.scopes.get(self.scope_of_unit(unit)).access)
+    }
+
     /// Returns the enclosing scope, whether or not its names are visible inside.
     pub fn parent_scope(&self, scope: ScopeId) -> Option<ScopeId> {
         self.scopes.all.get(scope)?.parent
+    }
+
+    /// Returns a scope and the scopes around it, innermost first.
+    pub(super) fn scopes_around(&self, scope: ScopeId) -> impl Iterator<Item = ScopeId> {
+        std::iter::successors(Some(scope), |&scope| self.parent_scope(scope))
     }
 
     /// Returns the symbol of a name in a statement. Every name that occurs there as the first part of a reference, as a
@@ -257,8 +267,7 @@ impl Resolved {
     /// Returns the interface of a type-bound procedure, if the procedure is known.
     pub fn interface_of_bound(&self, bound: &BoundProcedure<'_>) -> Option<Arc<ProcedureInterface>> {
         let (module, name) = bound.procedure?;
-        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
-        let LookupResult::Symbol(_, symbol) = self.index.find(module, name, true) else { return None };
+        let LookupResult::Symbol(_, symbol) = self.index.find_inside(module, name) else { return None };
         symbol.properties.kind.interface().cloned()
     }
 
@@ -274,8 +283,7 @@ impl Resolved {
 
     /// Returns the value of an integer named constant that is visible inside a module. Both names are in lower case.
     pub fn constant_in_module(&self, module: &str, name: &str) -> Option<i64> {
-        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
-        self.index.find(module, name, true).constant()
+        self.index.find_inside(module, name).constant()
     }
 
     /// Looks up a component or binding of a type.
@@ -325,7 +333,7 @@ impl Resolved {
 
     /// Returns the value of a scalar integer named constant.
     pub(super) fn named_constant(&self, tree: &Tree, statement: StatementId, name: Name) -> Option<i64> {
-        ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) }.integer_parameter(&name)
+        ScopeView { resolved: self, names: &tree.names, scope: self.scope_of(statement) }.entity(&name).integer
     }
 
     /// Like [`Resolved::integer_constant`], for an expression whose names are in an extension of the tree's name table,
@@ -360,7 +368,7 @@ impl Resolved {
 
     /// Returns the innermost unit that has or contains a scope.
     pub fn unit_of_scope(&self, scope: ScopeId) -> Option<UnitId> {
-        let mut scopes = std::iter::successors(Some(scope), |&scope| self.parent_scope(scope));
+        let mut scopes = self.scopes_around(scope);
         scopes.find_map(|scope| if let ScopeKind::Unit(unit) = self.scope_kind(scope) { Some(unit) } else { None })
     }
 
@@ -373,15 +381,17 @@ impl Resolved {
 
     /// Returns the origin of a name that the USE statements of one scope import. The name need not have a symbol.
     pub fn import_in_scope<'a>(&'a self, tree: &'a Tree, scope: ScopeId, name: Name) -> Option<ImportOrigin<'a>> {
-        let LookupResult::Symbol(id, export) = self.find_in_used_modules(scope, name, &tree.names) else { return None };
-        let (module, file) = self.index.module_name_and_file(id)?;
-        Some(ImportOrigin { module, file, name: &export.name })
+        self.origin_of(self.find_in_used_modules(scope, name, &tree.names))
     }
 
     /// Returns the origin of a name that is visible inside a module. Both names are in lower case.
     pub fn origin_in_module<'a>(&'a self, module: &str, name: &'a str) -> Option<ImportOrigin<'a>> {
-        let UseTarget::Module(module) = self.index.use_target(module) else { return None };
-        let LookupResult::Symbol(id, export) = self.index.find(module, name, true) else { return None };
+        self.origin_of(self.index.find_inside(module, name))
+    }
+
+    /// Returns the origin of the symbol that a lookup has found in a module of the project.
+    pub(super) fn origin_of<'a>(&'a self, lookup: LookupResult<'a>) -> Option<ImportOrigin<'a>> {
+        let LookupResult::Symbol(id, export) = lookup else { return None };
         let (module, file) = self.index.module_name_and_file(id)?;
         Some(ImportOrigin { module, file, name: &export.name })
     }
@@ -394,12 +404,10 @@ impl Resolved {
         name: Name,
         names: &'a NameTable,
     ) -> Option<ImportOrigin<'a>> {
-        let mut scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
-        scopes.find_map(|scope| {
-            let LookupResult::Symbol(id, export) = self.find_in_used_modules(scope, name, names) else { return None };
-            let (module, file) = self.index.module_name_and_file(id)?;
-            let is_constant = matches!(export.properties.kind, SymbolKind::Parameter(_));
-            is_constant.then_some(ImportOrigin { module, file, name: &export.name })
+        self.scopes_around(self.scope_of(statement)).find_map(|scope| {
+            let lookup = self.find_in_used_modules(scope, name, names);
+            let LookupResult::Symbol(_, export) = lookup else { return None };
+            self.origin_of(lookup).filter(|_| matches!(export.properties.kind, SymbolKind::Parameter(_)))
         })
     }
 
@@ -411,20 +419,18 @@ impl Resolved {
     /// Returns the project's modules that this scope and its hosts use, innermost first, each with the span of its USE.
     pub fn used_modules(&self, scope: ScopeId) -> Vec<(&str, Span)> {
         let mut modules = Vec::new();
-        let mut next_scope = Some(scope);
-        while let Some(id) = next_scope {
+        for id in self.scopes_around(scope) {
             let Some(current_scope) = self.scopes.all.get(id) else { break };
             for (import, target) in current_scope.uses.iter().zip(&self.use_targets[id]) {
                 if let UseTarget::Module(module) = target
-                    && let Some(name) = self.index.module_name(*module)
+                    && let Some((name, _)) = self.index.module_name_and_file(*module)
                 {
                     modules.push((name, import.location.1));
                 }
             }
-            next_scope = match current_scope.association {
-                HostAssociation::Nothing => None,
-                HostAssociation::All | HostAssociation::Listed(_) => current_scope.parent,
-            };
+            if current_scope.association == HostAssociation::Nothing {
+                break;
+            }
         }
         modules
     }
@@ -432,8 +438,7 @@ impl Resolved {
     /// Returns whether IMPLICIT NONE applies at a statement and a name is certainly undeclared there. The name need not
     /// occur in any statement. `names` must be the tree's name table or an extension of it.
     pub fn is_undeclared(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
-        let scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
-        let mut rules = scopes.map(|scope| &self.scopes.get(scope).implicit);
+        let mut rules = self.scopes_around(self.scope_of(statement)).map(|scope| &self.scopes.get(scope).implicit);
         let is_declared =
             |symbol: &Symbol| symbol.declaration_span.is_some() || symbol.use_associated || symbol.type_.is_some();
         let nearest_rules = rules.find(|rules| rules.has_implicit_none || !rules.letter_ranges.is_empty());
@@ -450,7 +455,7 @@ impl Resolved {
 
     /// Returns whether it is certain that no module supplies a name to the scopes of a statement.
     fn is_in_no_module(&self, statement: StatementId, name: Name, names: &NameTable) -> bool {
-        let mut scopes = std::iter::successors(Some(self.scope_of(statement)), |&scope| self.parent_scope(scope));
+        let mut scopes = self.scopes_around(self.scope_of(statement));
         scopes.all(|scope| matches!(self.find_in_used_modules(scope, name, names), LookupResult::Absent))
     }
 

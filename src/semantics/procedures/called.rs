@@ -63,10 +63,8 @@ impl<'t> EffectCollector<'t> {
     /// Records that a call such as `call a%f()` may pass and change its object `a`.
     fn passed_object(&mut self, procedure: &Reference) {
         let bound = self.resolved.binding_of(self.tree, self.id, procedure);
-        let is_passed = bound.as_ref().is_none_or(|bound| *bound.passed_object != PassedObject::NoPass);
-        let object = || Reference { parts: procedure.parts.iter().rev().skip(1).rev().cloned().collect() };
-        let object = bound.map_or_else(object, |bound| bound.object);
-        if is_passed {
+        if bound.is_none_or(|bound| *bound.passed_object != PassedObject::NoPass) {
+            let object = Reference { parts: procedure.parts[..procedure.parts.len() - 1].into() };
             self.define(&object, DefinitionKind::Other, false);
             if let Some(scalar) = scalar_variable(self.tree, self.resolved, self.id, &object) {
                 self.record_use(scalar, true);

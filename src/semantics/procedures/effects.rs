@@ -328,12 +328,6 @@ impl<'t> EffectCollector<'t> {
         }
     }
 
-    /// Returns the scalar variable that an expression denotes.
-    fn scalar(&self, expression: &Expression) -> Option<(SymbolId, Vec<Name>)> {
-        let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-        scalar_variable(self.tree, self.resolved, self.id, reference)
-    }
-
     /// If an expression references a statement function, adds the statement that defines the function to `definitions`.
     fn collect_statement_function(&self, expression: &Expression, definitions: &mut Vec<StatementId>) {
         let ExpressionKind::Reference(reference) = &expression.kind else { return };
@@ -355,7 +349,9 @@ impl<'t> EffectCollector<'t> {
 
     /// Records the use of an expression that is a scalar variable.
     pub(super) fn record_scalar_use(&mut self, expression: &Expression, is_data_flow: bool) {
-        if let Some(scalar) = self.scalar(expression) {
+        if let ExpressionKind::Reference(reference) = &expression.kind
+            && let Some(scalar) = scalar_variable(self.tree, self.resolved, self.id, reference)
+        {
             self.record_use(scalar, is_data_flow);
         }
     }
@@ -480,14 +476,7 @@ impl<'t> EffectCollector<'t> {
 /// Returns whether an expression is a dummy argument of the statement function whose left side is `target`, such as `x`
 /// in `f(x) = ...`.
 fn is_dummy_of(target: &Reference, expression: &Expression) -> bool {
-    let plain_name = |expression: &Expression| {
-        let ExpressionKind::Reference(reference) = &expression.kind else { return None };
-        reference.as_name().map(|name| name.name)
-    };
-    let dummies = target.parts.iter().flat_map(|part| &part.lists).flat_map(|list| &list.items);
-    let mut names = dummies.filter_map(|argument| {
-        let ArgumentValue::Expression(dummy) = &argument.value else { return None };
-        plain_name(dummy)
-    });
-    plain_name(expression).is_some_and(|name| names.any(|dummy| dummy == name))
+    let ExpressionKind::Reference(reference) = &expression.kind else { return false };
+    let mut dummies = target.arguments().filter_map(|dummy| dummy.reference()?.as_name());
+    reference.as_name().is_some_and(|name| dummies.any(|dummy| dummy.name == name.name))
 }

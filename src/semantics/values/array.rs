@@ -35,8 +35,7 @@ impl ArrayKey {
 impl ExpressionContext<'_> {
     /// Returns the array that a reference names, without any subscripts: `a%b` for `a(i)%b(j)`.
     pub fn array_key(&self, reference: &Reference) -> Option<ArrayKey> {
-        let first = reference.parts.first()?;
-        let symbol = canonical_symbol(self.resolved, self.resolved.symbol_at(self.statement, first.name.name)?);
+        let symbol = canonical_symbol(self.resolved, self.first_symbol(reference)?);
         Some(ArrayKey::new(symbol, &reference.parts))
     }
 }

@@ -130,7 +130,7 @@ impl<'c> CallSubstitution<'c> {
         if reference.parts.last().is_some_and(|part| part.lists.is_empty())
             && (point.unit.code.is_allocatable(point.statement, reference)
                 || point.unit.code.has_pointer_component(point.statement, reference)
-                || point.unit.code.resolved.symbol(point.symbol(reference)?).is_pointer)
+                || point.variable(reference)?.is_pointer)
         {
             return None;
         }
@@ -143,8 +143,7 @@ impl<'c> CallSubstitution<'c> {
         if reference.parts.iter().any(|part| !part.lists.is_empty()) {
             return None;
         }
-        let symbol = camfort_semantics::flow::canonical_symbol(point.unit.code.resolved, point.symbol(reference)?);
-        let mut key = ArrayKey::canonical(point.unit.code.resolved, symbol, &reference.parts);
+        let mut key = point.unit.code.key_of(point.statement, reference)?;
         for component in &entry_value.components {
             key.components.push(point.unit.code.tree.names.get(component)?);
         }
@@ -197,7 +196,7 @@ pub fn callee_obligations(point: &mut Point<'_, '_>, call: &ProcedureCall<'_>, r
         let guard = Condition::implies(&branches, Condition::all(loops));
         let condition = Condition::implies(&Condition::all(equalities.into_iter().chain([branches])), condition);
         let span = call.site.span;
-        let file = (assumption.file != *caller_path).then(|| assumption.file.clone());
+        let file = (callee.file != *caller_path).then(|| callee.file.clone());
         let procedure = callee.name.clone();
         let subject = Subject::Callee { procedure, file, line: assumption.line, text: assumption.all_texts() };
         obligations.push(Obligation { rule, span, guard, condition, regions: Vec::new(), subject, tolerance: None });
@@ -251,7 +250,7 @@ fn element_sizes_differ(point: &Point<'_, '_>, dummy: Option<SymbolType>, actual
 /// Returns whether an array overlays other storage (EQUIVALENCE, a Cray pointer), so that its extents do not limit it.
 fn is_overlaid(point: &Point<'_, '_>, actual: &Expression) -> bool {
     let ExpressionKind::Reference(reference) = &actual.kind else { return false };
-    point.symbol(reference).is_some_and(|symbol| point.unit.code.resolved.symbol(symbol).is_equivalenced)
+    point.variable(reference).is_some_and(|variable| variable.is_equivalenced)
 }
 
 /// An actual argument whose dummy argument has an explicit shape. All terms are expressed in the caller's variables.

@@ -80,7 +80,7 @@ impl SymbolicUnit<'_> {
         if !key.components.is_empty() || rank == 0 {
             return None;
         }
-        match self.code.declared_arrays.spec(key.symbol) {
+        match self.code.file.declared_arrays.spec(key.symbol) {
             _ if array.is_allocatable || array.is_pointer => self.deferred_dimensions(key, rank),
             Some((statement, spec)) if spec.dimensions.len() == rank => {
                 let owner = self.code.resolved.scope_kind(array.scope);

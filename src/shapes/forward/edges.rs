@@ -9,28 +9,29 @@ use thin_vec::ThinVec;
 
 use super::point::Point;
 use super::store::VariableOrigin;
-use super::unit::SymbolicUnit;
 
-impl SymbolicUnit<'_> {
-    /// Returns the condition of each edge that leaves the block ending at `position`. DO statements are handled by the
-    /// loop traversal.
-    pub fn edge_conditions(point: &mut Point<'_, '_>, position: FlowPosition, targets: &[BlockId]) -> Vec<Condition> {
-        let (tree, flow) = (point.unit.code.tree, point.unit.code.flow);
-        if targets.len() < 2 {
-            return vec![Condition::True; targets.len()];
-        }
-        let is_loop = matches!(tree.statements[flow.statements[position]].kind, StatementKind::Do { .. });
-        let conditions = flow.branch(tree, position, targets).filter(|_| !is_loop).and_then(|choice| match choice {
-            BranchChoice::Test { condition, outcomes } => {
-                let condition = point.condition(condition);
-                let edge_condition = |is_true| if is_true { condition.clone() } else { condition.not() };
-                Some(outcomes.into_iter().map(edge_condition).collect())
-            }
-            BranchChoice::Case { selector, cases } => select_case(point, targets, selector, &cases),
-            BranchChoice::Comparison { value, outcomes } => comparison_conditions(point, value, &outcomes),
-        });
-        conditions.unwrap_or_else(|| targets.iter().map(|_| unknown_condition(point)).collect())
+/// Returns the condition of each edge that leaves the block ending at `position`. DO statements are handled by the
+/// loop traversal.
+pub(super) fn edge_conditions(
+    point: &mut Point<'_, '_>,
+    position: FlowPosition,
+    targets: &[BlockId],
+) -> Vec<Condition> {
+    let (tree, flow) = (point.unit.code.tree, point.unit.code.flow);
+    if targets.len() < 2 {
+        return vec![Condition::True; targets.len()];
     }
+    let is_loop = matches!(tree.statements[flow.statements[position]].kind, StatementKind::Do { .. });
+    let conditions = flow.branch(tree, position, targets).filter(|_| !is_loop).and_then(|choice| match choice {
+        BranchChoice::Test { condition, outcomes } => {
+            let condition = point.condition(condition);
+            let edge_condition = |is_true| if is_true { condition.clone() } else { condition.not() };
+            Some(outcomes.into_iter().map(edge_condition).collect())
+        }
+        BranchChoice::Case { selector, cases } => select_case(point, targets, selector, &cases),
+        BranchChoice::Comparison { value, outcomes } => comparison_conditions(point, value, &outcomes),
+    });
+    conditions.unwrap_or_else(|| targets.iter().map(|_| unknown_condition(point)).collect())
 }
 
 /// Returns a new Boolean variable as the condition of a branch that is not modelled.

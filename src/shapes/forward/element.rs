@@ -59,10 +59,9 @@ impl Point<'_, '_> {
     /// Splits an element reference into array and subscripts, unless the array is a pointer or is a component of an
     /// array of structures.
     fn array_and_subscripts<'r>(&self, reference: &'r Reference) -> Option<(ArrayKey, Vec<&'r Expression>)> {
-        let (last, prefix) = reference.parts.split_last()?;
-        let [arguments] = last.lists.as_slice() else { return None };
-        let is_simple_element = prefix.iter().all(|part| part.lists.is_empty())
-            && reference.parts.iter().all(|part| part.image.is_none())
+        let [arguments] = reference.parts.last()?.lists.as_slice() else { return None };
+        let array = self.unit.code.key_of(self.statement, reference)?;
+        let is_simple_element = reference.parts.iter().all(|part| part.image.is_none())
             && matches!(self.classes(reference).last(), Some(PartClass::Array { rank: 1.. }))
             && !self.unit.code.has_pointer_component(self.statement, reference);
         if !is_simple_element {
@@ -72,12 +71,8 @@ impl Point<'_, '_> {
             let rank = self.unit.code.resolved.rank(self.unit.code.tree, self.statement, subscript);
             rank == Some(0) && self.is_integer(subscript)
         };
-        let subscripts = arguments
-            .items
-            .iter()
-            .map(|argument| argument.expression().filter(is_scalar))
-            .collect::<Option<Vec<_>>>()?;
-        let array = self.unit.code.key_of(self.statement, reference)?;
+        let subscripts = arguments.items.iter().map(|argument| argument.expression().filter(is_scalar));
+        let subscripts = subscripts.collect::<Option<Vec<_>>>()?;
         // The selector of an associate name can also change under its own name.
         let is_variable =
             !matches!(self.unit.code.resolved.symbol(array.symbol).kind, SymbolKind::AssociateName { .. });

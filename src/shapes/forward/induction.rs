@@ -4,7 +4,7 @@
 //! place of the loop variable, so that the last iteration is known.
 
 use camfort_math::symbolic::{Atom, Condition, Relation, Term, constant, difference, maximum, variable_term};
-use camfort_syntax::{DoControl, StatementKind};
+use camfort_syntax::DoControl;
 
 use super::region::{Counter, LoopRegionId, is_within};
 use super::state::SymbolicState;
@@ -46,11 +46,8 @@ impl SymbolicUnit<'_> {
         entry_state: &SymbolicState,
         body_state: &SymbolicState,
     ) -> Option<()> {
-        let (&region, tree) = (enclosing_loops.last()?, self.code.tree);
-        let header = self.code.flow.loops.loops[self.store.regions[region].do_loop?].header;
-        let StatementKind::Do { control: DoControl::While(condition), .. } = &tree.statements[header].kind else {
-            return None;
-        };
+        let &region = enclosing_loops.last()?;
+        let (header, DoControl::While(condition)) = self.do_statement(region)? else { return None };
         let increments = self.code.increments(&self.store.regions[region]);
         if increments.is_empty() {
             return None;

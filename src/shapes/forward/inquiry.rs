@@ -1,6 +1,6 @@
 //! The results of inquiry functions: the extents and bounds of arrays.
 
-use camfort_math::symbolic::{Condition, Term, constant, sum};
+use camfort_math::symbolic::{Condition, Term, constant, sum, variable_term};
 use camfort_syntax::ArgumentList;
 use camfort_syntax::intrinsics::Intrinsic;
 
@@ -45,12 +45,14 @@ impl Point<'_, '_> {
         let empty_bound = constant(i64::from(is_lower));
         let region = self.innermost_varying_region(&term_variables(&bound));
         Some(self.unit.store.inquired_bound((region, bound.clone(), empty_bound.clone()), |store| {
-            let term = store.variables.fresh_term(text, region, VariableOrigin::Joined);
+            let variable = store.variables.fresh(text, region, VariableOrigin::Joined);
+            let term = variable_term(variable);
             let one = constant(1);
             let non_empty_case = [Condition::at_most(&one, extent), Condition::equal(&term, &bound)];
             let empty_case = [Condition::less(extent, &one), Condition::equal(&term, &empty_bound)];
             let conjunction = |conjuncts: [Option<Condition>; 2]| Condition::all(conjuncts.into_iter().flatten());
-            (term, Condition::any([conjunction(non_empty_case), conjunction(empty_case)]))
+            store.variables.define(variable, Condition::any([conjunction(non_empty_case), conjunction(empty_case)]));
+            term
         }))
     }
 }

@@ -21,7 +21,7 @@ pub(super) struct LoopEntry {
     pub(super) after: (Condition, SymbolicState),
 }
 
-impl SymbolicUnit<'_> {
+impl<'t> SymbolicUnit<'t> {
     /// Executes the header of a counted loop. `enclosing_loops` lists the loops that enclose the body, outermost first.
     pub(super) fn enter_counted_loop(
         &mut self,
@@ -61,11 +61,15 @@ impl SymbolicUnit<'_> {
         Some(LoopEntry { inside, after: (exit_condition, exit_state) })
     }
 
+    /// Returns the DO statement of a region and its control, if the region is a DO construct.
+    pub(super) fn do_statement(&self, region: LoopRegionId) -> Option<(StatementId, &'t DoControl)> {
+        let header = self.code.flow.loops.loops[self.store.regions[region].do_loop?].header;
+        let StatementKind::Do { control, .. } = &self.code.tree.statements[header].kind else { return None };
+        Some((header, control))
+    }
+
     pub(super) fn is_counted(&self, region: LoopRegionId) -> bool {
-        let Some(id) = self.store.regions[region].do_loop else { return false };
-        let header = self.code.flow.loops.loops[id].header;
-        let StatementKind::Do { control, .. } = &self.code.tree.statements[header].kind else { return false };
-        matches!(control, DoControl::Counted { .. } | DoControl::Concurrent(_))
+        matches!(self.do_statement(region), Some((_, DoControl::Counted { .. } | DoControl::Concurrent(_))))
     }
 
     /// Assigns fresh symbolic values, which differ in each iteration, to the variables that a loop changes.

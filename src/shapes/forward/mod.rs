@@ -66,7 +66,7 @@ pub use call::{
 pub use check::{
     CheckedStatement, Counterexample, Equality, Gap, ObligationChecker, Verdict, VerdictCounts, check_statement, dump,
 };
-pub use code::{ProcedureCall, UnitCode, UnitParts};
+pub use code::{ProcedureCall, UnitCode};
 pub use entry::{FactContradiction, ProgramFacts};
 pub use footprint::{DummyAccess, Footprint, LastAccess, is_at_least};
 pub use loops::{add_concurrent_counters, constant_step};
@@ -84,7 +84,7 @@ pub use store::{
     Aspect, EntryValue, EntryVariable, Instance, ValueStore, VariableInfo, VariableOrigin, VariableTable,
     boolean_variables, condition_variables, term_variables, unclamped,
 };
-pub use summarise::{AssumptionOptions, summarise};
+pub use summarise::summarise;
 pub use summary::{Assumption, Callees, DummySummary, ProcedureSummary, ReturnCondition};
 pub use unit::SymbolicUnit;
 pub use walk::PointVisitor;

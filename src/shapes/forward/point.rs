@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, collect_variables, constant, variable_term};
-use camfort_semantics::flow::{associated_element, canonical_symbol, scalar_variable};
-use camfort_semantics::names::{BaseType, ExpressionContext, PartClass, SymbolId, SymbolType};
+use camfort_semantics::flow::{associated_element, scalar_variable};
+use camfort_semantics::names::{BaseType, ExpressionContext, PartClass, Symbol, SymbolId, SymbolType};
 use camfort_semantics::values::{ArrayKey, Translator, integer_term, intrinsic_term};
 use camfort_source::{Span, limits};
 use camfort_syntax::intrinsics::{Evaluation, Intrinsic};
@@ -88,8 +88,7 @@ impl<'t> Point<'_, 't> {
     /// Returns the value of a scalar variable, unless it may change under another name.
     fn scalar(&mut self, reference: &Reference) -> Option<Term> {
         let key = self.scalar_key(reference)?;
-        let type_ = self.type_of(reference);
-        if !type_.is_some_and(|type_| type_.is_integer()) {
+        if !self.type_of(reference)?.is_integer() {
             return None;
         }
         self.unit.value(self.state, &key)
@@ -184,12 +183,17 @@ impl<'t> Point<'_, 't> {
         self.unit.code.resolved.symbol_at(self.statement, reference.parts.first()?.name.name)
     }
 
+    /// Returns the declaration of the first name of a reference.
+    pub fn variable(&self, reference: &Reference) -> Option<&'t Symbol> {
+        Some(self.unit.code.resolved.symbol(self.symbol(reference)?))
+    }
+
     /// Returns the dimensions of the array that a reference names, ignoring the final subscripts: those of `a(i)%b` for
     /// `a(i)%b(j)`.
     pub fn dimensions(&mut self, reference: &Reference) -> Option<Dimensions> {
         let last = *self.classes(reference).last()?;
         let PartClass::Array { rank: 1.. } = last else { return None };
-        let symbol = canonical_symbol(self.unit.code.resolved, self.symbol(reference)?);
+        let symbol = self.unit.code.first_symbol(self.statement, reference)?;
         if associated_element(self.unit.code.tree, self.unit.code.resolved, symbol).is_some()
             && reference.parts.len() > 1
         {

@@ -158,7 +158,7 @@ impl<'t> SymbolicUnit<'t> {
         if !matches!(self.code.resolved.scope_kind(scope), ScopeKind::Block(_)) {
             return;
         }
-        let declared_arrays = self.code.declared_arrays;
+        let declared_arrays = &self.code.file.declared_arrays;
         let mut arrays: Vec<_> =
             declared_arrays.specs().filter(|(symbol, ..)| self.code.resolved.symbol(*symbol).scope == scope).collect();
         arrays.sort_by_key(|(symbol, ..)| *symbol);
@@ -185,13 +185,10 @@ impl<'t> SymbolicUnit<'t> {
         if self.code.tree.names.text(part.name.name) != "move_alloc" {
             return;
         }
-        let arguments: Vec<&Reference> =
-            part.lists.iter().flat_map(|list| &list.items).filter_map(Argument::reference).collect();
+        let arguments: Vec<&Reference> = procedure.arguments().filter_map(Argument::reference).collect();
         let [from, to, ..] = arguments.as_slice() else { return };
         let (Some(from_key), Some(to_key)) = (self.code.key_of(id, from), self.code.key_of(id, to)) else { return };
-        let Some(symbol) = self.code.resolved.symbol_at(id, from.parts[0].name.name) else { return };
-        let symbol = canonical_symbol(self.code.resolved, symbol);
-        let dimensions = self.dimensions(old_state, id, symbol, from);
+        let dimensions = self.dimensions(old_state, id, from_key.symbol, from);
         self.history.set_array(state, &to_key, dimensions);
         self.history.set_array(state, &from_key, None);
     }
@@ -216,15 +213,9 @@ fn expression_dimensions(point: &mut Point<'_, '_>, array: &Expression) -> Optio
 pub fn allocated_bounds(point: &mut Point<'_, '_>, bounds: &[Argument]) -> Option<Dimensions> {
     let mut dimensions = Vec::with_capacity(bounds.len());
     for bound in bounds {
-        let (lower, upper) = match &bound.value {
-            ArgumentValue::Expression(upper) => (constant(1), point.integer(upper)),
-            ArgumentValue::Section(section) => {
-                let lower = section.lower.as_ref().map_or(constant(1), |lower| point.integer(lower));
-                (lower, point.integer(section.upper.as_ref()?))
-            }
-            ArgumentValue::AlternateReturn(_) | ArgumentValue::Omitted | ArgumentValue::Multiple(_) => return None,
-        };
-        dimensions.push(explicit_dimension(lower, upper)?);
+        let [lower, upper] = bound.allocation_bounds();
+        let lower = lower.map_or(constant(1), |lower| point.integer(lower));
+        dimensions.push(explicit_dimension(lower, point.integer(upper?))?);
     }
     Some(dimensions.into())
 }

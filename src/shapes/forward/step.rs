@@ -63,26 +63,22 @@ impl<'t> SymbolicUnit<'t> {
             *state = self.history.join(&[(value.not(), tested_state), (value, action_state)], execution.region());
             return;
         }
-        let known_scalars = self.apply_modelled_effects(old_state, state, execution, kind);
+        let known_scalar = self.apply_modelled_effects(old_state, state, execution, kind);
         let renewal = self.history.renewal(execution.enclosing_loops);
         // Callers can also enter here.
         if let StatementKind::Entry { .. } = kind {
             for symbol in self.code.mentioned.symbols() {
-                self.history.renew_all(
-                    old_state,
-                    state,
-                    self.code.mentioned.parts(&ArrayKey::new(symbol, &[])),
-                    renewal,
-                );
+                let parts = self.code.mentioned.parts(&ArrayKey::new(symbol, &[]));
+                self.history.renew_all(old_state, state, parts, renewal);
             }
         }
         for reference in self.code.reshaped_by(id, kind) {
-            if let Some(symbol) = self.code.resolved.symbol_at(id, reference.parts[0].name.name) {
-                self.history.forget_aliases(state, canonical_symbol(self.code.resolved, symbol));
+            if let Some(symbol) = self.code.first_symbol(id, reference) {
+                self.history.forget_aliases(state, symbol);
             }
         }
         self.havoc_undeclared_arguments(state, execution, kind);
-        self.havoc_defined(old_state, state, execution, &known_scalars, renewal);
+        self.havoc_defined(old_state, state, execution, known_scalar.as_ref(), renewal);
         if let StatementKind::InputOutput(transfer) = kind
             && transfer.operation.is_input()
         {
@@ -118,18 +114,18 @@ impl<'t> SymbolicUnit<'t> {
         keys.iter().for_each(|key| self.history.read_scalar(state, key, id, execution.region()));
     }
 
-    /// Applies the effects of a statement that are modelled. Returns the scalars whose new values are known.
+    /// Applies the effects of a statement that are modelled. Returns the scalar whose new value is known, if any.
     fn apply_modelled_effects(
         &mut self,
         old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
         kind: &'t StatementKind,
-    ) -> BTreeSet<ArrayKey> {
-        let (id, mut known_scalars) = (execution.statement, BTreeSet::new());
+    ) -> Option<ArrayKey> {
+        let id = execution.statement;
         match kind {
             StatementKind::Assignment { target, value } if !is_statement_function(self.code.resolved, id, target) => {
-                self.assign(old_state, state, execution, target, value, &mut known_scalars);
+                return self.assign(old_state, state, execution, target, value);
             }
             StatementKind::Allocate { objects, options, .. } => {
                 for object in objects {
@@ -167,9 +163,10 @@ impl<'t> SymbolicUnit<'t> {
             | jump!()
             | construct_part!() => {}
         }
-        known_scalars
+        None
     }
 
+    /// Executes an assignment. Returns its target if that is a scalar whose new value is known.
     fn assign(
         &mut self,
         old_state: &SymbolicState,
@@ -177,27 +174,21 @@ impl<'t> SymbolicUnit<'t> {
         execution: &Execution<'_>,
         target: &'t Reference,
         value: &'t Expression,
-        known_scalars: &mut BTreeSet<ArrayKey>,
-    ) {
+    ) -> Option<ArrayKey> {
         let id = execution.statement;
-        let Some(key) = self.code.key_of(id, target) else { return };
+        let key = self.code.key_of(id, target)?;
         let last_has_list = target.parts.last().is_some_and(|part| !part.lists.is_empty());
         let class = self.code.resolved.classify(self.code.tree, id, target).last().copied();
         let type_ = self.code.resolved.type_of(self.code.tree, id, target).filter(|_| !last_has_list);
         let is_logical = type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let is_integer = type_.is_some_and(|type_| type_.is_integer());
         match class {
-            Some(PartClass::Scalar) if is_logical && !self.code.tree.is_fypp_generated(id) => {
-                let term = self.point(old_state, execution).logical_term(value);
-                self.history.set_scalar(state, &key, term);
-                known_scalars.insert(key.clone());
-            }
-            Some(PartClass::Scalar) if is_integer && !self.code.tree.is_fypp_generated(id) => {
+            Some(PartClass::Scalar) if (is_logical || is_integer) && !self.code.tree.is_fypp_generated(id) => {
                 let mut point = self.point(old_state, execution);
-                if point.is_integer(value) {
-                    let term = point.integer(value);
+                if is_logical || point.is_integer(value) {
+                    let term = if is_logical { point.logical_term(value) } else { point.integer(value) };
                     self.history.set_scalar(state, &key, term);
-                    known_scalars.insert(key.clone());
+                    return Some(key);
                 }
             }
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
@@ -218,15 +209,16 @@ impl<'t> SymbolicUnit<'t> {
         if self.code.is_structure(id, target) {
             self.history.forget_components(state, &key);
         }
+        None
     }
 
-    /// Assigns fresh values to all variables that the statement may define, except those whose new value is known.
+    /// Assigns fresh values to all variables that the statement may define, except one whose new value is known.
     fn havoc_defined(
         &mut self,
         old_state: &SymbolicState,
         state: &mut SymbolicState,
         execution: &Execution<'_>,
-        known_scalars: &BTreeSet<ArrayKey>,
+        known_scalar: Option<&ArrayKey>,
         renewal: Renewal,
     ) {
         let code = self.code;
@@ -249,7 +241,7 @@ impl<'t> SymbolicUnit<'t> {
                 self.history.renew_value(state, &alias, renewal);
             }
             // An assignment to a component counts as a definition of the structure, but changes no other component.
-            let is_assigned = known_scalars.iter().any(|scalar| {
+            let is_assigned = known_scalar.is_some_and(|scalar| {
                 *scalar == key
                     || !calls && scalar.symbol == key.symbol && scalar.components.starts_with(&key.components)
             });
@@ -318,7 +310,7 @@ impl<'t> SymbolicUnit<'t> {
         for execution in statements {
             self.havoc_implicit(state, execution, &mut applied_effects);
             let id = execution.statement;
-            self.havoc_defined(old_state, state, execution, &BTreeSet::new(), renewal);
+            self.havoc_defined(old_state, state, execution, None, renewal);
             let kind = self.code.tree.statements[id].kind.executed_statement();
             if self.code.assigned_array(id, kind).is_none() {
                 for reference in self.code.reshaped_by(id, kind) {
@@ -336,12 +328,8 @@ impl<'t> SymbolicUnit<'t> {
         execution: &Execution<'_>,
         reference: &Reference,
     ) {
-        let name = reference.parts.first().map(|part| part.name.name);
-        let Some(symbol) = name.and_then(|name| self.code.resolved.symbol_at(execution.statement, name)) else {
-            return;
-        };
-        let (symbol, renewal) =
-            (canonical_symbol(self.code.resolved, symbol), self.history.renewal(execution.enclosing_loops));
+        let Some(symbol) = self.code.first_symbol(execution.statement, reference) else { return };
+        let renewal = self.history.renewal(execution.enclosing_loops);
         self.history.renew_shapes(old_state, state, symbol, renewal);
         self.history.forget_aliases(state, symbol);
     }

@@ -1,7 +1,5 @@
 //! Builds the summary of an analysed unit for its callers.
 
-use std::path::Path;
-
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, substitute, variable_term};
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
@@ -22,13 +20,8 @@ const MAX_ASSUMPTIONS: usize = 40;
 /// The maximum number of comparisons in the condition of an exported precondition.
 const MAX_ASSUMPTION: usize = 80;
 
-/// The options for turning the unproved obligations of a procedure into preconditions.
-pub struct AssumptionOptions<'o> {
-    /// The file of the procedure.
-    pub file: &'o Path,
-    /// Formats an obligation.
-    pub text: &'o dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
-}
+/// A function that formats an obligation.
+pub(super) type ObligationText = fn(&SymbolicUnit<'_>, &Obligation) -> String;
 
 /// The renumbering of the symbolic variables that a procedure exports.
 #[derive(Default)]
@@ -106,7 +99,7 @@ impl ExportNumbering {
         &mut self,
         unit: &mut SymbolicUnit<'_>,
         statements: &[CheckedStatement],
-        options: &AssumptionOptions<'_>,
+        text: ObligationText,
     ) -> Vec<Assumption> {
         let mut assumptions = Vec::new();
         let mut inexact_count = 0;
@@ -120,7 +113,7 @@ impl ExportNumbering {
                 continue;
             }
             match exact_precondition(unit, statement) {
-                Some(precondition) => assumptions.extend(self.assumption(unit, statement, &precondition, options)),
+                Some(precondition) => assumptions.extend(self.assumption(unit, statement, &precondition, text)),
                 None => inexact_count += 1,
             }
         }
@@ -133,20 +126,14 @@ impl ExportNumbering {
         unit: &mut SymbolicUnit<'_>,
         statement: &CheckedStatement,
         (guard, condition): &(Condition, Condition),
-        options: &AssumptionOptions<'_>,
+        text: ObligationText,
     ) -> Option<Assumption> {
         let guard = self.export_condition(unit, guard)?;
         let condition = self.export_condition(unit, condition)?;
         let tree = unit.code.tree;
-        let mut texts = statement.unproved_obligations().map(|obligation| (options.text)(unit, obligation));
-        Some(Assumption {
-            line: tree.source.texts.locate(tree.statements[statement.statement].span).1.line,
-            file: options.file.to_path_buf(),
-            text: texts.next()?,
-            other_obligations: texts.collect(),
-            guard,
-            condition,
-        })
+        let line = tree.source.texts.locate(tree.statements[statement.statement].span).1.line;
+        let obligations = statement.unproved_obligations().map(|obligation| text(unit, obligation)).collect();
+        Some(Assumption { line, obligations, guard, condition })
     }
 
     fn export_condition(&mut self, unit: &mut SymbolicUnit<'_>, condition: &Condition) -> Option<Condition> {
@@ -176,7 +163,7 @@ pub fn summarise(
     unit: &mut SymbolicUnit<'_>,
     mut summary: ProcedureSummary,
     statements: &[CheckedStatement],
-    options: &AssumptionOptions<'_>,
+    text: ObligationText,
 ) -> ProcedureSummary {
     let mut numbering = ExportNumbering::default();
     for dummy in &mut summary.dummies {
@@ -204,7 +191,7 @@ pub fn summarise(
     let is_exact = returns.is_exact && condition.is_some();
     let returns = ReturnCondition { condition: condition.unwrap_or(Condition::True), is_exact };
 
-    let assumptions = numbering.assumptions(unit, statements, options);
+    let assumptions = numbering.assumptions(unit, statements, text);
     // A proviso that cannot be expressed is not known to hold at any call.
     let provisos = statements.iter().filter_map(|statement| statement.proviso.as_ref());
     let provisos =

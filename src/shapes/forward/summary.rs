@@ -115,12 +115,8 @@ impl DummySummary {
 pub struct Assumption {
     /// The line of the statement that imposes the precondition.
     pub line: u32,
-    /// The file that contains the statement.
-    pub file: PathBuf,
-    /// The text of the precondition, using the procedure's own variable names.
-    pub text: String,
-    /// The statement's other obligations that do not always hold.
-    pub other_obligations: Vec<String>,
+    /// The texts of the statement's obligations that do not always hold, using the procedure's own variable names.
+    pub obligations: Vec<String>,
     /// The path condition of the statement.
     pub guard: Condition,
     /// The condition that must hold under the guard.
@@ -130,8 +126,7 @@ pub struct Assumption {
 impl Assumption {
     /// Formats all obligations of the statement, any one of which may be the violated one.
     pub fn all_texts(&self) -> String {
-        let other_texts = self.other_obligations.iter().map(String::as_str);
-        let mut texts: Vec<&str> = std::iter::once(self.text.as_str()).chain(other_texts).collect();
+        let mut texts: Vec<&str> = self.obligations.iter().map(String::as_str).collect();
         texts.dedup();
         let left = texts.len().saturating_sub(MAX_QUOTED_OBLIGATIONS);
         texts.truncate(MAX_QUOTED_OBLIGATIONS);

@@ -1,7 +1,6 @@
 //! Tests of symbolic execution, with a test analysis that treats `print *, CONDITION` as an obligation that the
 //! condition holds.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -9,7 +8,7 @@ use camfort_diagnostics::rules::STATEMENT_NOT_UNDERSTOOD;
 use camfort_math::symbolic::{Condition, Term, constant};
 use camfort_project::program::calls::CallSite;
 use camfort_project::program::effects::CallChanges;
-use camfort_project::program::{DeclaredArrays, InitialValues, ProgramModel};
+use camfort_project::program::{FileVariables, ProgramModel};
 use camfort_project::workspace::{Project, SourceOptions};
 use camfort_semantics::flow::unit_flow;
 use camfort_semantics::procedures::FileProcedures;
@@ -98,18 +97,8 @@ fn verdicts(body: &str) -> String {
     let (tree, resolved) = (view.tree(), view.names());
     let (procedures, unit) = (FileProcedures::new(tree, resolved), tree.executable_units()[0]);
     let flow = unit_flow(tree, resolved, unit, procedures.statements(unit).to_vec(), procedures.effects(unit));
-    let (declared_arrays, initial_values) = (DeclaredArrays::new(tree, resolved), InitialValues::new(tree, resolved));
-    let (changed_by_internal, model) = (BTreeSet::new(), ProgramModel::default());
-    let code = UnitCode::new(UnitParts {
-        tree,
-        resolved,
-        flow: &flow,
-        declared_arrays: &declared_arrays,
-        initial_values: &initial_values,
-        callees: &NoCallees,
-        dummies: Vec::new(),
-        changed_by_internal: &changed_by_internal,
-    });
+    let (file, model) = (FileVariables::new(&procedures), ProgramModel::default());
+    let code = UnitCode::new(tree, resolved, &flow, &file, &NoCallees);
     let program = ProgramFacts { derived: &model.data, effects: &model.effects, stated: &[] };
     let solver = ConditionSolver::new(DecisionProcedure::default(), Arc::default());
     let mut names = VerdictNames(Vec::new());

@@ -14,6 +14,7 @@ use camfort_source::limits;
 use camfort_syntax::{DoControl, Expression, StatementId, StatementKind};
 use rustc_hash::FxHashMap;
 
+use super::edges::edge_conditions;
 use super::point::Point;
 use super::region::{LoopRegion, LoopRegionId, enclosing_regions};
 use super::state::{SymbolicState, from_extent};
@@ -171,13 +172,9 @@ impl BlockWalk<'_, '_> {
 
     /// Returns whether a region is a DO WHILE loop whose condition is false on entry, so that the loop changes nothing.
     fn is_skipped(&mut self, region: LoopRegionId, enclosing_loops: &[LoopRegionId], state: &SymbolicState) -> bool {
-        let (code, loop_region) = (self.unit.code, &self.unit.store.regions[region]);
-        let Some(header) = loop_region.do_loop.map(|id| code.flow.loops.loops[id].header) else { return false };
-        let StatementKind::Do { control: DoControl::While(condition), .. } = &code.tree.statements[header].kind else {
-            return false;
-        };
-        loop_region.reentries.is_empty()
-            && code.calls(header).all.is_empty()
+        let Some((header, DoControl::While(condition))) = self.unit.do_statement(region) else { return false };
+        self.unit.store.regions[region].reentries.is_empty()
+            && self.unit.code.calls(header).all.is_empty()
             && self.unit.point_at(state, header, enclosing_loops, &Condition::True).condition(condition)
                 == Condition::False
     }
@@ -226,29 +223,22 @@ impl BlockWalk<'_, '_> {
     /// loop, the loop's entry condition replaces their conditions.
     fn path_condition(&self, block: BlockId, edges: &[IncomingEdge]) -> Condition {
         let blocks = &self.unit.code.flow.control.blocks;
-        let mut conditions: Vec<Option<Condition>> = edges.iter().map(|edge| Some(edge.condition.clone())).collect();
+        let mut remaining_edges: Vec<&IncomingEdge> = edges.iter().collect();
         let mut entry_conditions = Vec::new();
         for region in self.unit.store.regions.iter().skip(1) {
             let Some(entry_condition) = &region.entry_condition else { continue };
             let is_inside =
-                |edge: &IncomingEdge| edge.source.is_some_and(|source| region.contains(blocks[source].first));
+                |edge: &&IncomingEdge| edge.source.is_some_and(|source| region.contains(blocks[source].first));
             let leads_here_only = !region.exits.leaves_unit && region.exits.targets.iter().all(|&exit| exit == block);
             let is_outside = !region.contains(blocks[block].first);
             let all_paths =
                 region.exits.is_left_early() && leads_here_only && is_outside && self.is_normal_exit(region, block);
-            if all_paths && edges.iter().any(is_inside) {
-                let mut has_replaced = false;
-                for (edge, condition) in edges.iter().zip(&mut conditions) {
-                    if is_inside(edge) {
-                        has_replaced |= condition.take().is_some();
-                    }
-                }
-                if has_replaced {
-                    entry_conditions.push(entry_condition.clone());
-                }
+            if all_paths && remaining_edges.iter().any(is_inside) {
+                remaining_edges.retain(|edge| !is_inside(edge));
+                entry_conditions.push(entry_condition.clone());
             }
         }
-        Condition::any(entry_conditions.into_iter().chain(conditions.into_iter().flatten()))
+        Condition::any(entry_conditions.into_iter().chain(remaining_edges.iter().map(|edge| edge.condition.clone())))
     }
 
     /// Returns whether control reaches `block` when a loop completes normally. Also returns `true` if the loop cannot
@@ -299,7 +289,7 @@ impl BlockWalk<'_, '_> {
         {
             while_edges(&mut point, condition)
         } else {
-            SymbolicUnit::edge_conditions(&mut point, last, &targets)
+            edge_conditions(&mut point, last, &targets)
         };
         for (target, condition) in targets.into_iter().zip(conditions) {
             let condition = Condition::all([path_condition.clone(), condition]);

@@ -194,3 +194,18 @@ fn only_a_comparison_of_results_parses_the_assumptions() {
     expect(&folder, ".", "lint", 0, "");
     expect(&folder, ".", "guard --same-results", 2, "camfort.toml:2: the assumption");
 }
+
+#[test]
+fn an_edited_subscript_is_checked_with_its_callees_and_without_the_other_files() {
+    let step = "subroutine step(a)\nreal :: a(4)\nk = 2\ncall advance(k)\na(k) = a(4)\nend\n";
+    let advance = "subroutine advance(k)\nprint *, k\nend\n";
+    let folder = committed(&[("step.f90", step), ("advance.f90", advance), ("other.f90", "subroutine other\nend\n")]);
+    edit(&folder, "step.f90", "a(k)", "a(k+3)");
+
+    let outcome = folder.command(&["guard"]).env("CAMFORT_LOG", "info").output().unwrap();
+    let [output, log] = [&outcome.stdout, &outcome.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    assert!(output.contains("A004"), "{output}");
+    // Each version has the edited file and its callee modelled, one at a time.
+    let collected = Vec::from_iter(log.lines().filter(|line| line.contains("collect{")));
+    assert!(collected.len() == 4 && collected.iter().all(|line| line.contains("files=1}")), "{log}");
+}

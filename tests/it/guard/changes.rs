@@ -91,3 +91,21 @@ mod long {
         assert!(outcome.output.contains("2003"), "{}", outcome.notes);
     }
 }
+
+#[test]
+fn an_array_is_followed_to_the_specific_procedure_of_its_type() {
+    let specific =
+        |name: &str, type_: &str| format!("subroutine {name}(a)\n{type_} :: a(4,3)\na = 0\nend subroutine\n");
+    let module = format!(
+        "module halos\ninterface fill\nmodule procedure fill_field, fill_mask\nend interface\ncontains\n{}{}end\n",
+        specific("fill_field", "real"),
+        specific("fill_mask", "integer")
+    );
+    for (type_, callee) in [("real", "fill_field"), ("integer", "fill_mask")] {
+        let version =
+            |bounds: &str| format!("{module}subroutine step\nuse halos\n{type_} u({bounds})\ncall fill(u)\nend\n");
+        let folder = Folder::with(&[("old/a.f90", &version("4,3")), ("new/a.f90", &version("3,4"))]);
+        let output = guard(&folder, "concise", &[]).output;
+        assert!(output.contains(&format!("no longer match the dummy argument 'a(4,3)' of '{callee}'")), "{output}");
+    }
+}

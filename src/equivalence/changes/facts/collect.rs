@@ -7,7 +7,6 @@ use camfort_project::workspace::Side;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
 
-use super::exports::Accessibility;
 use super::{Aspect, Fact, Subject};
 use crate::changes::meaning::Meanings;
 use crate::changes::normaliser::Normaliser;
@@ -18,8 +17,6 @@ pub(super) struct Collector<'c, 'p> {
     pub(super) meanings: &'c Meanings<'p>,
     pub(super) unit: ProgramUnit<'p>,
     pub(super) file: &'p File,
-    /// The public names, if the unit is a module or a submodule.
-    pub(super) access: Option<Accessibility<'p>>,
     facts: Vec<Fact<'p>>,
 }
 
@@ -27,8 +24,7 @@ impl<'c, 'p> Collector<'c, 'p> {
     /// Returns the facts about a unit, without those about the procedures that it contains.
     pub(super) fn facts(pair: &'p ProgramPair<'p>, side: Side, unit: ProgramUnit<'p>) -> Vec<Fact<'p>> {
         let meanings = &Meanings::new(unit, side, pair);
-        let mut collector =
-            Collector { meanings, unit, file: unit.file, access: Accessibility::new(unit), facts: Vec::new() };
+        let mut collector = Collector { meanings, unit, file: unit.file, facts: Vec::new() };
         unit.statements().iter().for_each(|&id| collector.add_statement(id));
         collector.add_entities();
         collector.add_interface_bodies();
@@ -45,8 +41,8 @@ impl<'c, 'p> Collector<'c, 'p> {
             owner: self.meanings.path.clone(),
             name: name.to_owned(),
             word: None,
-            is_shared: self.access.is_some(),
-            is_public: self.access.as_ref().is_some_and(|access| access.is_public(outer_name)),
+            is_shared: self.unit.is_module(),
+            is_public: self.unit.exports(outer_name),
         };
         self.facts.push_mut(Fact {
             subject,

@@ -1,9 +1,8 @@
 //! The facts about the names that a module passes on, and about those that come from missing modules.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 
-use camfort_interpreter::program::{ProgramUnit, declared_entities};
 use camfort_semantics::names::SymbolKind;
 use camfort_syntax::*;
 use rustc_hash::FxBuildHasher;
@@ -12,57 +11,17 @@ use super::Aspect;
 use super::collect::Collector;
 use crate::changes::statements::statement_words;
 
-/// The PUBLIC and PRIVATE statements and attributes of a module.
-pub(crate) struct Accessibility<'p> {
-    is_public_by_default: bool,
-    is_public_by_name: BTreeMap<&'p str, bool>,
-}
-
-impl<'p> Accessibility<'p> {
-    /// Returns `None` unless the unit is a module or a submodule.
-    pub(crate) fn new(unit: ProgramUnit<'p>) -> Option<Self> {
-        let file = unit.file;
-        let unit_kind = file.tree.units[unit.id].kind;
-        if !matches!(unit_kind, UnitKind::Module | UnitKind::Submodule) {
-            return None;
-        }
-
-        let mut access =
-            Accessibility { is_public_by_default: unit_kind == UnitKind::Module, is_public_by_name: BTreeMap::new() };
-        // A PRIVATE statement inside a type concerns only the components or bindings of that type.
-        for &id in unit.statements().iter().filter(|&&id| file.names.scope_of(id) == unit.scope()) {
-            let kind = &file.tree.statements[id].kind;
-            let (mut attributes, entities) = declared_entities(kind);
-            let mut names = Vec::from_iter(entities.iter().map(|entity| entity.name));
-            if let StatementKind::AttributeStatement { generics, .. } = kind {
-                names.extend(generics.iter().map(GenericSpec::identifier));
-            } else if let StatementKind::DerivedType { name, attributes: list, .. } = kind {
-                names.push(*name);
-                attributes = list;
-            }
-
-            let is_public = attributes.contains(&Attribute::Public);
-            if is_public || attributes.contains(&Attribute::Private) {
-                access.is_public_by_name.extend(names.iter().map(|name| (file.text(name.name), is_public)));
-                // Only PRIVATE without a list changes the default.
-                access.is_public_by_default &= is_public || !names.is_empty();
-            }
-        }
-        Some(access)
-    }
-
-    pub(crate) fn is_public(&self, name: &str) -> bool {
-        self.is_public_by_name.get(name).copied().unwrap_or(self.is_public_by_default)
-    }
-}
-
 impl<'p> Collector<'_, 'p> {
     /// Adds the names that a module exports again. These facts only lead to the files that must be compared.
     pub(super) fn add_exports(&mut self) {
-        let Some(access) = &self.access else { return };
-        let file = self.file;
+        if !self.unit.is_module() {
+            return;
+        }
+        let (file, unit) = (self.file, self.unit);
+        let access = file.names.accessibility(&file.tree, unit.id);
         let first = file.tree.units[self.unit.id].first;
-        let mut names = BTreeSet::from_iter(access.is_public_by_name.keys().copied());
+        let listed_names = access.iter().flat_map(|access| access.is_private_by_name.keys());
+        let mut names = BTreeSet::from_iter(listed_names.map(|&name| file.text(name)));
         let mut whole_modules = BTreeSet::new();
         let mut inherited = BTreeSet::new();
         for &id in self.unit.statements() {
@@ -72,15 +31,14 @@ impl<'p> Collector<'_, 'p> {
             }
             if let StatementKind::Use { module, has_only, items, .. } = kind {
                 let listed = items.iter().flat_map(|item| item.remote.iter().chain([&item.local]));
-                names
-                    .extend(listed.map(|name| file.text(name.identifier().name)).filter(|name| access.is_public(name)));
+                names.extend(listed.map(|name| file.text(name.identifier().name)).filter(|name| unit.exports(name)));
                 whole_modules.extend((!has_only).then(|| file.text(module.name)));
             }
         }
 
         // A USE without ONLY passes on names that no statement lists, unless the default is PRIVATE.
-        let any_name = access.is_public_by_default.then_some(whole_modules);
-        for (name, is_public) in Vec::from_iter(names.into_iter().map(|name| (name, access.is_public(name)))) {
+        let any_name = access.is_some_and(|access| !access.default_private).then_some(whole_modules);
+        for (name, is_public) in Vec::from_iter(names.into_iter().map(|name| (name, unit.exports(name)))) {
             let origin = file.names.origin_in_module(self.unit.name(), name).map(|origin| (origin.module, origin.name));
             self.add(
                 Aspect::Visibility,

@@ -7,7 +7,7 @@
 //! Entry point: [`changed_facts`]; result: a [`ChangedFact`] for each difference.
 
 mod collect;
-pub(crate) mod exports;
+mod exports;
 mod interfaces;
 mod types;
 mod variables;

@@ -30,15 +30,13 @@ impl<'p> Collector<'_, 'p> {
         let id = statements.last().copied().unwrap_or(self.file.tree.units[self.unit.id].first);
         let normaliser = self.normaliser(id);
 
-        if let Some(access) = &self.access
-            && !matches!(symbol.kind, SymbolKind::Module)
-        {
+        if self.unit.is_module() && !matches!(symbol.kind, SymbolKind::Module) {
             let meaning = normaliser.entity(entity, !self.has_layout(entity));
             self.add(
                 Aspect::Visibility,
                 name,
                 id,
-                (access.is_public(name), meaning, normaliser.contents(self.file, symbol.type_)),
+                (self.unit.exports(name), meaning, normaliser.contents(self.file, symbol.type_)),
             );
             if matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Parameter(_) | SymbolKind::Namelist) {
                 self.add(Aspect::Declaration, name, id, meaning).subject.word = Some(name.to_owned());

@@ -11,7 +11,7 @@ use camfort_syntax::*;
 use super::variables::Binding;
 use super::{Frame, Lowering};
 use crate::changes::declarations::MAX_EVALUATED_BYTES;
-use crate::changes::facts::exports::Accessibility;
+
 use crate::changes::mentions::Mention;
 use crate::changes::signature::{Fate, Signature};
 use crate::term::{Operator, Term, fingerprint};
@@ -23,14 +23,16 @@ fn confining_unit(entity: Entity<'_>) -> Option<ProgramUnit<'_>> {
     if symbol.in_common || symbol.is_doubtful || owner.declared(entity.name())?.id != entity.id {
         return None;
     }
-    let Some(access) = Accessibility::new(owner) else { return Some(owner) };
+    if !owner.is_module() {
+        return Some(owner);
+    }
 
     // A submodule sees private names. It can have an effect only if its ancestor declares a separate procedure.
     let tree = &owner.file.tree;
     let mut subprograms = tree.units.indices().filter_map(|id| tree.subprogram(id));
     let may_have_submodule = tree.units[owner.id].kind == UnitKind::Submodule
         || subprograms.any(|subprogram| subprogram.prefixes.contains(&Prefix::Module));
-    (!access.is_public(entity.name()) && !may_have_submodule).then_some(owner)
+    (!owner.exports(entity.name()) && !may_have_submodule).then_some(owner)
 }
 
 /// Returns the expression that initialises a scalar, with its statement.

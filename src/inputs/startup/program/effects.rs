@@ -13,9 +13,9 @@ use super::linked::{LinkedProgram, ProcedureNumber};
 use super::storage::{SlotNumber, SlotTable};
 use crate::code::{
     ActualArgument, CallKind, CalleeKey, CodeNodeId, Invocation, NodeKind, Owner, Presence, UNKNOWN_GROUP,
-    base_variable, changed_variables,
+    changed_variables,
 };
-use crate::expression::DataVariableId;
+use crate::expression::{DataVariableId, base_variable};
 
 /// The maximum depth of nested calls that are examined to show that an argument is unchanged.
 const MAX_DEPTH: usize = 32;

@@ -6,7 +6,9 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::linked::{LinkedProgram, ProcedureNumber};
-use crate::code::{CodeNode, CodeNodeId, NodeKind, nodes_reaching, successors, topological_order};
+use crate::code::{
+    CodeNode, CodeNodeId, NodeKind, positions_and_predecessors, successors, topological_order, transitive_closure,
+};
 
 /// The maximum length of a chain of calls that is searched for a procedure that always fails.
 const MAX_DEPTH: usize = 16;
@@ -58,11 +60,8 @@ impl FlowTable {
         self.by_procedure.insert(procedure, None);
         let code = program.code(procedure);
         let order = topological_order(&code.nodes, code.entry);
-        let (mut rank, mut predecessors) = (vec![0; code.nodes.len()], vec![Vec::new(); code.nodes.len()]);
-        for (position, &node) in order.iter().enumerate() {
-            rank[node] = position;
-            successors(&code.nodes[node].kind).into_iter().for_each(|next| predecessors[next].push(node));
-        }
+        let (rank, predecessors) = positions_and_predecessors(&code.nodes, &order);
+
         let mut is_fatal_call = vec![false; code.nodes.len()];
         for &node in &order {
             let callee = program.only_callee(procedure, node);
@@ -73,7 +72,9 @@ impl FlowTable {
             matches!(code.nodes[*node].kind, NodeKind::Return | NodeKind::Stop | NodeKind::Unmodelled)
         };
         let surviving_nodes =
-            nodes_reaching(&predecessors, order.iter().copied().filter(is_end).collect(), &|node| !is_fatal_call[node]);
+            transitive_closure(&predecessors, order.iter().copied().filter(is_end).collect(), &|node| {
+                !is_fatal_call[node]
+            });
         let always_fails: Vec<bool> = (0..code.nodes.len()).map(|node| !surviving_nodes.contains(&node)).collect();
         let loops = find_loops(&code.nodes, &order, (&rank, &predecessors), &always_fails);
         let is_placeholder = always_fails[code.entry] && program.is_placeholder(procedure);
@@ -111,7 +112,7 @@ fn find_loops(
         if latches.is_empty() && !matches!(graph[head].kind, NodeKind::Do(_)) {
             continue;
         }
-        let mut members = nodes_reaching(predecessors, latches, &|node| rank[node] > rank[head]);
+        let mut members = transitive_closure(predecessors, latches, &|node| rank[node] > rank[head]);
         members.insert(head);
         let mut positions: Vec<usize> = members.iter().map(|&node| rank[node]).collect();
         positions.sort_unstable();

@@ -7,11 +7,11 @@ use rustc_hash::FxHashMap;
 
 use super::branches::{BuildBranch, undecided_branches};
 use crate::code::{
-    CallKind, Callee, CodeLine, CodeNodeId, CodeVariable, FileCode, GroupVariable, NodeKind, Owner, ProcedureCode,
-    ReadForm,
+    CallKind, Callee, CodeLine, CodeNodeId, CodeVariable, FileCode, NodeKind, Owner, ProcedureCode, ReadForm,
 };
 use crate::expression::DataExpression;
 use crate::lower::lower_file;
+use crate::plan::PlanGroupVariable;
 
 /// A lowered file, with the additional facts that can be computed only from its syntax tree.
 #[derive(Debug)]
@@ -163,7 +163,7 @@ impl<'f> LinkedProgram<'f> {
         procedure: ProcedureNumber,
         form: &'f ReadForm,
     ) -> Option<(&'f str, Vec<(&'f str, &'f CodeVariable)>)> {
-        let resolved = |members: &'f [GroupVariable], variables: &'f [CodeVariable]| {
+        let resolved = |members: &'f [PlanGroupVariable], variables: &'f [CodeVariable]| {
             members.iter().map(|member| (member.name.as_str(), &variables[member.variable.index()])).collect()
         };
         match form {
@@ -203,8 +203,6 @@ impl<'f> LinkedProgram<'f> {
 
     /// Formats a line of a procedure as `file:line`.
     pub(crate) fn location_text(&self, procedure: ProcedureNumber, site: CodeLine) -> String {
-        let code = self.code(procedure);
-        let include_path = code.paths.get(site.file as usize).filter(|_| site.file > 0);
-        format!("{}:{}", include_path.unwrap_or(&code.path), site.line)
+        format!("{}:{}", self.code(procedure).path_of(site), site.line)
     }
 }

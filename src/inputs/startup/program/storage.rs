@@ -33,7 +33,7 @@ pub(crate) struct SlotTable<'f> {
 
 impl<'f> SlotTable<'f> {
     /// Creates the table for a program that consists of the given procedures.
-    pub(crate) fn new(program: &LinkedProgram<'f>, procedures: &[ProcedureNumber]) -> Self {
+    pub(crate) fn new(program: &LinkedProgram<'f>, procedures: &FxHashSet<ProcedureNumber>) -> Self {
         let (mut layouts, mut irregular_blocks) = (FxHashMap::default(), FxHashSet::default());
         for (block, layout) in procedures.iter().flat_map(|&procedure| &program.code(procedure).common_blocks) {
             if *layouts.entry(block.as_str()).or_insert(layout) != layout {

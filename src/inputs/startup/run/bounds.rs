@@ -2,8 +2,9 @@
 
 use super::machine::SymbolicExecutor;
 use super::paths::{MergeContext, PathState};
-use crate::code::{CodeLine, InputItem, NodeKind};
+use crate::code::{CodeLine, NodeKind};
 use crate::expression::{DataExpression, DataOperator, DataVariableId};
+use crate::plan::PlanItem;
 use crate::startup::conditions::Consequence;
 use crate::startup::values::{SymbolicValue, ValueOperation};
 
@@ -19,7 +20,7 @@ impl SymbolicExecutor<'_, '_> {
             self.check_references(state, value, site);
         } else if let NodeKind::Read(read) = kind {
             for item in &read.items {
-                if let InputItem::Reference(reference, _) = item {
+                if let PlanItem::Value(reference, _) = item {
                     self.check_references(state, reference, site);
                 }
             }

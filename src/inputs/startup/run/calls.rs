@@ -4,8 +4,8 @@ use camfort_source::limits;
 
 use super::machine::{CallFrame, ExecutionTrace, SymbolicExecutor};
 use super::paths::{MergeContext, PathState};
-use crate::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence, base_variable};
-use crate::expression::{DataExpression, DataVariableId};
+use crate::code::{ActualArgument, CodeLine, CodeNodeId, Invocation, Owner, Presence};
+use crate::expression::{DataExpression, DataVariableId, base_variable};
 use crate::startup::conditions::Consequence;
 use crate::startup::program::{ProcedureNumber, SlotNumber};
 use crate::startup::values::{SymbolicValue, ValueOperation};
@@ -114,24 +114,20 @@ impl<'f> SymbolicExecutor<'_, 'f> {
     fn alias(&mut self, argument: &ActualArgument) -> Option<String> {
         let ActualArgument::Variable(owner, path) = argument else { return None };
         // The slot must be created from the caller's declaration, which has the initial value and the true bounds.
-        let variables = &self.frame().code.variables;
-        if let Some(index) = variables.iter().position(|variable| variable.path == *path && variable.owner == *owner) {
-            self.slot(DataVariableId(index as u32));
+        if let Some(variable) = self.frame().code.find_variable(owner, path) {
+            self.slot(variable);
         }
         Some(self.key(owner, path))
     }
 
     fn presence(&self, call: &Invocation, callee: ProcedureNumber, position: usize) -> Option<bool> {
-        match call.presence.0.get(position).unwrap_or(&call.presence.1) {
-            Presence::Present => Some(true),
-            Presence::Absent => Some(false),
-            Presence::SameAsDummy(position) => self.frame().presence.get(*position).copied().flatten(),
+        match call.presence_at(position) {
             // Without the callee's interface, keyword arguments have no positions.
             Presence::Unknown if position >= call.arguments.len() && !call.keywords.is_empty() => {
                 let dummy = self.program.code(callee).variables.iter().find(|dummy| dummy.is_whole_dummy(position))?;
                 (!call.keywords.contains(&dummy.variable.name)).then_some(false)
             }
-            Presence::Unknown => None,
+            presence => presence.in_caller(&self.frame().presence),
         }
     }
 

@@ -2,8 +2,8 @@
 
 use super::machine::SymbolicExecutor;
 use super::paths::{MergeContext, PathState};
-use crate::code::{Owner, base_variable};
-use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value};
+use crate::code::Owner;
+use crate::expression::{DataExpression, DataSubscript, DataType, DataVariable, DataVariableId, Value, base_variable};
 use crate::startup::program::SlotNumber;
 use crate::startup::values::{SymbolicValue, ValueBuilder, ValueOperation};
 

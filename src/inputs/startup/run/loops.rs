@@ -171,18 +171,16 @@ impl SymbolicExecutor<'_, '_> {
         for (variable, change) in self.monotonic_variables(body) {
             let (slot, repeat_condition) = (self.slot(variable), self.builder().unknown());
             let old_value = self.load(state, slot);
-            monotonic_values.push(match change {
-                MonotonicChange::Increment => {
-                    (slot, self.builder().operation(ValueOperation::AtLeast, vec![old_value]))
+            let value = match change {
+                MonotonicChange::Increment => self.builder().operation(ValueOperation::AtLeast, vec![old_value]),
+                MonotonicChange::Set(truth) => {
+                    let new_value = if truth { SymbolicValue::TRUE } else { SymbolicValue::FALSE };
+                    self.builder().choice(repeat_condition, new_value, old_value)
                 }
-                MonotonicChange::Set(true) => {
-                    (slot, self.builder().choice(repeat_condition, SymbolicValue::TRUE, old_value))
-                }
-                MonotonicChange::Set(false) => {
-                    (slot, self.builder().choice(repeat_condition, SymbolicValue::FALSE, old_value))
-                }
-            });
+            };
+            monotonic_values.push((slot, value));
         }
+
         self.skip_nodes(state, &body.nodes);
         monotonic_values.into_iter().for_each(|(slot, value)| state.set(slot, Some(value)));
     }

@@ -112,7 +112,7 @@ pub(crate) struct SymbolicExecutor<'p, 'f> {
 impl<'p, 'f> SymbolicExecutor<'p, 'f> {
     pub(crate) fn new(
         program: &'p LinkedProgram<'f>,
-        procedures: &[ProcedureNumber],
+        procedures: &FxHashSet<ProcedureNumber>,
         flows: &'p mut FlowTable,
         leads_to_read: &'p [bool],
     ) -> Self {

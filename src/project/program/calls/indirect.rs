@@ -20,6 +20,7 @@ use serde::{Deserialize, Serialize};
 use super::designated::DesignatedCalls;
 use super::designation::{Designation, designate, designate_specific};
 use super::site::{CallForm, CallResolution, CallSite};
+use crate::program::scan::is_null;
 
 /// The maximum number of targets of one variable. A variable with more has unknown targets.
 const MAX_TARGETS: usize = 8;
@@ -60,7 +61,7 @@ pub(super) struct ProcedureFlows {
     flows: Vec<(ProcedureValue, ProcedureVariable)>,
     /// For each procedure, a bit set of the argument positions at which it may receive a value that `flows` does not
     /// list.
-    untracked: Vec<(ProcedureId, u64)>,
+    untracked: FxHashMap<ProcedureId, u64>,
 }
 
 /// Returns the bit for an argument position. All positions beyond the last bit share that bit.
@@ -71,8 +72,7 @@ fn position_bit(position: usize) -> u64 {
 impl ProcedureFlows {
     pub(super) fn collect(calls: &DesignatedCalls<'_>) -> Self {
         let procedures = &calls.procedures;
-        let mut collector =
-            FlowCollector { procedures, flows: ProcedureFlows::default(), indices: FxHashMap::default() };
+        let mut collector = FlowCollector { procedures, flows: ProcedureFlows::default() };
         for statement in procedures.tree.statements.indices() {
             collector.record_statement(statement);
             calls.sites(statement).iter().for_each(|(site, callees)| collector.record_call(site, callees));
@@ -84,8 +84,6 @@ impl ProcedureFlows {
 struct FlowCollector<'f, 't> {
     procedures: &'f FileProcedures<'t>,
     flows: ProcedureFlows,
-    /// The index of each procedure in `flows.untracked`.
-    indices: FxHashMap<ProcedureId, usize>,
 }
 
 impl FlowCollector<'_, '_> {
@@ -114,8 +112,7 @@ impl FlowCollector<'_, '_> {
 
     fn record_assignment(&mut self, id: StatementId, pointer: Option<Name>, value: &Expression) {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
-        let is_null = matches!(&value.kind, ExpressionKind::Reference(reference)
-            if tree.names.text(reference.parts[0].name.name) == "null" && !reference.parts[0].lists.is_empty());
+        let is_null = is_null(tree, value);
         let value = self.symbol(id, value).map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol));
         if let Some(pointer) = pointer.and_then(|name| resolved.symbol_at(id, name)).filter(|_| !is_null) {
             self.record_flow(pointer, value);
@@ -210,12 +207,7 @@ impl FlowCollector<'_, '_> {
     }
 
     fn mark_untracked(&mut self, procedure: ProcedureId, positions: u64) {
-        let untracked = &mut self.flows.untracked;
-        let index = *self.indices.entry(procedure).or_insert_with_key(|procedure| {
-            untracked.push((procedure.clone(), 0));
-            untracked.len() - 1
-        });
-        untracked[index].1 |= positions;
+        *self.flows.untracked.entry(procedure).or_default() |= positions;
     }
 }
 

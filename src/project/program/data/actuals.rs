@@ -2,9 +2,7 @@
 
 use camfort_semantics::names::{InterfaceDummy, SymbolId};
 use camfort_syntax::intrinsics::ResultShape;
-use camfort_syntax::{
-    ArgumentValue, ArraySpec, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind,
-};
+use camfort_syntax::{ArgumentValue, DimensionSpec, Expression, ExpressionKind, Reference, StatementId, UnitKind};
 use rustc_hash::FxHashMap;
 
 use super::declarations::line_of;
@@ -12,12 +10,13 @@ use super::naming::DataClass;
 use super::record::{ActualSizes, KnownExtents};
 use super::size::{SizeOperand, SizeSum, bounds_distance};
 use super::sums::{SumEvaluator, allocation_bounds};
+use crate::program::DeclaredArrays;
 use crate::program::scan::WriteKind;
 
 /// Evaluates the values and extents of the actual arguments of the calls in one file.
 pub(super) struct ActualEvaluator<'e, 't> {
     pub sums: &'e SumEvaluator<'t>,
-    specs: FxHashMap<SymbolId, (StatementId, &'t ArraySpec)>,
+    declared: DeclaredArrays<'t>,
     /// The cached extents of local arrays.
     extents: FxHashMap<SymbolId, Option<KnownExtents>>,
 }
@@ -25,17 +24,8 @@ pub(super) struct ActualEvaluator<'e, 't> {
 impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Indexes the array declarations of a file.
     pub(super) fn new(evaluator: &'e SumEvaluator<'t>) -> Self {
-        let mut specs = FxHashMap::default();
-        for (id, statement) in evaluator.tree.statements.iter_enumerated() {
-            for (entity, spec) in statement.kind.shapes() {
-                let symbol = evaluator.resolved.symbol_at(id, entity.name.name);
-                let is_declared_here = |&candidate: &SymbolId| {
-                    evaluator.resolved.symbol(candidate).scope == evaluator.resolved.scope_of(id)
-                };
-                specs.extend(symbol.filter(is_declared_here).map(|symbol| (symbol, (id, spec))));
-            }
-        }
-        ActualEvaluator { sums: evaluator, specs, extents: FxHashMap::default() }
+        let declared = DeclaredArrays::new(evaluator.tree, evaluator.resolved);
+        ActualEvaluator { sums: evaluator, declared, extents: FxHashMap::default() }
     }
 
     /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
@@ -99,7 +89,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         while let Some(operand) = pending.pop() {
             let reference =
                 if let ExpressionKind::Reference(reference) = &operand.kind { Some(reference) } else { None };
-            match (&operand.kind, reference.and_then(|reference| evaluator.context(id).intrinsic(reference))) {
+            match (&operand.kind, reference.and_then(|reference| evaluator.scan.context(id).intrinsic(reference))) {
                 (ExpressionKind::Parenthesised(subexpression) | ExpressionKind::Unary(_, subexpression), _) => {
                     pending.push(subexpression)
                 }
@@ -193,7 +183,7 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         if variable.is_allocatable || variable.is_pointer {
             return self.allocated_extents(symbol, None);
         }
-        let &(id, spec) = self.specs.get(&symbol)?;
+        let (id, spec) = self.declared.spec(symbol)?;
         let name = self.sums.tree.names.text(variable.name);
         let extent = |(dimension, spec): (usize, &DimensionSpec)| match spec {
             DimensionSpec::Explicit(lower, upper) => self.distance(id, lower.as_ref(), upper),

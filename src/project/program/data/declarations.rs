@@ -2,8 +2,7 @@
 
 use camfort_semantics::names::{Resolved, ScopeKind};
 use camfort_syntax::{
-    Attribute, ConstructId, Entity, Initializer, IntrinsicType, Name, StatementId, StatementKind, Tree,
-    TypeDeclaration, TypeSpecKind,
+    Attribute, ConstructId, Entity, Initializer, Name, StatementId, StatementKind, Tree, TypeDeclaration,
 };
 
 use super::naming::{DataClass, component_name, data_class};
@@ -82,7 +81,7 @@ fn tracked_component(
     declaration: &TypeDeclaration,
     entity: &Entity,
 ) -> Option<String> {
-    let is_integer = matches!(declaration.type_spec.kind, TypeSpecKind::Intrinsic { base: IntrinsicType::Integer, .. });
+    let is_integer = declaration.type_spec.is_integer();
     let is_deferred =
         declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Allocatable | Attribute::Pointer));
     let header = *tree.constructs[type_].headers.first().filter(|_| is_integer || is_deferred)?;

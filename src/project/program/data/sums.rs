@@ -3,7 +3,7 @@
 //! A local variable that is assigned once stands for its expression. Any other local variable becomes an operand of the
 //! sum, provided that it cannot change after the current statement.
 
-use camfort_semantics::names::{ExpressionContext, Resolved, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::names::{Resolved, ScopeKind, SymbolId, SymbolKind};
 use camfort_semantics::sums::linear_sum;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::visit::walk_subexpressions;
@@ -56,10 +56,6 @@ impl<'t> SumEvaluator<'t> {
         evaluator
     }
 
-    pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
-        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
-    }
-
     /// Returns whether a designator is a tracked integer scalar, ALLOCATABLE array or POINTER array, with its data
     /// name.
     pub(super) fn class(&self, statement: StatementId, reference: &Reference) -> DataClass {
@@ -70,7 +66,7 @@ impl<'t> SumEvaluator<'t> {
 
     /// Returns the source text of a component's object (`g` for `g%nx`), or an empty string for a plain variable.
     pub(super) fn object(&self, statement: StatementId, reference: &Reference) -> String {
-        let context = self.context(statement);
+        let context = self.scan.context(statement);
         let mut text = String::new();
         for part in reference.parts.split_last().map_or(&[][..], |(_, object)| object) {
             text += self.tree.names.text(part.name.name);
@@ -113,7 +109,7 @@ impl<'t> SumEvaluator<'t> {
         // A local variable may be a copy of a constant.
         let constant = |operand: &Expression| {
             let copied_constant = || self.operand(id, as_reference(operand)?, &mut { initial_context })?.as_constant();
-            self.context(id).integer_constant(operand).or_else(copied_constant)
+            self.scan.context(id).integer_constant(operand).or_else(copied_constant)
         };
         linear_sum(expression, &constant, &mut |summand| self.operand(id, as_reference(summand)?, context))
     }
@@ -137,7 +133,7 @@ impl<'t> SumEvaluator<'t> {
             [] if is_variable && variable.shape.is_none() => None,
             [] if matches!(class, DataClass::Size(_)) && object.iter().all(|part| part.lists.is_empty()) => None,
             [subscripts] if is_variable => match subscripts.items.as_slice() {
-                [subscript] => Some(self.context(id).integer_constant(subscript.expression()?)?),
+                [subscript] => Some(self.scan.context(id).integer_constant(subscript.expression()?)?),
                 _ => return None,
             },
             _ => return None,

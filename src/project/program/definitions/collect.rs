@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
-use camfort_semantics::names::{ExpressionContext, ScopeKind, SymbolId, SymbolKind, SymbolType};
+use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind, SymbolType};
 use camfort_semantics::procedures::may_lack_code;
 use camfort_semantics::procedures::transferred_namelist;
 use camfort_source::Span;
@@ -285,8 +285,7 @@ impl Collector<'_, '_> {
     fn structure_changes(&self, write: &VariableWrite<'_>) -> impl Iterator<Item = Change> {
         let (tree, resolved, statement) = (self.scan.tree, self.scan.resolved, write.statement);
         let is_transfer = |value: &Expression| {
-            let intrinsic =
-                as_reference(value).and_then(|call| ExpressionContext { tree, resolved, statement }.intrinsic(call));
+            let intrinsic = as_reference(value).and_then(|call| self.scan.context(statement).intrinsic(call));
             intrinsic.is_some_and(|(row, _)| row.name == "transfer")
         };
         let argument = if let WriteKind::Passed(argument, _) = &write.kind { Some(argument) } else { None };

@@ -1,6 +1,6 @@
 //! Describes the values and the bounds that assignments, ALLOCATE statements and calls give.
 
-use camfort_semantics::names::{ExpressionContext, TypeCategory};
+use camfort_semantics::names::TypeCategory;
 use camfort_syntax::forms::as_name;
 use camfort_syntax::*;
 use rustc_hash::FxHashMap;
@@ -100,7 +100,7 @@ impl<'t> Collector<'_, 't> {
     pub(super) fn bounds_change(&self, write: &VariableWrite<'_>) -> Option<BoundsChange> {
         let (tree, id, reference) = (self.scan.tree, write.statement, &*write.reference);
         let (subscripts, kind) = (reference.parts.last()?.lists.first(), tree.statements[id].kind.executed_statement());
-        let context = ExpressionContext { tree, resolved: self.scan.resolved, statement: id };
+        let context = self.scan.context(id);
         let formula = |expression: Option<&Expression>| {
             let mut builder = FormulaBuilder::new(self, id, reference);
             expression.into_iter().for_each(|expression| builder.add(id, expression));
@@ -108,13 +108,11 @@ impl<'t> Collector<'_, 't> {
         };
         let is_deferred = || {
             let components = Vec::from_iter(reference.parts[1..].iter().map(|part| part.name.name));
-            let class =
-                self.scan.symbol(id, reference).map(|base| data_class(tree, context.resolved, base, &components));
-            let is_dummy = components.is_empty()
-                && self.scan.symbol(id, reference).is_some_and(|base| context.resolved.symbol(base).is_dummy);
-            match class {
-                Some(DataClass::Pointer(_)) => !matches!(write.kind, WriteKind::Assigned(_)),
-                class => is_dummy || matches!(class, Some(DataClass::Allocatable(_))),
+            let Some(base) = context.first_symbol(reference) else { return false };
+            let is_dummy = components.is_empty() && context.resolved.symbol(base).is_dummy;
+            match data_class(tree, context.resolved, base, &components) {
+                DataClass::Pointer(_) => !matches!(write.kind, WriteKind::Assigned(_)),
+                class => is_dummy || matches!(class, DataClass::Allocatable(_)),
             }
         };
         Some(match (&write.kind, subscripts, kind) {
@@ -169,8 +167,7 @@ impl<'t> Collector<'_, 't> {
                 chain.operands().for_each(|operand| self.add_whole_arrays(id, operand, arrays))
             }
             ExpressionKind::Reference(reference) => {
-                let (context, symbol) =
-                    (ExpressionContext { tree, resolved, statement: id }, self.scan.symbol(id, reference));
+                let (context, symbol) = (self.scan.context(id), self.scan.symbol(id, reference));
                 if context
                     .intrinsic(reference)
                     .is_some_and(|(row, _)| row.class == intrinsics::IntrinsicClass::Elemental)

@@ -3,7 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::mem::discriminant;
 
-use camfort_semantics::names::{ExpressionContext, SymbolId, SymbolKind};
+use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_syntax::intrinsics::IntrinsicClass;
 use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::walk_subexpressions;
@@ -73,7 +73,7 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other expression is described by its text")]
     fn add_operation(&mut self, statement: StatementId, expression: &Expression) {
         let (tree, resolved) = (self.collector.scan.tree, self.collector.scan.resolved);
-        let context = ExpressionContext { tree, resolved, statement };
+        let context = self.collector.scan.context(statement);
         discriminant(&expression.kind).hash(&mut self.hasher);
         match &expression.kind {
             // Every numeric type has the small whole numbers exactly.
@@ -128,11 +128,10 @@ impl<'b, 't> FormulaBuilder<'b, 't> {
 
     fn add_reference(&mut self, statement: StatementId, reference: &Reference) {
         let (scan, name) = (self.collector.scan, reference.parts[0].name.name);
-        let context = ExpressionContext { tree: scan.tree, resolved: scan.resolved, statement };
         if self.counters.contains(&name) {
             return;
         }
-        if let Some((intrinsic, _)) = context.intrinsic(reference) {
+        if let Some((intrinsic, _)) = scan.context(statement).intrinsic(reference) {
             self.formula.is_closed &= intrinsic.class != IntrinsicClass::Impure;
             return;
         }

@@ -26,12 +26,10 @@ mod variable;
 mod words;
 
 use std::fmt;
-use std::hash::Hash;
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use camfort_source::dependencies::{Traced, TracedCell};
-use rustc_hash::FxHashMap;
 
 pub use bounds::{AllocatingCall, Allocation, AllocationSite};
 use record::FileRecord;
@@ -42,7 +40,7 @@ pub use variable::Variable;
 use words::Mention;
 pub(super) use words::WordIndex;
 
-use crate::workspace::{PerFile, Project};
+use crate::workspace::{Memo, PerFile, Project};
 
 /// The reason why a variable that has a definition has no relation. It is displayed as a clause.
 #[derive(Clone, Debug)]
@@ -84,13 +82,13 @@ pub struct Definitions {
     formulas: Formulas,
     words: TracedCell<WordIndex>,
     files: PerFile<FileRecord>,
-    histories: Memo<Variable, Answer<Vec<Found>>>,
-    values: Memo<Elements, Answer<Relation>>,
+    histories: Memo<Variable, Traced<Answer<Vec<Found>>>>,
+    values: Memo<Elements, Traced<Answer<Relation>>>,
     /// Whether a relation that replaces an initial value holds in a procedure.
-    readers: Memo<(Elements, String), Result<(), Refusal>>,
+    readers: Memo<(Elements, String), Traced<Result<(), Refusal>>>,
     /// Whether a procedure is not called before a variable is first assigned.
-    orders: Memo<(Variable, String), Result<(), Refusal>>,
-    allocations: Memo<Variable, Answer<Allocation>>,
+    orders: Memo<(Variable, String), Traced<Result<(), Refusal>>>,
+    allocations: Memo<Variable, Traced<Answer<Allocation>>>,
 }
 
 impl Definitions {
@@ -110,9 +108,9 @@ impl Definitions {
         let relevant = Vec::from_iter((0..history.len()).filter(|&index| history[index].may_concern(element)));
         let (search, key) = (Search { index: self, project }, (variable.clone(), relevant));
         let changes = || Vec::from_iter(key.1.iter().map(|&index| history[index].clone()));
-        let relation = self.values.get(&key, || search.relation(variable, &changes()))?;
+        let relation = self.values.get_or_trace(&key, || search.relation(variable, &changes()))?;
         if let Some(initial) = &relation.replaced {
-            self.readers.get(&(key, reader.to_owned()), || {
+            self.readers.get_or_trace(&(key, reader.to_owned()), || {
                 search.check_reader(variable, &relation.assignments, initial, reader)
             })?;
         }
@@ -134,7 +132,7 @@ impl Definitions {
     ) -> Answer<Relation> {
         let relation = self.value(project, variable, element, reader)?;
         let check = || Search { index: self, project }.check_order(variable, &relation.assignments, reader);
-        self.orders.get(&(variable.clone(), reader.to_owned()), check)?;
+        self.orders.get_or_trace(&(variable.clone(), reader.to_owned()), check)?;
         Ok(relation)
     }
 
@@ -150,7 +148,7 @@ impl Definitions {
     ///
     /// If none of them is known. See [`Answer`].
     pub fn bounds(&self, project: &Project, array: &Variable) -> Answer<Allocation> {
-        self.allocations.get(array, || Search { index: self, project }.allocation(array))
+        self.allocations.get_or_trace(array, || Search { index: self, project }.allocation(array))
     }
 
     /// Returns whether the project has a main program. Otherwise other code may set its public variables.
@@ -168,27 +166,6 @@ impl Definitions {
     }
 
     fn history(&self, project: &Project, variable: &Variable) -> Answer<Vec<Found>> {
-        self.histories.get(variable, || Search { index: self, project }.history(variable).map(Arc::new))
-    }
-}
-
-/// Results that are computed on first use. Two threads may compute the same result, so that none waits for another.
-#[derive(Debug)]
-struct Memo<K, V>(Mutex<FxHashMap<K, Traced<V>>>);
-
-impl<K, V> Default for Memo<K, V> {
-    fn default() -> Self {
-        Memo(Mutex::default())
-    }
-}
-
-impl<K: Clone + Eq + Hash, V: Clone> Memo<K, V> {
-    fn get(&self, key: &K, compute: impl FnOnce() -> V) -> V {
-        let table = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = table().get(key).map(|value| value.get().clone());
-        known.unwrap_or_else(|| {
-            let value = Traced::new(compute);
-            table().entry(key.clone()).or_insert(value).get().clone()
-        })
+        self.histories.get_or_trace(variable, || Search { index: self, project }.history(variable).map(Arc::new))
     }
 }

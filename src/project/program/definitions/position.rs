@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::ops::{Range, RangeInclusive};
 
-use camfort_semantics::flow::may_jump;
+use camfort_semantics::flow::{exited_construct, may_jump};
 use camfort_source::Span;
 use camfort_syntax::forms::as_reference;
 use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind, Tree, UnitId};
@@ -142,15 +142,11 @@ impl<'t> ControlPositions<'t> {
     fn after_jumps(&self, id: StatementId, mut position: ControlPosition) -> ControlPosition {
         let tree = self.tree;
         let may_skip = |&&jump: &&StatementId| {
-            let name = match tree.statements[jump].kind.executed_statement() {
-                StatementKind::Exit(name) | StatementKind::Cycle(name) => name.map(|name| name.name),
-                _ => return jump < id,
+            let left = match tree.statements[jump].kind.executed_statement() {
+                StatementKind::Exit(name) | StatementKind::Cycle(name) => exited_construct(tree, jump, *name),
+                _ => None,
             };
-            let left = tree.constructs_around(jump).find(|construct| match name {
-                Some(_) => tree.statements[construct.headers[0]].construct_name.map(|label| label.name) == name,
-                None => construct.kind == ConstructKind::Do,
-            });
-            jump < id && left.is_none_or(|construct| id <= construct.last)
+            jump < id && left.is_none_or(|construct| id <= tree.constructs[construct].last)
         };
         let first = tree.unit_of[id].map_or(id, |unit| tree.units[unit].first);
         let jump = self.jumps_in(first..=id).iter().rfind(may_skip).map(|jump| jump.raw() + 1);

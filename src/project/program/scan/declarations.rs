@@ -64,12 +64,8 @@ impl DeclaredAliases {
         for (id, statement) in tree.statements.iter_enumerated() {
             match &statement.kind {
                 StatementKind::Use { items, .. } => {
-                    for item in items {
-                        if let (Some(local), Some(remote)) =
-                            (name_of(&item.local), item.remote.as_ref().and_then(name_of))
-                        {
-                            add(Some(local), remote);
-                        }
+                    for (local, remote) in items.iter().filter_map(|item| item.renaming()) {
+                        add(Some(local.name), remote.name);
                     }
                 }
                 StatementKind::ModuleProcedure { names, .. } => {

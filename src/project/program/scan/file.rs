@@ -1,9 +1,8 @@
 //! The writes and the calls of a file, by procedure and by variable.
 
-use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use camfort_semantics::names::{self, DerivedTypeTable, ModuleSummary, Resolved, SymbolId, SymbolKind, TypeId};
+use camfort_semantics::names::{self, DerivedTypeTable, ExpressionContext, Resolved, SymbolId, SymbolKind, TypeId};
 use camfort_source::Span;
 use camfort_syntax::{
     Attribute, ExpressionKind, Intent, Name, Reference, StatementId, StatementKind, Tree, UnitId, UnitKind,
@@ -95,7 +94,6 @@ pub(crate) struct FileScan<'t> {
     /// The procedures and main programs in source order. The untimed procedure (a placeholder for code that may run at
     /// any time) has the index after the last one.
     pub units: Vec<UnitId>,
-    modules: OnceCell<Vec<ModuleSummary>>,
     /// The writes of each variable that does not belong to a module.
     local_writes: FxHashMap<SymbolId, Vec<&'t VariableWrite<'t>>>,
     /// The variables that are among the [changed objects](FileScan::changed_objects).
@@ -118,7 +116,6 @@ impl<'t> FileScan<'t> {
             resolved,
             text,
             units: text.units.clone(),
-            modules: OnceCell::new(),
             local_writes: FxHashMap::default(),
             objects: FxHashSet::default(),
             hidden_names: text.hidden.writes.iter().filter(is_change).map(|write| write.name.as_str()).collect(),
@@ -137,10 +134,14 @@ impl<'t> FileScan<'t> {
         self.units.binary_search(&self.tree.unit_of[statement]?).ok()
     }
 
+    pub(crate) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+        ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
+    }
+
     pub(crate) fn is_private(&self, module: Name, name: Name) -> bool {
-        let modules = self.modules.get_or_init(|| names::summarise(self.tree));
-        let module = modules.iter().find(|summary| summary.name == self.tree.names.text(module));
-        module.is_some_and(|module| !module.access.is_public(self.tree.names.text(name)))
+        let unit = self.tree.units.indices().find(|&unit| self.tree.module_name(unit) == Some(module));
+        unit.and_then(|unit| self.resolved.accessibility(self.tree, unit))
+            .is_some_and(|access| !access.is_public(&name))
     }
 
     /// Returns whether a module variable can be changed only by its own module. `declaration` is the variable's type

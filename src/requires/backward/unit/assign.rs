@@ -3,29 +3,27 @@
 use camfort_syntax::StatementId;
 
 use super::conversion::{converted, is_conversion_known};
-use super::unknowns::UnknownValues;
-use super::variables::UnitVariables;
+use super::statement::StatementTransformer;
 use crate::backward::build;
 use crate::backward::designator::{Overlap, assigned_part, overlap, prefixes, root_variable, substitute_variable};
 use crate::backward::formula::{Formula, Type};
 use crate::backward::inquiries::map_subscripts;
 
-/// An assignment whose target and value are formulas.
-pub(super) struct LoweredAssignment<'a> {
-    pub variables: &'a UnitVariables<'a>,
-    pub unknowns: &'a UnknownValues<'a>,
-    pub statement: StatementId,
-    pub target: &'a Formula,
-    pub value: &'a Formula,
-}
-
-impl LoweredAssignment<'_> {
-    /// Returns the precondition of the assignment, by substituting the value for the target.
-    pub(super) fn precondition(&self, formula: &Formula) -> Formula {
-        let LoweredAssignment { variables, unknowns, statement, target, .. } = *self;
+impl StatementTransformer<'_> {
+    /// Returns the precondition of an assignment for the postcondition `formula`, by substituting the value for the
+    /// target.
+    pub(super) fn before_store(
+        &self,
+        formula: &Formula,
+        id: StatementId,
+        target: &Formula,
+        value: &Formula,
+    ) -> Formula {
+        let StatementTransformer { variables, unknowns, .. } = *self;
         let Some(root) = root_variable(target).filter(|root| formula.may_mention(root)) else { return formula.clone() };
         let type_ = target.type_();
-        let value = converted(self.value.clone(), type_);
+        let mut old_subscript = |subscript: &Formula| self.before_store(subscript, id, target, value);
+        let value = converted(value.clone(), type_);
         let is_modelled = is_conversion_known(&value, type_) && !value.has_unknown();
         let keeps_shape =
             target.rank() > value.rank() && !value.has_unknown() && !matches!(type_, Type::Character(_) | Type::Other);
@@ -36,9 +34,9 @@ impl LoweredAssignment<'_> {
         };
         let has_same_bounds =
             || variables.begins_at_one(target) && (root_variable(&value).is_none() || variables.begins_at_one(&value));
-        let mut replace = unknowns.replacer(statement);
-        substitute_variable(&unknowns.forget_allocations(formula, statement, &is_reallocated), &root, &mut |node| {
-            let old_value = map_subscripts(node, &mut |subscript| self.precondition(subscript));
+        let mut replace = unknowns.replacer(id);
+        substitute_variable(&unknowns.forget_allocations(formula, id, &is_reallocated), &root, &mut |node| {
+            let old_value = map_subscripts(node, &mut old_subscript);
             let known_value = match overlap(target, &old_value) {
                 Overlap::None => Some(old_value),
                 Overlap::Inside(steps) => {

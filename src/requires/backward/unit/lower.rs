@@ -252,7 +252,7 @@ impl<'u> ExpressionLowering<'u> {
     /// Returns the value of a named constant, or a reference to the constant if its value is unknown.
     fn named_constant(&self, symbol: SymbolId, depth: u8) -> Option<Formula> {
         let symbol = canonical_symbol(self.resolved, symbol);
-        if let Some(value) = self.variables.integer_constant(symbol) {
+        if let SymbolKind::Parameter(Some(value)) = self.resolved.symbol(symbol).kind {
             return Some(build::integer(value));
         }
         if let Some(cached_value) = self.constants.borrow().get(&symbol) {
@@ -323,12 +323,7 @@ impl<'u> ExpressionLowering<'u> {
         let [part] = reference.parts.as_slice() else { return None };
         let [argument_list] = part.lists.as_slice() else { return None };
         let intrinsic = intrinsics::function(self.tree.names.text(part.name.name))?;
-        if argument_list
-            .items
-            .iter()
-            .filter_map(Argument::expression)
-            .any(|argument| self.tree.ends_with_blank(argument))
-        {
+        if reference.arguments().filter_map(Argument::expression).any(|argument| self.tree.ends_with_blank(argument)) {
             return None;
         }
         if intrinsic.class == IntrinsicClass::TypeInquiry {

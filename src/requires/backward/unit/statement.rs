@@ -12,7 +12,6 @@ use camfort_syntax::{Expression, Name, Reference, StatementId, StatementKind, co
 use oxc_index::IndexVec;
 use rustc_hash::FxHashMap;
 
-use super::assign::LoweredAssignment;
 use super::callee::Callee;
 use super::changes::UnitChanges;
 use super::lower::ExpressionLowering;
@@ -24,8 +23,8 @@ use crate::backward::inquiries::before_allocation;
 
 /// Computes the precondition of each statement of a unit from its postcondition.
 pub(crate) struct StatementTransformer<'u> {
-    variables: &'u UnitVariables<'u>,
-    unknowns: &'u UnknownValues<'u>,
+    pub(super) variables: &'u UnitVariables<'u>,
+    pub(super) unknowns: &'u UnknownValues<'u>,
     changes: &'u UnitChanges<'u>,
     lowering: &'u ExpressionLowering<'u>,
     /// The variables that each statement may change.
@@ -161,12 +160,8 @@ impl<'u> StatementTransformer<'u> {
                     let formula = self.unknowns.forget_all(&formula, &self.changes.exposed_to_calls, id);
                     self.unknowns.forget_shared(&formula, id, &|root| self.changes.may_change_implicitly(root))
                 }
-                ImplicitEffect::Value(symbol) => self.unknowns.forget(&formula, &self.variables.root(symbol), id),
-                ImplicitEffect::Allocation(symbol) => {
-                    let root = self.variables.root(symbol);
-                    let is_reallocated = |object: &Formula| root_variable(object).as_ref() == Some(&root);
-                    let formula = self.unknowns.forget_allocations(&formula, id, &is_reallocated);
-                    self.unknowns.forget(&formula, &root, id)
+                ImplicitEffect::Value(symbol) | ImplicitEffect::Allocation(symbol) => {
+                    self.unknowns.forget(&formula, &self.variables.root(symbol), id)
                 }
             };
         }
@@ -202,17 +197,6 @@ impl<'u> StatementTransformer<'u> {
         };
         let targets = if self.is_through_pointer(id, target) { self.changes.pointer_targets.as_slice() } else { &[] };
         self.unknowns.forget_all(&precondition, targets, id)
-    }
-
-    fn before_store(
-        &self,
-        postcondition: &Formula,
-        statement: StatementId,
-        target: &Formula,
-        value: &Formula,
-    ) -> Formula {
-        LoweredAssignment { variables: self.variables, unknowns: self.unknowns, statement, target, value }
-            .precondition(postcondition)
     }
 
     /// Lowers the target of an assignment, if it is modelled.

@@ -32,8 +32,7 @@ impl<'u> UnitVariables<'u> {
         flow: &'u UnitFlow,
         declared_arrays: &'u DeclaredArrays<'u>,
     ) -> Self {
-        let dummies = dummy_symbols(tree, resolved, flow.unit).into_iter();
-        let dummies = dummies.map(|symbol| Some(canonical_symbol(resolved, symbol?))).collect();
+        let dummies = dummy_symbols(tree, resolved, flow.unit);
         UnitVariables { tree, resolved, flow, declared_arrays, dummies, cache: RefCell::default() }
     }
 
@@ -113,11 +112,6 @@ impl<'u> UnitVariables<'u> {
     pub(crate) fn namelist_values(&self, statement: StatementId, group: Name) -> Vec<Formula> {
         let symbols = namelist_symbols(self.tree, self.resolved, statement, group);
         symbols.into_iter().map(|symbol| self.value(symbol)).collect()
-    }
-
-    /// Returns the value of a named integer constant.
-    pub(super) fn integer_constant(&self, symbol: SymbolId) -> Option<i64> {
-        if let SymbolKind::Parameter(value) = self.resolved.symbol(symbol).kind { value } else { None }
     }
 
     /// Returns whether a formula is a variable of this unit whose declared lower bounds are 1.

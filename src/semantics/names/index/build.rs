@@ -9,11 +9,11 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::digests::name_key;
 use super::{ExternalFile, IndexView, Layer, LookupResult, ModuleEntry, ModuleIndex, ModuleSymbol, UseTarget};
-use crate::names::constant::Environment;
-use crate::names::declared::{DeclaredKind, DeclaredUse, ModuleSummary};
+use crate::names::constant::{Environment, VisibleEntity};
+use crate::names::declared::{DeclaredUse, ModuleSummary};
 use crate::names::entity::{EntityProperties, Resolver, resolve_derived_type, resolve_properties};
 use crate::names::namesakes::{BuildTargets, ModuleNames};
-use crate::names::symbol::{BaseType, Bounds, DerivedTypeTable, SymbolKind, SymbolType, TypeId};
+use crate::names::symbol::{DerivedTypeTable, SymbolKind, TypeId};
 
 impl ModuleIndex {
     /// Builds the index of these modules.
@@ -176,11 +176,7 @@ fn unresolved_entry(layer: &mut Layer, summary: &mut ModuleSummary) -> ModuleEnt
     let first_type = layer.first_type + layer.types.len() as u32;
     layer.types.extend(summary.types.iter().map(|_| DerivedTypeTable::default()));
     let symbols = summary.symbols.iter().map(|declaration| {
-        let mut properties = EntityProperties::unknown();
-        if let DeclaredKind::DerivedType(index) = declaration.kind {
-            properties.kind = SymbolKind::DerivedType;
-            properties.type_ = Some(SymbolType::plain(BaseType::Derived(TypeId::from_raw(first_type + index))));
-        }
+        let properties = EntityProperties::unresolved(declaration, first_type);
         ModuleSymbol { name: declaration.name.clone(), properties, attributes: declaration.attributes }
     });
     let symbols: Vec<ModuleSymbol> = symbols.collect();
@@ -292,46 +288,23 @@ struct ModuleView<'a> {
     module: u32,
 }
 
-impl ModuleView<'_> {
-    fn symbol<'n>(&'n self, name: &'n str) -> Option<&'n ModuleSymbol> {
-        let LookupResult::Symbol(_, symbol) = self.tables.find(self.module, name, true) else { return None };
-        Some(symbol)
-    }
-}
-
 impl Environment<String> for ModuleView<'_> {
     fn text<'n>(&'n self, name: &'n String) -> &'n str {
         name
     }
 
-    fn integer_parameter(&self, name: &String) -> Option<i64> {
-        self.tables.find(self.module, name, true).constant()
-    }
-
-    fn real_values(&self, name: &String) -> Option<Arc<[f64]>> {
-        self.symbol(name)?.properties.real_values.clone()
-    }
-
-    fn elements(&self, name: &String) -> Option<Arc<[i64]>> {
-        self.symbol(name)?.properties.elements.clone()
-    }
-
-    fn bounds(&self, name: &String) -> Option<Vec<Bounds>> {
-        Some(self.symbol(name)?.properties.shape.as_ref()?.bounds.clone())
-    }
-
-    fn type_of(&self, name: &String) -> Option<SymbolType> {
-        self.symbol(name)?.properties.type_
-    }
-
-    fn is_declared(&self, name: &String) -> bool {
-        self.symbol(name).is_some_and(|symbol| !matches!(symbol.properties.kind, SymbolKind::Intrinsic))
+    fn entity<'n>(&'n self, name: &'n String) -> VisibleEntity<'n> {
+        let lookup = self.tables.find(self.module, name, true);
+        if let LookupResult::Symbol(_, symbol) = lookup {
+            return symbol.properties.as_entity();
+        }
+        VisibleEntity { integer: lookup.constant(), ..VisibleEntity::default() }
     }
 }
 
 impl Resolver<String> for ModuleView<'_> {
     fn derived_type(&self, name: &String) -> Option<TypeId> {
-        self.symbol(name)?.properties.type_?.derived()
+        self.entity(name).type_?.derived()
     }
 
     fn derived_type_id(&self, index: u32) -> TypeId {

@@ -268,6 +268,11 @@ impl ModuleIndex {
         self.view().find(module, name, host_view)
     }
 
+    /// Looks a name up as the statements inside the module with a lower-case name see it.
+    pub(super) fn find_inside<'a>(&'a self, module: &str, name: &'a str) -> LookupResult<'a> {
+        self.use_target(module).module().map_or(LookupResult::Absent, |module| self.find(module, name, true))
+    }
+
     /// Returns the symbol that a module itself declares with this name, ignoring imported names.
     pub(super) fn local_symbol(&self, module: u32, name: &str) -> Option<&ModuleSymbol> {
         let entry = self.view().module(module)?;
@@ -317,11 +322,6 @@ impl ModuleIndex {
 
     pub(super) fn module_name_and_file(&self, id: u32) -> Option<(&str, &Path)> {
         self.view().module(id).map(|entry| (entry.name.as_str(), entry.file.as_path()))
-    }
-
-    /// Returns the name of a module.
-    pub fn module_name(&self, id: u32) -> Option<&str> {
-        self.view().module(id).map(|entry| entry.name.as_str())
     }
 
     /// Returns the cycle of USE statements as text (`a -> b -> a`), if it contains `used_module` and `using_module` is

@@ -5,7 +5,7 @@
 use camfort_source::{Comment, append_conditional_code, conditional_code};
 use camfort_syntax::intrinsics::{self, OPENMP_PREFIXES};
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{ExpressionKind, Name, Reference, Statement, StatementId, StatementKind, Tree, declarative};
+use camfort_syntax::{Name, Reference, Statement, StatementId, StatementKind, Tree, declarative};
 
 use super::{LocatedEffects, is_definable, may_reallocate};
 use crate::flow::{ImplicitEffect, names_in_text};
@@ -92,10 +92,8 @@ impl ConditionalLines<'_, '_> {
                 self.define(reference, access);
             } else if self.calls_procedure(reference, access) {
                 self.effects.push(ImplicitEffect::Call);
-                for argument in reference.arguments().filter_map(|argument| argument.expression()) {
-                    if let ExpressionKind::Reference(actual) = &argument.kind {
-                        self.define(actual, Access::Argument);
-                    }
+                for actual in reference.arguments().filter_map(|argument| argument.reference()) {
+                    self.define(actual, Access::Argument);
                 }
                 if reference.parts.len() > 1 {
                     self.define(reference, Access::Allocated);

@@ -77,11 +77,8 @@ impl<'t> FileAccesses<'t> {
     }
 
     fn is_too_deep(&self, id: UnitId) -> bool {
-        let tree = self.procedures.tree;
-        self.procedures.statements(id).iter().any(|&statement| {
-            let mut constructs = tree.construct_ids_around(statement);
-            constructs.nth(MAX_DEPTH).is_some()
-        })
+        let (tree, statements) = (self.procedures.tree, self.procedures.statements(id));
+        statements.iter().any(|&statement| tree.constructs_around(statement).nth(MAX_DEPTH).is_some())
     }
 
     /// Returns the procedures that a unit contains directly.

@@ -217,12 +217,10 @@ impl<'a, 't> ScalarState<'a, 't> {
         if let Some(&cached_variable) = self.scalars.get(&cache_key) {
             return cached_variable;
         }
-        let (key, names) = (&cache_key.0, &self.procedures.tree.names);
-        let first = self.procedures.resolved.symbol(key.symbol).name;
-        let path: Vec<&str> = [&first].into_iter().chain(&key.components).map(|&name| names.text(name)).collect();
+        let key = &cache_key.0;
         let origin = if version == 0 { ValueOrigin::Entry(key.clone()) } else { ValueOrigin::Changed };
         let scope = self.versions[version].0;
-        let (text, operands) = (path.join("%"), vec![key.clone()]);
+        let (text, operands) = (key.text(self.procedures.tree, self.procedures.resolved), vec![key.clone()]);
         let variable = self.push(ValueInfo { origin, scope, text, operands, tests_allocation: false });
         self.scalars.insert(cache_key, variable);
         variable

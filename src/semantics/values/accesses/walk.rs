@@ -15,7 +15,9 @@ use super::model::{StatementPoint, UnitAccesses};
 use super::subscripts::AccessRecorder;
 use super::uses::{UnitUses, VariableUse};
 use super::values::{ChangedStorage, KnownValue, OuterConstants, ScalarState};
-use crate::flow::{ImplicitEffect, Jumps, canonical_symbol, do_loop_exits, ends_program, loops_and_control};
+use crate::flow::{
+    ImplicitEffect, Jumps, canonical_symbol, do_loop_exits, ends_program, exited_construct, loops_and_control,
+};
 use crate::names::{Resolved, SymbolId};
 use crate::procedures::FileProcedures;
 
@@ -431,16 +433,7 @@ impl<'a, 't> AccessWalker<'a, 't> {
 
     /// Executes EXIT or CYCLE.
     fn leave_construct(&mut self, id: StatementId, name: Option<Identifier>) {
-        let tree = self.tree;
-        let mut constructs =
-            std::iter::successors(self.construct(id), |construct| Some(&tree.constructs[construct.parent?]));
-        let left = constructs.find(|construct| match name {
-            Some(name) => tree.statements[construct.headers[0]]
-                .construct_name
-                .is_some_and(|construct_name| construct_name.name == name.name),
-            None => construct.kind == ConstructKind::Do,
-        });
-        match left {
+        match exited_construct(self.tree, id, name).map(|construct| &self.tree.constructs[construct]) {
             Some(left) if left.kind == ConstructKind::Do => self.control.leave_iteration(left.headers[0]),
             Some(left) => self.control.jump(id, Some(left.last)),
             None => {}

@@ -116,12 +116,12 @@ impl ObligationChecker<'_> {
         seeks_counterexample: bool,
     ) {
         let facts = self.decide(statement, operands, &arrays);
-        if is_reported(&statement.verdict) && self.rests_on_empty_loop(statement) {
+        if statement.verdict.is_reported() && self.rests_on_empty_loop(statement) {
             statement.verdict = Verdict::Assumed;
         }
         self.blame_harmful(statement);
         // In unreachable code every claim is vacuously certain.
-        if is_reported(&statement.verdict) {
+        if statement.verdict.is_reported() {
             let guard = if let Verdict::Fails(number, _) = statement.verdict {
                 statement.obligations[number].guard.clone()
             } else {
@@ -181,9 +181,8 @@ impl ObligationChecker<'_> {
             let guarded_path = Condition::all([path_condition.clone(), anomaly.guard.clone()]);
             let reachability_query = self.with_background([guarded_path.clone()], true);
             // A fact may come from a faulty statement, so it can excuse an anomaly but cannot establish one.
-            let intention_query = self.with_background([guarded_path.clone(), anomaly.harmless_if.clone()], false);
-            let is_certain =
-                self.solver.is_impossible(&intention_query) && !self.solver.is_impossible(&reachability_query);
+            let is_certain = self.is_impossible([guarded_path.clone(), anomaly.harmless_if.clone()])
+                && !self.solver.is_impossible(&reachability_query);
             is_certain && self.gap(&guarded_path, std::slice::from_ref(&anomaly.harmless_if)).is_none()
         });
         anomalies
@@ -412,13 +411,5 @@ impl ObligationChecker<'_> {
         let is_reached = !self.solver.is_impossible(&reachability_query);
         let gap = if is_reached { self.gap(guarded_path, conditions) } else { Some(Gap::Unreached) };
         Some(gap.map_or(Verdict::Contradicts(with_facts), Verdict::Undecided))
-    }
-}
-
-/// Returns whether a verdict is certain enough to be reported.
-fn is_reported(verdict: &Verdict) -> bool {
-    match verdict {
-        Verdict::Fails(..) | Verdict::Contradicts(_) | Verdict::OnlyIf(_) => true,
-        Verdict::Holds | Verdict::Assumed | Verdict::Unreachable | Verdict::Undecided(_) => false,
     }
 }

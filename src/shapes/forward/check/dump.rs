@@ -2,17 +2,13 @@
 
 use std::fmt::Write;
 
-use crate::forward::obligation::Obligation;
+use crate::forward::summarise::ObligationText;
 use crate::forward::unit::SymbolicUnit;
 
 use super::verdict::{CheckedStatement, Verdict};
 
 /// Prints the obligations of each statement with their rule, condition, guard and verdict.
-pub fn dump(
-    unit: &SymbolicUnit<'_>,
-    statements: &[CheckedStatement],
-    text: &dyn Fn(&SymbolicUnit<'_>, &Obligation) -> String,
-) -> String {
+pub fn dump(unit: &SymbolicUnit<'_>, statements: &[CheckedStatement], text: ObligationText) -> String {
     let mut output = String::new();
     for statement in statements {
         let line = unit.code.tree.source.texts.locate(unit.code.tree.statements[statement.statement].span).1.line;

@@ -37,13 +37,7 @@ impl ObligationChecker<'_> {
     /// Returns whether a verdict assumes that a loop in a callee runs, although the loop would run only if a size were
     /// zero or negative. For example, `do k = have + 1, want` is meant to be empty in a call that passes 1 for `want`.
     pub(super) fn rests_on_empty_loop(&mut self, statement: &CheckedStatement) -> bool {
-        let blamed_indices = if let Verdict::Fails(number, _) = &statement.verdict {
-            std::slice::from_ref(number)
-        } else {
-            &statement.unproved
-        };
-        let mut obligations = blamed_indices.iter().map(|&index| &statement.obligations[index]);
-        obligations.any(|obligation| {
+        statement.blamed_obligations().any(|obligation| {
             matches!(obligation.subject, Subject::Callee { .. })
                 && self.needs_size_below_one(&statement.path_condition, &obligation.guard)
         })

@@ -28,6 +28,13 @@ pub enum Verdict {
     Undecided(Gap),
 }
 
+impl Verdict {
+    /// Returns whether the verdict is certain enough to be reported.
+    pub fn is_reported(&self) -> bool {
+        matches!(self, Verdict::Fails(..) | Verdict::Contradicts(_) | Verdict::OnlyIf(_))
+    }
+}
+
 /// An equality that a statement requires between two extents of an array, or between an extent and 1.
 #[derive(Clone, Debug)]
 pub struct Equality {
@@ -96,6 +103,16 @@ impl CheckedStatement {
 
     pub fn unproved_obligations(&self) -> impl Iterator<Item = &Obligation> {
         self.unproved.iter().map(|&number| &self.obligations[number])
+    }
+
+    /// Returns the obligation that fails, certainly or for the counterexample, or else all unproved obligations.
+    pub fn blamed_obligations(&self) -> impl Iterator<Item = &Obligation> {
+        let numbers = match (&self.verdict, &self.counterexample) {
+            (Verdict::Fails(number, _), _) => std::slice::from_ref(number),
+            (_, Some(example)) => std::slice::from_ref(&example.obligation),
+            (_, None) => &self.unproved,
+        };
+        numbers.iter().map(|&number| &self.obligations[number])
     }
 
     /// Counts the subscripts of an array that are not always within its bounds.

@@ -12,4 +12,4 @@ mod unit;
 pub use called::ProcedureCall;
 pub(super) use called::StatementCalls;
 pub(super) use mentioned::{KeyId, KeyRange};
-pub use unit::{UnitCode, UnitParts};
+pub use unit::UnitCode;

@@ -20,7 +20,7 @@ impl UnitCode<'_> {
         if variable.is_target
             || variable.is_volatile
             || self.flow.effects.implicit.iter().any(|(_, effect)| effect.variable() == Some(symbol))
-            || self.changed_by_internal.contains(&symbol)
+            || self.file.changed_by_internal.contains(&symbol)
             || self.passed_to_undeclared().contains(&symbol)
             || is_structure && self.flow.effects.calls.iter().any(is_object)
         {
@@ -59,7 +59,7 @@ impl UnitCode<'_> {
 
     /// Returns the value that this file declares for an integer or logical scalar; a logical value is 0 or 1.
     pub fn initial_value(&self, symbol: SymbolId) -> Option<Term> {
-        let (statement, value) = self.initial_values.variable_value(symbol)?;
+        let (statement, value) = self.file.initial_values.variable_value(symbol)?;
         let type_ = self.resolved.symbol(symbol).type_?;
         if type_.is_integer() {
             return self.resolved.integer_constant(self.tree, statement, value).map(constant);

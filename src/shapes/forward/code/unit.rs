@@ -1,12 +1,12 @@
 //! The properties of a unit that are known before it is executed.
 
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
 
-use camfort_project::program::{DeclaredArrays, InitialValues};
+use camfort_project::program::FileVariables;
 use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical_symbol, ends_program, selector_of};
 use camfort_semantics::names::Storage;
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, SymbolId, SymbolKind};
+use camfort_semantics::procedures::dummy_symbols;
 use camfort_semantics::values::ArrayKey;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{Argument, DoControl, ExpressionKind, Reference, StatementId, StatementKind, Tree, declarative};
@@ -17,32 +17,14 @@ use super::mentioned::{KeyRange, MentionedVariables};
 use crate::forward::store::EntryVariable;
 use crate::forward::summary::Callees;
 
-/// The inputs for the analysis of a unit.
-pub struct UnitParts<'t> {
-    pub tree: &'t Tree,
-    pub resolved: &'t Resolved,
-    /// The control flow and data flow of the unit.
-    pub flow: &'t UnitFlow,
-    /// The arrays that the file declares.
-    pub declared_arrays: &'t DeclaredArrays<'t>,
-    /// The initial values that the file declares.
-    pub initial_values: &'t InitialValues<'t>,
-    /// The summaries of the unit's callees.
-    pub callees: &'t dyn Callees,
-    /// The unit's dummy arguments in order.
-    pub dummies: Vec<Option<SymbolId>>,
-    /// Variables of this unit or its hosts that internal procedures may change.
-    pub changed_by_internal: &'t BTreeSet<SymbolId>,
-}
-
 /// The code of a unit: its statements, variables and calls. It does not change during symbolic execution.
 pub struct UnitCode<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     /// The control flow and data flow of the unit.
     pub flow: &'t UnitFlow,
-    /// The arrays that the file declares.
-    pub declared_arrays: &'t DeclaredArrays<'t>,
+    /// The declared arrays and initial values of the file, and the variables that internal procedures may change.
+    pub file: &'t FileVariables<'t>,
     /// The summaries of the unit's callees.
     pub callees: &'t dyn Callees,
     /// The unit's dummy arguments in order.
@@ -51,8 +33,6 @@ pub struct UnitCode<'t> {
     pub mentioned: MentionedVariables,
     /// The sorted positions of calls that may end the program, according to the known summaries.
     pub stopping_calls: Vec<FlowPosition>,
-    pub(super) initial_values: &'t InitialValues<'t>,
-    pub(super) changed_by_internal: &'t BTreeSet<SymbolId>,
     /// The associate names, each with the variable or component that it denotes.
     pub(super) associations: Vec<(SymbolId, ArrayKey)>,
     /// The variables that may be arguments of functions whose declarations are missing.
@@ -75,20 +55,22 @@ pub struct SharedVariable {
 
 impl<'t> UnitCode<'t> {
     /// Collects the variables and the calls of a unit.
-    pub fn new(parts: UnitParts<'t>) -> Self {
-        let UnitParts { tree, resolved, flow, declared_arrays, initial_values, callees, dummies, changed_by_internal } =
-            parts;
+    pub fn new(
+        tree: &'t Tree,
+        resolved: &'t Resolved,
+        flow: &'t UnitFlow,
+        file: &'t FileVariables<'t>,
+        callees: &'t dyn Callees,
+    ) -> Self {
         let mut code = UnitCode {
             tree,
             resolved,
             flow,
-            declared_arrays,
+            file,
             callees,
-            dummies,
+            dummies: dummy_symbols(tree, resolved, flow.unit),
             mentioned: MentionedVariables::new(tree, resolved, flow),
             stopping_calls: Vec::new(),
-            initial_values,
-            changed_by_internal,
             associations: Vec::new(),
             passed_to_undeclared: OnceCell::new(),
             calls: FxHashMap::default(),
@@ -193,7 +175,7 @@ impl<'t> UnitCode<'t> {
             || variable.in_common
             || variable.use_associated
             || is_host_associated
-            || self.changed_by_internal.contains(&symbol)
+            || self.file.changed_by_internal.contains(&symbol)
     }
 
     /// Formats the name of a variable with its components, as in `a%b%c`.
@@ -201,13 +183,17 @@ impl<'t> UnitCode<'t> {
         key.text(self.tree, self.resolved)
     }
 
+    /// Returns the variable that a reference starts with: `a` for `a(i)%b`.
+    pub fn first_symbol(&self, id: StatementId, reference: &Reference) -> Option<SymbolId> {
+        Some(canonical_symbol(self.resolved, self.resolved.symbol_at(id, reference.parts.first()?.name.name)?))
+    }
+
     /// Returns the variable and components of a reference, if only its last part has subscripts.
     pub fn key_of(&self, id: StatementId, reference: &Reference) -> Option<ArrayKey> {
-        let symbol = self.resolved.symbol_at(id, reference.parts.first()?.name.name)?;
+        let symbol = self.first_symbol(id, reference)?;
         let (_, prefix) = reference.parts.split_last()?;
         let is_single_object = prefix.iter().all(|part| part.lists.is_empty());
-        is_single_object
-            .then(|| ArrayKey::canonical(self.resolved, canonical_symbol(self.resolved, symbol), &reference.parts))
+        is_single_object.then(|| ArrayKey::canonical(self.resolved, symbol, &reference.parts))
     }
 
     /// Returns another component of the object that has the component `key`. `name` is a data name such as

@@ -61,7 +61,7 @@ impl<'t> AppliedFacts<'t> {
         let fixed = code.mentioned.symbols().filter(is_fixed).collect();
         // Only a procedure with an assumed-shape argument has such facts, and finding them takes all its callers.
         let has_assumed_shape = code.dummies.iter().flatten().any(|&dummy| {
-            code.resolved.symbol(dummy).shape.is_some() && !code.declared_arrays.has_explicit_shape(dummy)
+            code.resolved.symbol(dummy).shape.is_some() && !code.file.declared_arrays.has_explicit_shape(dummy)
         });
         let caller_facts = if has_assumed_shape { program.derived.caller_facts(procedure) } else { &[] };
         let (variables, value_sources, array_sources) = Default::default();

@@ -10,6 +10,7 @@ use super::applied::{AppliedFacts, ProgramFacts};
 use crate::forward::code::UnitCode;
 use crate::forward::element::ArrayElement;
 use crate::forward::region::LoopRegionId;
+use crate::forward::state::extent_name;
 use crate::forward::store::{Aspect, EntryValue, VariableOrigin, VariableTable};
 
 /// The entry values that a unit has used so far. Each is created on first use, with the facts that apply to it.
@@ -52,10 +53,9 @@ impl<'t> EntryValues<'t> {
         let name = self.code.name_of(key);
         let text = match aspect {
             Aspect::Value => name,
-            Aspect::Extent(dimension) => match self.code.rank_of(key) {
-                Some(1) => format!("size({name})"),
-                _ => format!("size({name},{})", dimension + 1),
-            },
+            Aspect::Extent(dimension) => {
+                extent_name(&name, dimension + 1, self.code.rank_of(key).map_or(0, usize::from))
+            }
             Aspect::LowerBound(dimension) => format!("lbound({name},{})", dimension + 1),
             Aspect::Present => format!("present({name})"),
             Aspect::Storage => format!("the storage of {name}"),

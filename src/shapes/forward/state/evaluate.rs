@@ -163,6 +163,6 @@ impl SymbolicUnit<'_> {
 }
 
 /// Formats the extent of a dimension, which is counted from 1.
-fn extent_name(array: &str, dimension: usize, rank: usize) -> String {
+pub(crate) fn extent_name(array: &str, dimension: usize, rank: usize) -> String {
     if rank == 1 { format!("size({array})") } else { format!("size({array},{dimension})") }
 }

@@ -12,5 +12,6 @@ mod versions;
 
 pub(super) use bounds::dimensions_of_extents;
 pub use bounds::{DimensionBounds, Dimensions, explicit_dimension, extent_between, extent_product, from_extent};
+pub(super) use evaluate::extent_name;
 pub(super) use history::{Renewal, StateHistory};
 pub use versions::SymbolicState;

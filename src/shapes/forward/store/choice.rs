@@ -43,19 +43,18 @@ impl ValueStore {
         if terms.iter().all(|term| *term == terms[0]) {
             return terms[0].clone();
         }
-        let variable = self.variables.fresh(name(), region, VariableOrigin::Joined);
         if conditions.is_tracked {
-            self.deferred_definitions
-                .insert(variable, DeferredDefinition::Join(Rc::clone(&conditions.per_path), terms));
-        } else {
-            let mut reads = Vec::new();
-            conditions.per_path.iter().for_each(|condition| condition.collect_variables(&mut reads));
-            terms.iter().for_each(|term| collect_variables(term, &mut reads));
-            reads.sort_unstable();
-            reads.dedup();
-            self.variables.mark_opaque(variable, reads);
+            let variable = self.variables.fresh(name(), region, VariableOrigin::Joined);
+            let definition = DeferredDefinition::Join(Rc::clone(&conditions.per_path), terms);
+            self.deferred_definitions.insert(variable, definition);
+            return variable_term(variable);
         }
-        variable_term(variable)
+        let mut reads = Vec::new();
+        conditions.per_path.iter().for_each(|condition| condition.collect_variables(&mut reads));
+        terms.iter().for_each(|term| collect_variables(term, &mut reads));
+        reads.sort_unstable();
+        reads.dedup();
+        self.variables.fresh_term(name(), region, VariableOrigin::Opaque(reads.into()))
     }
 }
 

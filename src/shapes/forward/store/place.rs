@@ -102,11 +102,6 @@ impl VariableTable {
         self.0[variable.0 as usize].text = text.into();
     }
 
-    /// Marks a variable as unmodelled (opaque). `reads` lists the variables from which its value is computed.
-    pub fn mark_opaque(&mut self, variable: SymbolicVariable, reads: Vec<SymbolicVariable>) {
-        self.0[variable.0 as usize].origin = VariableOrigin::Opaque(reads.into());
-    }
-
     /// Records that the value of an unmodelled variable also depends on `reads`.
     pub fn add_reads(&mut self, variable: SymbolicVariable, reads: impl IntoIterator<Item = SymbolicVariable>) {
         if let VariableOrigin::Opaque(inputs) | VariableOrigin::Data(inputs) = &mut self.0[variable.0 as usize].origin {

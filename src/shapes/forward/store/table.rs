@@ -1,6 +1,6 @@
 //! The symbolic variables of a unit, with the loops in which they vary.
 
-use camfort_math::symbolic::{Atom, Condition, SymbolicVariable, Term};
+use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::limits;
 use camfort_syntax::StatementId;
@@ -11,6 +11,7 @@ use super::place::{VariableOrigin, VariableTable};
 use crate::forward::region::{LoopRegion, LoopRegionId, LoopRegions, Replacements};
 
 /// The symbolic variables of a unit and their definitions. The store does not refer to the unit's syntax.
+#[derive(Default)]
 pub struct ValueStore {
     pub variables: VariableTable,
     pub regions: LoopRegions,
@@ -32,17 +33,7 @@ const MAX_PARTS: usize = 60;
 impl ValueStore {
     /// Creates a store without variables. `stopping_calls` are the positions of calls that may end the program.
     pub fn new(regions: LoopRegions, stopping_calls: Vec<FlowPosition>) -> Self {
-        let (variables, read_values, deferred_definitions, replacements, inquired_bounds, ranges) = Default::default();
-        ValueStore {
-            variables,
-            regions,
-            read_values,
-            deferred_definitions,
-            replacements,
-            stopping_calls,
-            inquired_bounds,
-            ranges,
-        }
+        ValueStore { regions, stopping_calls, ..ValueStore::default() }
     }
 
     /// Adds a loop region for a loop within a single statement: FORALL or an implied DO.
@@ -73,18 +64,11 @@ impl ValueStore {
 
     /// Returns the symbolic variable for the result of LBOUND or UBOUND. On the first request, `make` creates and
     /// defines it.
-    pub fn inquired_bound(
-        &mut self,
-        key: (LoopRegionId, Term, Term),
-        make: impl FnOnce(&mut Self) -> (Term, Condition),
-    ) -> Term {
+    pub fn inquired_bound(&mut self, key: (LoopRegionId, Term, Term), make: impl FnOnce(&mut Self) -> Term) -> Term {
         if let Some(cached_term) = self.inquired_bounds.get(&key) {
             return cached_term.clone();
         }
-        let (term, definition) = make(self);
-        if let Some((Atom::SymbolicVariable(variable), 1)) = term.single_term() {
-            self.variables.define(*variable, definition);
-        }
+        let term = make(self);
         self.inquired_bounds.insert(key, term.clone());
         term
     }
