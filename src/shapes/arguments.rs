@@ -71,6 +71,7 @@ impl ObligationCollector {
         self.under_condition(Condition::all(has_elements.chain(has_columns)), |collector| {
             let (rule, subjects) = (&rules::DUMMY_BOUNDS_DIFFER, vec![array, dummy.to_string()]);
             if let Some(anomaly) = collector.record_anomaly(rule, actual.span, harmless_if, message, subjects) {
+                // A routine for vectors, such as a norm, is often given a vector with other bounds on purpose.
                 anomaly.mitigation = (extents.len() == 1).then_some(Mitigation::VectorRoutine);
             }
         });

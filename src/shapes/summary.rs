@@ -25,7 +25,6 @@ impl UnitAnalysis<'_> {
         let heading = &ProcedureHeading::new(unit.code.tree, unit.code.resolved, unit.code.flow.unit)?;
         let mut summary = ProcedureSummary {
             result_extents: result_extents(unit, heading),
-
             may_stop: may_stop(unit),
             has_stop: !unit.code.stopping_calls.is_empty()
                 || unit.code.flow.statements.iter().any(|&id| unit.code.ends_program(id)),
@@ -68,7 +67,6 @@ impl UnitAnalysis<'_> {
             file: self.path.to_path_buf(),
             dummies: dummies(unit, heading, is_changed),
             result_extents: None,
-
             may_stop: true,
             has_stop: true,
             returns: ReturnCondition::UNKNOWN,

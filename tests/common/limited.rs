@@ -31,6 +31,8 @@ pub fn run_limited(mut command: Command, input: &str) -> Ran {
         std::thread::sleep(Duration::from_millis(2));
     };
     let [output, stderr] = readers.map(|reader| reader.join().unwrap().expect("the output is valid text"));
+    // A panic while facts are collected changes neither the findings nor the exit status of most runs.
+    assert!(!stderr.contains("internal error"), "{command:?}\n{stderr}");
     Ran { status: status.code().unwrap_or_else(|| panic!("{status}: {command:?}\n{stderr}")), output, notes: stderr }
 }
 

@@ -6,7 +6,7 @@
 use camfort_interpreter::program::{Entity, File, Program, ProgramUnit, UnitKey};
 use camfort_project::workspace::Side::New;
 use camfort_semantics::flow::FirstAccess;
-use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::names::{PartClass, ScopeKind, SymbolKind};
 use camfort_source::{contains_word, is_conditional_line};
 use camfort_syntax::visit::Access;
 use camfort_syntax::*;
@@ -112,8 +112,10 @@ impl Search<'_> {
         let mut assigns = false;
         file.walk_entities(id, |entity, reference, access| {
             let symbol = entity.symbol();
+            // A variable of a BLOCK or an associate name has the qualified name of the variable that it hides.
             if entity.qualified_name() == wanted && access != Access::Initialized {
-                let is_assigned = access == Access::Assigned && reference.as_name().is_some();
+                let is_of_unit = matches!(file.names.scope_kind(symbol.scope), ScopeKind::Unit(_));
+                let is_assigned = is_of_unit && access == Access::Assigned && reference.as_name().is_some();
                 assigns |= is_assigned;
                 may_read |= !is_assigned;
             }

@@ -6,8 +6,7 @@ use camfort_interpreter::{Execution, HaltKind};
 use camfort_project::workspace::Side::{self, New, Old};
 
 use super::environment::Inlining;
-use super::shortcuts;
-use super::{MAX_RUN_BYTES, MAX_RUN_STEPS, Runner, USUAL_RUN_STEPS};
+use super::{MAX_RUN_BYTES, MAX_RUN_STEPS, Runner, USUAL_RUN_STEPS, shortcuts};
 
 /// The number of scenarios that a statement must reject before it is skipped.
 const MAX_REJECTIONS: usize = 3;
@@ -71,7 +70,8 @@ impl Runner<'_> {
             return Some(Remedy::MoreSteps);
         }
 
-        // A time loop, such as `do step = 1, 10000`, repeats the same work on the same elements.
+        // A time loop, such as `do step = 1, 10000`, repeats the same work on the same elements. It is chosen from a
+        // run of the old version, which sets the standard, and then shortened in both.
         if side == Old {
             let is_shortened = shortcuts::shorten_loop(&self.variant, &mut self.environments, run);
             if is_shortened {

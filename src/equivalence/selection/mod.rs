@@ -24,7 +24,6 @@ use self::directives::{ParallelCode, removed_safeguard};
 use self::objects::{changed_dispatch, changed_object};
 use super::cause::Cause;
 use super::changes::files::FilePair;
-
 use super::changes::signature::Fate;
 use super::changes::statements::{called_names, callees_at, running_units};
 use super::changes::variant::Variant;

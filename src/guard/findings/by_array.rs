@@ -134,9 +134,11 @@ fn headline(array: &ArrayReport) -> Message {
     let name = &array.array;
     let shape = |declaration: &ArrayDeclaration| fortran(&subscripts_text(&declaration.bounds));
     let change = |old: Message, new: Message| message!(quoted(&name), " changed from ", old, " to ", new);
+    // Only arrays have recorded declarations, so a variable without an old one was a scalar.
     if let (None, Some(declaration)) = (&array.old_declaration, &array.new_declaration) {
         return change(message!("a scalar"), shape(declaration));
     }
+    // Without a new declaration there is no change of declaration to describe.
     let (Some(old_declaration), Some(new_declaration)) = (&array.old_declaration, &array.new_declaration) else {
         return message!(quoted(&name), " is declared as before");
     };

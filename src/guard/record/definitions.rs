@@ -201,12 +201,14 @@ impl DefinitionRecorder<'_, '_> {
         }
     }
 
+    /// Records the variables to which a reference gives values: itself, its components, or the dummies of its callee.
     #[expect(clippy::wildcard_enum_match_arm, reason = "the access mode shows what any other statement defines")]
     fn record_reference(&mut self, reference: &Reference, access: Access) {
         let file = self.file;
         let statement = &self.file.tree.statements[self.id];
         let is_defined = match statement.kind.executed_statement() {
             StatementKind::PointerAssignment { .. } | StatementKind::Equivalence(_) => true,
+            // SOURCE= gives the object a value. Any other option counts too, which is safe.
             StatementKind::Allocate { options, .. } => access == Access::Allocated && !options.is_empty(),
             kind => access == Access::Initialized || access == Access::Assigned && assignment_of(kind).is_some(),
         };

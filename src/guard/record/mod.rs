@@ -10,7 +10,6 @@ mod definitions;
 mod footprints;
 mod lexical_mentions;
 pub(crate) mod outline;
-
 pub(crate) mod spelling;
 mod units;
 mod written;

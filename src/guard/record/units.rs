@@ -156,7 +156,6 @@ impl<'t> FileRecorder<'t> {
                 ScopeKind::Unit(unit) => {
                     return format!("{}{block}::{name}", self.declaring_unit(unit, symbol));
                 }
-
                 ScopeKind::Block(construct) => block = format!("::block {}{block}", self.block_number(construct)),
                 ScopeKind::File | ScopeKind::Associate(_) | ScopeKind::Guard(..) | ScopeKind::Type(_) => {}
             }

@@ -337,7 +337,7 @@ pub(crate) fn range_ends(range: &SymbolicSubscript) -> Option<(&SymbolicSum, &Sy
 /// Returns whether a range has one index. An element of an index list, `cells([1:n])`, stands for many.
 fn is_single_index(range: &SymbolicSubscript) -> bool {
     let SymbolicSubscript::Index(index) = range else { return false };
-    !index.atoms().any(|atom| atom.contains(|form| *form == Form::List))
+    !index.atoms().any(|atom| atom.contains(Form::is_list))
 }
 
 /// Returns the union of two ranges, if one continues the other.
@@ -407,7 +407,7 @@ pub(crate) fn swept_range(subscript: &SymbolicSubscript, atom: &Atom, values: &S
     };
 
     // The atom may also occur inside another, as in `cells(i)`. That becomes `cells([1:n])`.
-    let list = || SymbolicSum::atom(Atom::new(Form::List, vec![values.written()]));
+    let list = || SymbolicSum::atom(Atom::new(Form::List(None), vec![values.written()]));
     substituted_subscript(&result, &|name| (name == atom).then(list))
 }
 

@@ -1,7 +1,7 @@
 //! The data that guard records about a program: every array, and every statement that uses an array.
 //!
-//! The main type is [`Snapshot`]. Its source locations are ignored when testing for equality. Subscripts are sums over
-//! text (`affine`), and the reads and ranges of assignments are `footprints`.
+//! The main type is [`Snapshot`]. Its source locations are ignored when testing for equality. Subscripts are sums of
+//! resolved expressions (`affine`), and the reads and ranges of assignments are `footprints`.
 
 pub(crate) mod affine;
 pub(crate) mod footprints;

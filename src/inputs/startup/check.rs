@@ -255,12 +255,14 @@ impl<'a> FileEvaluation<'a> {
 
     /// Returns the violation of a condition, if there is one.
     pub(super) fn violation(&mut self, condition: &'a StartupCondition) -> Option<ViolatedCondition<'a>> {
+        // The program fails if the tests hold, the guards lead to them, and it has not ended before.
         if !self.evaluate_conjunction(&condition.tests)?
             || !self.evaluate_conjunction(&condition.guards)?
             || self.evaluate_conjunction(&[condition.ended_condition]) == Some(true)
         {
             return None;
         }
+        // The failure is certain only if no unknown code has run, and the conditions that usually hold do so here.
         let mut is_reached = self.evaluate_conjunction(&[condition.doubt_condition]) == Some(false);
         for &likely_test in &condition.likely_guards {
             match self.evaluate_conjunction(&[likely_test]) {

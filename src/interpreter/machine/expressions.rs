@@ -215,6 +215,7 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             for Value { data, trace } in operand.elements() {
                 elements.push(Value { data: machine.convert(data.clone(), element_type)?, trace: *trace });
             }
+            // The form of an integer tells how it depends on the inputs. Only the extents of vectors are followed.
             if let [extent] = operand.shape() {
                 length.form = machine.forms.combination((length.form, 1), (extent.form, 1));
             }

@@ -80,7 +80,8 @@ impl<'p, W: World<'p>> Machine<'p, W> {
 
         let mut callee = if is_overloaded { Callee::unknown(name) } else { self.callee(entity)? };
         if is_function && entity.symbol().is_doubtful {
-            // The name may also be an array, whose elements are read as a pure function is called.
+            // A missing module may declare the name as an array. The world returns an element if it takes the name for
+            // one. Otherwise the reference is a pure function that reads only the elements that it is given.
             let array = Referent::Whole(self.slot_of(entity.id)?);
             if let Some(element) = W::missing_part(self, &array, None, &actuals)? {
                 return Ok(Some(Referent::Value(Operand::Scalar(element))));

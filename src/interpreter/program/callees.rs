@@ -46,8 +46,9 @@ impl Program<'_> {
     }
 
     /// Returns the effects of some statements of a file, and of their callees.
-    pub(crate) fn statement_effects(&self, file: &File, statements: &[StatementId]) -> EffectSummary {
-        self.with_callees(file, Arc::new(code_effects(file, statements)))
+    pub(crate) fn statement_effects(&self, file: &File, statements: &[StatementId]) -> Arc<EffectSummary> {
+        let summarise = || Arc::new(self.with_callees(file, Arc::new(code_effects(file, statements))));
+        self.statement_summaries.get_or_compute(&(file.id, statements.to_vec()), summarise)
     }
 
     fn own_effects(&self, procedure: ProgramUnit<'_>) -> Arc<CodeEffects> {

@@ -3,8 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::{Arc, OnceLock};
 
-use camfort_semantics::flow::exited_construct;
-use camfort_semantics::flow::{ImplicitEffect, is_executable, own_statements};
+use camfort_semantics::flow::{ImplicitEffect, exited_construct, is_executable, own_statements};
 use camfort_semantics::names::{ExpressionContext, Resolved, ScopeId, SymbolId, SymbolKind};
 use camfort_semantics::procedures::FileProcedures;
 use camfort_syntax::visit::{Access, walk_references};
@@ -224,7 +223,6 @@ impl File {
                     let entities = groups.iter().flat_map(|group| &group.entities);
                     entities.filter(is_named).for_each(|entity| result.add_entity(kind, entity));
                 }
-
                 StatementKind::Parameter(constants) => {
                     let value = constants.iter().find(|(constant, _)| constant.name == name).map(|(_, value)| value);
                     result.values = value.map_or(&[], std::slice::from_ref);

@@ -259,6 +259,7 @@ pub struct Program<'p> {
     pub(crate) definitions: Arc<Definitions>,
     own_effects: Memo<UnitKey, Arc<CodeEffects>>,
     summaries: Memo<UnitKey, Arc<EffectSummary>>,
+    statement_summaries: Memo<(FileId, Vec<StatementId>), Arc<EffectSummary>>,
     /// Whether each procedure ends the program on every path.
     stops: Memo<UnitKey, bool>,
 }
@@ -276,6 +277,7 @@ impl<'p> Program<'p> {
             definitions: Arc::default(),
             own_effects: Memo::default(),
             summaries: Memo::default(),
+            statement_summaries: Memo::default(),
             stops: Memo::default(),
         }
     }

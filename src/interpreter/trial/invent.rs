@@ -20,8 +20,7 @@ use crate::machine::calls::Callee;
 use crate::machine::memory::{Slot, SlotId, Status, Storage, UNKNOWN_LENGTH, View};
 use crate::machine::records::RecordType;
 use crate::machine::variables::DeclaredBounds;
-use crate::program::storage_key;
-use crate::program::{Component, Declaration, Entity, ProgramUnit, TypeKey};
+use crate::program::{Component, Declaration, Entity, ProgramUnit, TypeKey, storage_key};
 use crate::trace::{Sample, Step, Trace};
 use crate::value::{Data, Integer, Number, RecordId, Type, Value};
 

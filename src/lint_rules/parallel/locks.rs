@@ -5,8 +5,7 @@ use std::path::PathBuf;
 
 use camfort_project::program::calls::call_site;
 use camfort_project::workspace::FileView;
-use camfort_semantics::names::ExpressionContext;
-use camfort_semantics::names::SpecificName;
+use camfort_semantics::names::{ExpressionContext, SpecificName};
 use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
 use camfort_source::limits;
 use camfort_syntax::visit::{Access, walk_references};

@@ -233,8 +233,10 @@ impl<'c, 't> ClueFinder<'c, 't> {
         }
     }
 
+    /// Measures how often the suspect and the expected token occur in the statements around the copy and the model.
     fn measure_statements(&self, clues: &mut ClueCounts) {
         let TwinSuspicion { suspect, model, .. } = *self.suspicion;
+        // Only reads count as duplicates, because `s = s + x` repeats its target on purpose.
         let duplicates = |id| {
             let site = self.context.site(id);
             let is_duplicate = |neighbour: &&TwinSite<'_>| {
@@ -255,6 +257,7 @@ impl<'c, 't> ClueFinder<'c, 't> {
         if self.suspect.kind == SiteKind::Indices && self.expected.is_some() {
             let occurs =
                 |index| self.nearby_sites(suspect, self.comparison.copy).any(|site| site.value.contains(&index));
+            // A lone `j+1` is stray. A plain `j` is too common to be evidence.
             clues.set_flag(Clue::StrayIndex, self.corrections().any(|(_, old, _)| old.offset != 0 && !occurs(old)));
             clues.set_flag(Clue::ExpectedIndexInCopy, self.corrections().all(|(_, _, new)| occurs(new)));
         }

@@ -196,8 +196,15 @@ impl CallGraph {
                 }
             }
         }
-        // The names of an unresolved binding are only a guess at its procedures.
-        let is_guess = form == CalleeForm::Bound && callee.resolved.is_empty();
+        // A procedure that was found only by its name is a guess, because missing code may have the true callee. The
+        // exception is a separate module procedure, whose interface the project has.
+        let is_defined = |path: &String| path.contains("::") || self.by_path.contains_key(path);
+        let is_certain = match callee.resolved[..] {
+            [] => form == CalleeForm::Direct && is_defined(&callee.name),
+            _ => callee.resolved.iter().all(is_defined),
+        };
+        let is_guess = !is_certain && (form == CalleeForm::Bound || !targets.procedures.is_empty());
+
         targets.is_incomplete = callee.kind == CalleeKind::Procedure && (is_guess || targets.leaves_project());
         targets
     }
@@ -230,7 +237,9 @@ impl CallGraph {
 
     /// Returns whether a procedure is external, and another external procedure has its name.
     pub(super) fn has_external_namesake(&self, procedure: usize) -> bool {
-        self.by_path.get(self.name(procedure)).is_some_and(|nodes| nodes.len() > 1 && nodes.contains(&procedure))
+        self.by_path
+            .get(self.name(procedure))
+            .is_some_and(|nodes| nodes.len() > 1 && nodes.binary_search(&procedure).is_ok())
     }
 
     pub(super) fn procedures_named(&self, name: &str) -> &[usize] {

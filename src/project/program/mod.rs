@@ -27,7 +27,6 @@ mod scan;
 
 pub use collector::{CollectedFiles, Collector};
 pub use declared_arrays::DeclaredArrays;
-
 pub use failures::{
     FailureOptions, FatalArgument, FatalProcedure, FatalValue, Termination, is_named_like_abort, is_named_like_stop,
 };

@@ -69,7 +69,7 @@ impl ProgramModel {
     }
 
     /// Creates a model that answers questions about some files and their callees. It reads these files now, and the
-    /// others only when a question depends on them.
+    /// others only when a question depends on them. All procedures count as reachable.
     pub fn for_files(project: &Arc<Project>, driver: &Driver, paths: &[&Path]) -> Self {
         let files = collect_with_callees(project, driver, paths);
         let mut parts = files.parts(|model| model);
@@ -119,8 +119,8 @@ fn solve_calls(files: &[(&Path, &FileModel)], project: &Project) -> (ProgramCall
     let effects: Vec<_> = files.iter().map(|(_, model)| &model.effects).collect();
     let calls = ProgramCalls::solve(&linkages, project);
     let paths = files.iter().map(|(path, _)| path.to_path_buf()).collect();
-    let may_link = |caller: usize, name: &str, callee: usize| calls.may_link(linkages[caller], name, files[callee].0);
-    let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects, paths, &may_link);
+    let linked_files = |caller: usize, name: &str| calls.linked_files(linkages[caller], name);
+    let effects = ProgramEffects::solve(CallGraph::new(&graphs), &effects, paths, &linked_files);
     (calls, effects)
 }
 

@@ -8,10 +8,8 @@
 //! neither analysed nor edited, but supply the modules that the other files lack.
 
 use std::collections::{HashMap, HashSet};
-use std::fmt;
-use std::fs;
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fmt, fs, io};
 
 use anyhow::Context;
 use camfort_diagnostics::paths;

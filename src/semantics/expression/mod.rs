@@ -54,14 +54,18 @@ pub enum Form {
     Logical(bool),
     /// Source text whose structure does not matter, such as a character constant.
     Verbatim(Box<str>),
-    /// An array constructor, and so many values at once: `[1,n]`.
-    List,
+    /// An array constructor, and so many values at once: `[1,n]`. It has the text of its type, if it states one.
+    List(Option<Box<str>>),
+    /// Conditions with their values, and then the value for all other cases: `(c?a:b)`.
+    Conditional,
     /// A variable, a named constant or a function.
     Name(Box<str>),
     /// A component of the only part, with the [path](ResolvedExpression::path) that ends in it.
     Component(Box<str>),
     /// An array or a function, followed by its subscripts or arguments: `a(i,j)`.
     Reference,
+    /// A coarray, followed by its cosubscripts: `a[p]`.
+    Image,
     /// Operators of one precedence, each between two parts.
     Operation(Box<[Operator]>),
     /// `lower:upper` or `lower:upper:stride`.
@@ -107,7 +111,12 @@ impl Operator {
 impl Form {
     /// Returns whether the form is printed with parentheses.
     pub fn has_parentheses(&self) -> bool {
-        matches!(self, Form::Reference | Form::Parentheses)
+        matches!(self, Form::Reference | Form::Parentheses | Form::Conditional)
+    }
+
+    /// Returns whether this is an array constructor.
+    pub fn is_list(&self) -> bool {
+        matches!(self, Form::List(_))
     }
 
     /// Returns whether this is a product, a quotient or a power.
@@ -228,7 +237,7 @@ impl ResolvedExpression {
     pub fn path(&self) -> &str {
         match self.form() {
             Form::Name(path) | Form::Component(path) => path,
-            Form::Reference => self.parts()[0].path(),
+            Form::Reference | Form::Image => self.parts()[0].path(),
             _ => "",
         }
     }
@@ -282,7 +291,7 @@ impl ResolvedExpression {
     /// Returns the form of the operand with which the expression starts.
     pub fn leading_form(&self) -> &Form {
         match self.form() {
-            Form::Component(_) | Form::Reference | Form::Operation(_) | Form::Section | Form::Keyword => {
+            Form::Component(_) | Form::Reference | Form::Image | Form::Operation(_) | Form::Section | Form::Keyword => {
                 self.parts()[0].leading_form()
             }
             form => form,

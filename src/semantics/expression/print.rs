@@ -21,7 +21,12 @@ impl Display for ResolvedExpression {
             Form::Component(path) => write!(f, "{}%{}", parts[0], last_name(path)),
             Form::Reference => write!(f, "{}({})", parts[0], Joined(&parts[1..], ",")),
             Form::Parentheses => write!(f, "({})", Joined(parts, ",")),
-            Form::List => write!(f, "[{}]", Joined(parts, ",")),
+            Form::Image => write!(f, "{}[{}]", parts[0], Joined(&parts[1..], ",")),
+            Form::List(None) => write!(f, "[{}]", Joined(parts, ",")),
+            Form::List(Some(type_)) => write!(f, "[{type_}::{}]", Joined(parts, ",")),
+            Form::Conditional => {
+                write!(f, "({})", Joined(&Vec::from_iter(parts.chunks(2).map(|branch| Joined(branch, "?"))), ":"))
+            }
             Form::Choice => write!(f, "{{{}}}", Joined(parts, "|")),
             Form::Section => Joined(parts, ":").fmt(f),
             Form::Keyword => Joined(parts, "=").fmt(f),
@@ -53,9 +58,9 @@ impl Display for Operator {
 }
 
 /// Some expressions with a separator between them.
-struct Joined<'a>(&'a [ResolvedExpression], &'a str);
+struct Joined<'a, T>(&'a [T], &'a str);
 
-impl Display for Joined<'_> {
+impl<T: Display> Display for Joined<'_, T> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let separators = std::iter::once("").chain(std::iter::repeat(self.1));
         separators.zip(self.0).try_for_each(|(separator, part)| write!(f, "{separator}{part}"))

@@ -1,7 +1,6 @@
 //! Builds resolved expressions from the syntax tree.
 
 use camfort_source::Span;
-use camfort_syntax::print::{Style, expression_text};
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_reference, walk_statement};
 use camfort_syntax::{
     Argument, ArgumentList, ArgumentValue, BinaryOperator, Expression, ExpressionKind, Identifier, ImpliedDo, Literal,
@@ -53,16 +52,22 @@ impl ExpressionContext<'_> {
             ExpressionKind::Substring(parent, range) => {
                 self.resolve(parent).with_list(self.resolve_list(range), PartClass::Substring)
             }
-            ExpressionKind::ArrayConstructor { type_spec: None, values } => {
-                ResolvedExpression::new(Form::List, values.iter().map(|value| self.resolve(value)).collect())
+            ExpressionKind::ArrayConstructor { type_spec, values } => {
+                let form = Form::List(type_spec.as_ref().map(|type_spec| self.text(type_spec.span).into()));
+                ResolvedExpression::new(form, values.iter().map(|value| self.resolve(value)).collect())
             }
             ExpressionKind::ImpliedDo(implied_do) => self.resolve_implied_do(implied_do),
-            ExpressionKind::ArrayConstructor { .. }
-            | ExpressionKind::Conditional(..)
-            | ExpressionKind::PercentFunction(..)
-            | ExpressionKind::Repeat(..)
-            | ExpressionKind::Nil
-            | ExpressionKind::Star => verbatim(&expression_text(expression, names, Style::Fortran).replace(' ', "")),
+            ExpressionKind::Conditional(branches, last) => {
+                let parts = branches.iter().flat_map(|(condition, value)| [condition, value]).chain([&**last]);
+                ResolvedExpression::new(Form::Conditional, parts.map(|part| self.resolve(part)).collect())
+            }
+            ExpressionKind::PercentFunction(function, operand) => verbatim(&format!("%{}", names.text(function.name)))
+                .with_list([self.resolve(operand)], PartClass::Unknown),
+            ExpressionKind::Repeat(count, value) => {
+                self.resolve(count).followed_by([(Operator::MULTIPLY, self.resolve(value))])
+            }
+            ExpressionKind::Nil => verbatim(".nil."),
+            ExpressionKind::Star => verbatim("*"),
         }
     }
 
@@ -83,10 +88,10 @@ impl ExpressionContext<'_> {
                 let bound = if class == PartClass::Intrinsic { self.bind_arguments(name, list) } else { None };
                 result = result.with_list(bound.unwrap_or_else(|| self.resolve_list(list)), class);
             }
-            // An image selector counts as a further list of subscripts.
             if let Some(image) = &part.image {
-                result = result.with_subscripts([ResolvedExpression::new(Form::List, self.resolve_list(image))]);
+                result = ResolvedExpression::new(Form::Image, [vec![result], self.resolve_list(image)].concat());
             }
+
             designator = Some(result);
         }
         designator.unwrap_or_else(|| ResolvedExpression::leaf(Form::Omitted))
@@ -242,6 +247,8 @@ mod tests {
             ("int(1.d-5*x) + 1_wide - n", "int(1.d-5*x)+1_wide-n"),
             ("size((/ (k, k = 1, n, 2) /))", "size([(k,k=1,n,2)])"),
             ("a(:n, ::2)", "a(:n,::2)"),
+            ("a(1,2)[p, 1]%b", "a(1,2)[p,1]%b"),
+            ("[integer(8) :: (c ? i : d ? j : k), f(%val(n))]", "[integer(8)::(c?i:d?j:k),f(%val(n))]"),
             ("sum(mask=m, array=a)", "sum(a,mask=m)"),
         ] {
             assert_eq!(resolved("real a(9,9)", text).to_string(), expected);

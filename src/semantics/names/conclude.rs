@@ -74,10 +74,11 @@ impl Resolution<'_> {
         let is_character = symbol.type_.is_some_and(|type_| type_.is_character());
         let is_associate = matches!(symbol.kind, SymbolKind::AssociateName { .. });
         let is_named_subroutine = || intrinsics::subroutine(self.tree.names.text(symbol.name)).is_some();
+        // Subscripts are counted only where a function reference cannot stand, as in `x(i,j) = 1`.
         let rank = if evidence.max_subscripts > 0 {
             evidence.max_subscripts
         } else {
-            // A range after a name that is not of type CHARACTER is a section.
+            // A range after a name that is not of type CHARACTER is a section. An associate name may be a string.
             usize::from(evidence.has_range && !is_character && !is_associate)
         };
         let kind = if rank > 0 && !evidence.is_external {

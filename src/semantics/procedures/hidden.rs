@@ -1,11 +1,12 @@
 //! Source text that no analysis sees, and that may therefore do anything to a variable.
 
 use std::cell::OnceCell;
+use std::ops::Range;
 
 use camfort_source::{
     FormChoice, PrescanOptions, SourceForm, SourceNote, Span, conditional_code, is_cuda_directive, prescan,
 };
-use camfort_syntax::{Name, StatementId, StatementKind, Tree, declarative, nesting};
+use camfort_syntax::{Name, StatementId, StatementKind, Tree, Unit, UnitId, declarative, nesting};
 use rustc_hash::FxHashMap;
 
 use crate::names::external::{external_include, is_library_header};
@@ -77,17 +78,32 @@ impl<'t> HiddenText<'t> {
 /// Tests whether a missing include file may hold executable statements. It cannot if it belongs to a known library,
 /// precedes a declaration, or lies between program units.
 pub fn may_lack_code(tree: &Tree) -> bool {
-    let texts = &tree.source.texts;
-    tree.source.missing_includes.iter().filter(|(_, file)| external_include(file).is_none()).any(|(span, _)| {
-        let text = texts.text_at(span.start);
-        let rest = span.start..text.base + text.bytes.len() as u32;
-        let next = tree.statements.iter_enumerated().find(|(_, statement)| rest.contains(&statement.span.start));
-        next.is_some_and(|(id, statement)| {
-            let unit = tree.unit_of[id].map(|unit| &tree.units[unit]);
-            !matches!(statement.kind, declarative!())
-                || unit.is_some_and(|unit| unit.contains == Some(id) || unit.first == id && unit.parent.is_some())
-        })
+    statements_after_missing_includes(tree, 0..tree.statements.len()).any(|id| {
+        let unit = tree.unit_of[id].map(|unit| &tree.units[unit]);
+        may_follow_code(tree, id) || unit.is_some_and(|unit| unit.first == id && unit.parent.is_some())
     })
+}
+
+/// Like [`may_lack_code`], for the statements of one unit and of the procedures that it contains.
+pub fn unit_may_lack_code(tree: &Tree, unit: UnitId) -> bool {
+    let Unit { first, last, .. } = tree.units[unit];
+    statements_after_missing_includes(tree, first.index()..last.index() + 1).any(|id| may_follow_code(tree, id))
+}
+
+/// Returns, for each missing include file that no known library has, the next statement with one of these indices.
+fn statements_after_missing_includes(tree: &Tree, indices: Range<usize>) -> impl Iterator<Item = StatementId> {
+    let includes = tree.source.missing_includes.iter().filter(|(_, file)| external_include(file).is_none());
+    includes.filter_map(move |(span, _)| {
+        let text = tree.source.texts.text_at(span.start);
+        let rest = span.start..text.base + text.bytes.len() as u32;
+        indices.clone().map(StatementId::new).find(|&id| rest.contains(&tree.statements[id].span.start))
+    })
+}
+
+/// Tests whether an executable statement may come directly before a statement.
+fn may_follow_code(tree: &Tree, id: StatementId) -> bool {
+    !matches!(tree.statements[id].kind, declarative!())
+        || tree.unit_of[id].is_some_and(|unit| tree.units[unit].contains == Some(id))
 }
 
 /// Parses lines that were taken from a file, in the source form of that file.

@@ -22,7 +22,6 @@ pub struct ProcedureSummary {
     pub file: PathBuf,
     /// The procedure's dummy arguments in order.
     pub dummies: Vec<DummySummary>,
-
     /// Whether the procedure may end the program.
     pub may_stop: bool,
     /// Whether the procedure has a STOP, or calls a procedure that has one.

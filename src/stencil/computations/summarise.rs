@@ -26,8 +26,7 @@ use super::search::FlowSearch;
 use super::splice::{SplicedFormula, splice};
 use super::subscript::SubscriptKind;
 use super::unit::UnitContext;
-use crate::formula::Symbol;
-use crate::formula::{ElementId, Node, NodeId, Operation};
+use crate::formula::{ElementId, Node, NodeId, Operation, Symbol};
 use crate::indices::{Index, IndexAtom, IndexSum, ValueContext};
 
 /// The maximum number of reads in a summary.

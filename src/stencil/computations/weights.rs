@@ -233,7 +233,7 @@ fn written_subscript(
         return None;
     }
     let subscript = unit.values.expression_context(positions[0]).resolve_span(span);
-    (!subscript.contains(|form| matches!(form, Form::Section | Form::List))).then_some(subscript)
+    (!subscript.contains(|form| matches!(form, Form::Section | Form::List(_)))).then_some(subscript)
 }
 
 /// Splits a subscript into the part that neighbours share and an offset. A number is an offset only beside a row on the

@@ -7,10 +7,9 @@ use camfort_source::{Prescanned, Span, limits};
 use oxc_index::IndexSlice;
 use smallvec::smallvec;
 
-use super::Symbol;
 use super::spacing::last_name;
 use super::structure::name_in;
-use super::{ElementId, Formula, Node, NodeId, Operation, Sample};
+use super::{ElementId, Formula, Node, NodeId, Operation, Sample, Symbol};
 
 /// The maximum number of nodes in a formula for which changes are tried. The time is quadratic in that number.
 const MAX_NODES: usize = 400;

@@ -12,8 +12,7 @@ use camfort_semantics::expression::{Form, Operator};
 use camfort_source::limits;
 use smallvec::smallvec;
 
-use super::Symbol;
-use super::{ArrayDefinitions, ArrayWeights, ElementId, Formula, Function, Node, NodeId, Obstacle, Operation};
+use super::{ArrayDefinitions, ArrayWeights, ElementId, Formula, Function, Node, NodeId, Obstacle, Operation, Symbol};
 
 /// The maximum number of masks that are examined.
 const MAX_MASKS: usize = 32;

@@ -1,4 +1,6 @@
 //! Chooses the operator that `infer` writes for an array.
+//!
+//! A *reading* of the formula says which of its named parts stay whole, and which are replaced by their definitions.
 
 use std::collections::BTreeSet;
 
@@ -115,8 +117,8 @@ impl<'f> ArrayWeights<'f> {
         self.with_constants_named(sum, budget).or_else(|| self.agrees_with(sum, budget).then(|| sum.clone()))
     }
 
-    /// Returns the operator of a candidate with its divisors and multipliers, if it has any. Without the other names,
-    /// the parts of the formula are different and groups may merge, so the result need not hold.
+    /// Returns the operator of a candidate with its divisors and multipliers, if it has any. The result states only
+    /// some of the names with which it was derived, so it need not hold.
     fn with_names(&self, plain: &Candidate<'f>, budget: &mut Budget) -> Option<OperatorSum> {
         let divisors = self.possible_spacings(&self.structure.divisors);
         let mut reciprocals = self.possible_spacings(&self.structure.multipliers);
@@ -130,7 +132,8 @@ impl<'f> ArrayWeights<'f> {
         }
 
         // All these names are stated at first. The best reading shows the most spacings without changing the terms.
-        let by_direction = [[&multipliers[..], &reciprocals].concat(), divisors.clone()];
+        let all_multipliers = [&multipliers[..], &reciprocals].concat();
+        let by_direction = [all_multipliers, divisors.clone()];
         names.extend(multipliers.iter().filter(|name| !names.contains(name)).collect::<Vec<_>>());
         let names = StatedNames { factors: names, by_direction, grids: Vec::new() };
         let named = self.with_stated_names(names);

@@ -32,7 +32,6 @@ impl UnknownValue {
             Factor::Opaque(Function::Choice, _) => UnknownValue::Choice,
             Factor::Opaque(function, _) if function.is_quotable() => UnknownValue::Written(function.to_string()),
             Factor::Opaque(function, _) => UnknownValue::Unnamed(function.description()),
-
             Factor::Sum(_) => UnknownValue::SumInDenominator,
             _ => UnknownValue::Written(factor.text()?.into_owned()),
         })

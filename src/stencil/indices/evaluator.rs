@@ -184,7 +184,7 @@ impl<'a, 't> Evaluator<'a, 't> {
         Some(self.values.scalar_values(self.position, symbol, self.is_exact)?.to_vec())
     }
 
-    /// Returns an expression as a single opaque atom, which is identified by its text and not analysed further.
+    /// Returns an expression as a single opaque atom, which is identified by its tree and not analysed further.
     pub(super) fn opaque(&self, expression: &Expression) -> Vec<Index> {
         let mut dependencies = OpaqueDependencies::default();
         let mut replaced_symbols: BTreeSet<SymbolId> = BTreeSet::new();

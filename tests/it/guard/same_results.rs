@@ -492,3 +492,14 @@ mod long {
         }
     }
 }
+
+#[test]
+fn an_assignment_to_a_namesake_in_a_construct_does_not_overwrite_an_initial_value() {
+    for construct in ["block\nreal x\nx = 3\nend block", "associate (x => y)\nx = 3\nend associate"] {
+        let [old, new] =
+            [1, 2].map(|value| format!("program p\nreal :: y, x = {value}\n{construct}\nprint *, x\nend\n"));
+        let folder = Folder::with(&[("old/a.f90", &old), ("new/a.f90", &new)]);
+        let output = folder.run(&["guard", "--same-results", "--base", "old", "new"]).output;
+        assert!(output.contains("'x' has another initial value"), "{output}");
+    }
+}

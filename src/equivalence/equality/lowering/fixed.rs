@@ -11,7 +11,6 @@ use camfort_syntax::*;
 use super::variables::Binding;
 use super::{Frame, Lowering};
 use crate::changes::declarations::MAX_EVALUATED_BYTES;
-
 use crate::changes::mentions::Mention;
 use crate::changes::signature::{Fate, Signature};
 use crate::term::{Operator, Term, fingerprint};

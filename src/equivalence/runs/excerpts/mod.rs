@@ -20,7 +20,6 @@ use camfort_syntax::{Argument, ArgumentValue, DimensionSpec, Intent, Reference, 
 use rustc_hash::FxHashSet;
 
 use self::split::{Ranges, Splitter};
-
 use crate::changes::meaning::Meanings;
 use crate::changes::mentions::{Mention, variable_mentions};
 use crate::changes::statements::{running_units, statement_words};

@@ -6,7 +6,6 @@ use camfort_syntax::Reference;
 use camfort_syntax::forms::as_reference;
 
 use super::values::UnitValues;
-
 use crate::snapshot::footprints::ResolvedCall;
 
 /// Records a reference to a procedure. For a generic name, the callee is the first specific procedure that may

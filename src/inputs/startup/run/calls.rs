@@ -55,12 +55,14 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             }
         }
         let only_callee = self.program.only_callee(caller, node);
+        // A placeholder is a stub that always fails, and that another build may replace by working code.
         let only_callee = only_callee.filter(|&callee| !self.flows.flow(self.program, callee).is_placeholder);
         let Some(callee) = only_callee.filter(|&callee| self.is_affordable(callee)) else {
             if only_callee.is_some_and(|callee| self.flows.always_fails(self.program, callee)) {
                 self.record_failure(&state, SymbolicValue::TRUE, (site, &call.message), Consequence::Stop);
                 return None;
             }
+            // An error routine may have a serial version and one for MPI. Executing them records the failure.
             if self.all_handlers_fail(&state, node, call) {
                 return None;
             }

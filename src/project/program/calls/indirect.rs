@@ -9,8 +9,7 @@ use std::path::PathBuf;
 
 use camfort_semantics::flow::names_in_text;
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind};
-use camfort_semantics::procedures::dummy_symbols;
-use camfort_semantics::procedures::{FileProcedures, ProcedureLocation};
+use camfort_semantics::procedures::{FileProcedures, ProcedureLocation, dummy_symbols};
 use camfort_source::dependencies::{FactDigests, FactKey, FactKind};
 use camfort_source::limits;
 use camfort_syntax::{Binding, Expression, ExpressionKind, Initializer, Name, StatementId, StatementKind, UnitId};

@@ -80,17 +80,11 @@ impl ProgramCalls {
         ProgramCalls { externals, separate_procedures, indirect_targets: IndirectTargets::solve(&flows), whole: None }
     }
 
-    /// Returns whether a call in the file `caller` may invoke the external procedure that the file `callee` defines
-    /// under a name, and not only a namesake in another file.
-    pub(in crate::program) fn may_link(
-        &self,
-        (path, caller): (&Path, &FileLinkage),
-        name: &str,
-        callee: &Path,
-    ) -> bool {
+    /// Returns the files whose external procedure of a name the calls in one file may invoke.
+    pub(in crate::program) fn linked_files(&self, (path, caller): (&Path, &FileLinkage), name: &str) -> Vec<&Path> {
         let caller = CallingFile { path, has_main_program: caller.has_main_program };
         let definitions = self.externals.nearest_definitions(name, caller, &|_| true);
-        path == callee || definitions.is_empty() || definitions.iter().any(|(file, _)| file == callee)
+        definitions.into_iter().map(|(file, _)| file.as_path()).collect()
     }
 
     /// Returns the targets of procedure variables, to which any file may add.

@@ -5,8 +5,7 @@ use std::hash::BuildHasher;
 use std::ops::RangeInclusive;
 
 use camfort_semantics::names::{ScopeKind, SymbolId, SymbolKind, SymbolType};
-use camfort_semantics::procedures::may_lack_code;
-use camfort_semantics::procedures::transferred_namelist;
+use camfort_semantics::procedures::{may_lack_code, transferred_namelist};
 use camfort_source::Span;
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::print::{Style, statement_text};

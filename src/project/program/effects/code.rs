@@ -194,12 +194,13 @@ pub fn summarise<P: Copy>(
     let graph = CallGraph::new(&Vec::from_iter(found.iter().map(|(_, code)| &code.graph)));
     let procedures = Vec::from_iter(found.iter().flat_map(|(_, code)| &code.procedures));
     let dummies = DummyEffects::solve(&graph, &procedures);
-    // The code that may run at any time is no part of a call.
+    // An untimed procedure holds what may happen at any time, as a change of `x` after `p => x`. No call runs it.
     for (node, procedure) in procedures.iter().enumerate().filter(|&(node, _)| !graph.is_untimed(node)) {
         summary.is_incomplete |= procedure.is_incomplete;
         for change in &procedure.changes {
             let argument = change.passed_as.as_ref().map(|argument| LinkedArgument::new(&graph, node, argument));
-            if argument.is_none_or(|argument| dummies.may_change(argument, false)) {
+            let is_known_integer = false;
+            if argument.is_none_or(|argument| dummies.may_change(argument, is_known_integer)) {
                 summary.changed.insert(change.variable.clone());
             }
         }

@@ -4,7 +4,9 @@ use std::ops::RangeInclusive;
 
 use camfort_semantics::flow::ImplicitEffect;
 use camfort_semantics::names::{BaseType, ScopeKind, Storage, Symbol, SymbolId, SymbolKind};
-use camfort_semantics::procedures::{FileProcedures, dummy_symbols, namelist_symbols, transferred_namelist};
+use camfort_semantics::procedures::{
+    FileProcedures, dummy_symbols, namelist_symbols, transferred_namelist, unit_may_lack_code,
+};
 use camfort_syntax::{Attribute, Intent, StatementId, StatementKind, UnitId, dummy_index};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -48,7 +50,8 @@ pub(super) struct DirectEffects {
     /// The effects on the dummy arguments; `None` for a separate module procedure, which does not repeat its interface.
     pub(super) dummies: Option<Vec<DummyEffect>>,
     pub(super) changes: Vec<VariableChange>,
-    /// Whether the procedure may change further variables, in an implicit call or in a statement that was not parsed.
+    /// Whether the procedure may change further variables: in an implicit call, an unparsed statement or a missing
+    /// include file.
     pub(super) is_incomplete: bool,
 }
 
@@ -96,7 +99,9 @@ impl FileEffects {
             procedures.implicit_effects(StatementId::new(0)..=StatementId::new(scan.tree.statements.len()));
         let is_shared = |change: &DirectChange<'_>| {
             let variable = scan.resolved.symbol(change.symbol);
-            let is_local = scan.tree.unit_of[change.statement].is_some_and(|unit| procedures.is_local(unit, variable));
+            let is_local = scan
+                .procedure_index(change.statement)
+                .is_some_and(|index| procedures.is_local(scan.units[index], variable));
             !is_local || variable.in_common || matches!(variable.kind, SymbolKind::Unknown)
         };
         let mut effects = direct_effects(scan, scan.tree.statements.indices(), implicit_effects, is_shared);
@@ -134,8 +139,12 @@ pub(super) fn direct_effects(
     let (tree, resolved) = (scan.tree, scan.resolved);
     let untimed = scan.units.len();
     let procedure_of = |statement| scan.procedure_index(statement).unwrap_or(untimed);
-    let dummies = scan.units.iter().map(|&unit| dummy_effects(scan, unit)).chain([None]);
-    let mut effects = Vec::from_iter(dummies.map(|dummies| DirectEffects { dummies, ..DirectEffects::default() }));
+    let declared_effects = |&unit: &UnitId| DirectEffects {
+        dummies: dummy_effects(scan, unit),
+        changes: Vec::new(),
+        is_incomplete: unit_may_lack_code(tree, unit),
+    };
+    let mut effects = Vec::from_iter(scan.units.iter().map(declared_effects).chain([DirectEffects::default()]));
 
     let mut changes = Vec::new();
     for write in &scan.text.writes {
@@ -208,11 +217,17 @@ fn passed_argument<'w>(write: &'w VariableWrite<'_>) -> Option<&'w PassedArgumen
 /// Returns the effects of a procedure on its dummy arguments, unless it does not repeat its interface.
 pub(crate) fn dummy_effects(scan: &FileScan<'_>, unit: UnitId) -> Option<Vec<DummyEffect>> {
     scan.tree.subprogram(unit)?;
-    let effect = |symbol: Option<SymbolId>| symbol.map(|symbol| dummy_effect(scan, symbol)).unwrap_or_default();
-    Some(dummy_symbols(scan.tree, scan.resolved, unit).into_iter().map(effect).collect())
+    let may_lack_code = unit_may_lack_code(scan.tree, unit);
+    let effect = |symbol: Option<SymbolId>| Some(dummy_effect(scan, symbol?, may_lack_code));
+    Some(
+        dummy_symbols(scan.tree, scan.resolved, unit)
+            .into_iter()
+            .map(|symbol| effect(symbol).unwrap_or_default())
+            .collect(),
+    )
 }
 
-fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
+fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId, may_lack_code: bool) -> DummyEffect {
     let variable = scan.resolved.symbol(symbol);
     let mut dummy = DummyEffect {
         name: scan.tree.names.text(variable.name).to_owned(),
@@ -226,7 +241,10 @@ fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId) -> DummyEffect {
     if variable.is_input() {
         return dummy;
     }
-    let Some(writes) = scan.writes_of(symbol).filter(|_| variable.intent != Some(Intent::Out)) else {
+    // After `y = x`, the statement `y%p = 0` changes the target of the pointer `x%p` without naming `x`.
+    let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
+    let is_tracked = variable.intent != Some(Intent::Out) && !is_structure && !may_lack_code;
+    let Some(writes) = scan.writes_of(symbol).filter(|_| is_tracked) else {
         return DummyEffect { is_changed: true, ..dummy };
     };
     for write in writes {

@@ -62,12 +62,12 @@ pub struct ProgramEffects {
 
 impl ProgramEffects {
     /// Combines the effects of some files, which must be in the same order as in the graph. The graph joins a call to
-    /// all external procedures of a name, and `may_link` tells whether the file of a caller gets that of another file.
-    pub(in crate::program) fn solve(
+    /// all external procedures of a name, and `linked_files` returns the files of those that a calling file gets.
+    pub(in crate::program) fn solve<'p>(
         graph: CallGraph,
         files: &[&FileEffects],
         paths: Vec<PathBuf>,
-        may_link: &dyn Fn(usize, &str, usize) -> bool,
+        linked_files: &dyn Fn(usize, &str) -> Vec<&'p Path>,
     ) -> Self {
         let direct_effects: Vec<&DirectEffects> = files.iter().flat_map(|file| &file.procedures).collect();
         let dummies = DummyEffects::solve(&graph, &direct_effects);
@@ -95,10 +95,17 @@ impl ProgramEffects {
             for &node in members {
                 effects.add_direct_changes(node, direct_effects[node], &by_name, &mut changes);
                 let graph = &effects.graph;
+                let mut files_by_name = FxHashMap::default();
                 let is_linked = |&callee: &usize| {
-                    !graph.has_external_namesake(callee)
-                        || may_link(graph.file(node), graph.name(callee), graph.file(callee))
+                    if !graph.has_external_namesake(callee) {
+                        return true;
+                    }
+                    let (name, [caller, path]) =
+                        (graph.name(callee), [node, callee].map(|node| &*effects.paths[graph.file(node)]));
+                    let files = files_by_name.entry(name).or_insert_with(|| linked_files(graph.file(node), name));
+                    caller == path || files.is_empty() || files.contains(&path)
                 };
+
                 // The component itself is not in the list yet.
                 let components = graph.callees(node).filter(is_linked).map(|callee| effects.component_of[callee]);
                 for callee in components.filter_map(|component| effects.components.get(component)) {

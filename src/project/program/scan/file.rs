@@ -131,7 +131,8 @@ impl<'t> FileScan<'t> {
 
     /// Returns the index in [`Self::units`] of the procedure that contains a statement.
     pub(crate) fn procedure_index(&self, statement: StatementId) -> Option<usize> {
-        self.units.binary_search(&self.tree.unit_of[statement]?).ok()
+        // The implicit effect of a `!$` line at the end of a file precedes no statement.
+        self.units.binary_search(self.tree.unit_of.get(statement)?.as_ref()?).ok()
     }
 
     pub(crate) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {

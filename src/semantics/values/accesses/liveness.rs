@@ -6,10 +6,10 @@ use camfort_source::contains_word;
 use camfort_syntax::directives::Directives;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{
-    Argument, ArgumentValue, DoControl, Reference, Section, StatementId, StatementKind, Tree, UnitId,
+    Argument, ArgumentValue, ConstructId, DoControl, Reference, Section, StatementId, StatementKind, Tree, UnitId,
 };
 use fixedbitset::FixedBitSet;
-use oxc_index::{IndexSlice, IndexVec, index_vec};
+use oxc_index::{IndexVec, index_vec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file::FileAccesses;
@@ -31,6 +31,12 @@ pub struct Liveness<'t> {
     control: ControlFlow,
     /// The variables whose values only the listed accesses can use, each with its index in the sets of variables.
     locals: FxHashMap<SymbolId, usize>,
+}
+
+/// The statements that may affect a result, and the constructs whose headers are all among them.
+struct Needed {
+    statements: IndexVec<FlowPosition, bool>,
+    constructs: FxHashSet<ConstructId>,
 }
 
 impl<'t> Liveness<'t> {
@@ -131,27 +137,27 @@ impl<'t> Liveness<'t> {
     /// `is_pure` tells whether a reference to a function has no side effects. It may have to read other files, so it is
     /// asked only about the statements that are dead in all other respects.
     pub fn dead_statements(&self, is_pure: impl Fn(StatementId, &Reference) -> bool) -> FxHashSet<StatementId> {
-        let mut is_needed = index_vec![false; self.statements.len()];
+        let mut needed =
+            Needed { statements: index_vec![false; self.statements.len()], constructs: FxHashSet::default() };
         for position in self.statements.indices().filter(|&position| !self.only_changes_locals(position)) {
-            self.mark_as_needed(position, &mut is_needed);
+            self.mark_as_needed(position, &mut needed);
         }
-        self.add_needed_definitions(&mut is_needed);
+        self.add_needed_definitions(&mut needed);
 
-        let impure = self
-            .statements
-            .indices()
-            .filter(|&position| !is_needed[position] && self.has_impure_function(self.statements[position], &is_pure));
+        let impure = self.statements.indices().filter(|&position| {
+            !needed.statements[position] && self.has_impure_function(self.statements[position], &is_pure)
+        });
         for position in Vec::from_iter(impure) {
-            self.mark_as_needed(position, &mut is_needed);
+            self.mark_as_needed(position, &mut needed);
         }
-        self.add_needed_definitions(&mut is_needed);
+        self.add_needed_definitions(&mut needed);
 
-        let dead = self.statements.iter_enumerated().filter(|&(position, _)| !is_needed[position]);
+        let dead = self.statements.iter_enumerated().filter(|&(position, _)| !needed.statements[position]);
         dead.map(|(_, &id)| id).collect()
     }
 
     /// Marks the statements that change a variable which a needed statement may then use.
-    fn add_needed_definitions(&self, is_needed: &mut IndexSlice<FlowPosition, [bool]>) {
+    fn add_needed_definitions(&self, needed: &mut Needed) {
         let order = Vec::from_iter(self.statements.indices().rev());
         // A statement also needs the ELSE IF after it, whose operands the solver may have passed already.
         let mut has_grown = true;
@@ -161,11 +167,11 @@ impl<'t> Liveness<'t> {
                 let accesses = self.accesses_at(position);
                 let index = |access: &DataAccess| self.locals.get(&access.variable.symbol).copied();
                 let mut changed = accesses.iter().filter(|access| access.kind.may_change()).filter_map(index);
-                if !is_needed[position] && changed.any(|variable| live.contains(variable)) {
-                    self.mark_as_needed(position, is_needed);
+                if !needed.statements[position] && changed.any(|variable| live.contains(variable)) {
+                    self.mark_as_needed(position, needed);
                     has_grown = true;
                 }
-                if is_needed[position] {
+                if needed.statements[position] {
                     if let Some(&variable) = self.overwritten_variable(position).and_then(|id| self.locals.get(&id)) {
                         live.remove(variable);
                     }
@@ -178,12 +184,17 @@ impl<'t> Liveness<'t> {
 
     /// Marks a statement as needed, with the headers of the constructs around it. Each header of a construct also
     /// decides whether the other branches run.
-    fn mark_as_needed(&self, position: FlowPosition, is_needed: &mut IndexSlice<FlowPosition, [bool]>) {
-        is_needed[position] = true;
+    fn mark_as_needed(&self, position: FlowPosition, needed: &mut Needed) {
+        needed.statements[position] = true;
         let id = self.statements[position];
         if is_executable(self.tree, self.resolved, id) {
-            let headers = self.tree.constructs_around(id).flat_map(|construct| &construct.headers);
-            headers.filter_map(|&header| self.position(header)).for_each(|header| is_needed[header] = true);
+            for construct in
+                self.tree.construct_ids_around(id).take_while(|construct| needed.constructs.insert(*construct))
+            {
+                let headers =
+                    self.tree.constructs[construct].headers.iter().filter_map(|&header| self.position(header));
+                headers.for_each(|header| needed.statements[header] = true);
+            }
         }
     }
 

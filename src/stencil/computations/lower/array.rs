@@ -12,8 +12,7 @@ use super::designator::{Designator, Dimensions};
 use super::dimension::{DimensionKind, ReferenceDimension, SectionRange};
 use crate::computations::Reason;
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
-use crate::formula::Function;
-use crate::formula::{NodeId, Operation};
+use crate::formula::{Function, NodeId, Operation};
 use crate::indices::Evaluator;
 
 impl Lowering<'_, '_> {

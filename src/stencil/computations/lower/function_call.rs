@@ -26,8 +26,7 @@ use crate::computations::function::{
     FunctionSubscript, dummy_index, leading_extents, object_argument, variable_path, with_passed_object,
 };
 use crate::computations::subscript::{ArrayReference, Subscript, SubscriptKind, spelling};
-use crate::formula::{self, Function};
-use crate::formula::{Node, NodeId, Operation};
+use crate::formula::{self, Function, Node, NodeId, Operation};
 use crate::indices::{Bindings, Index, IndexSum, OpaqueKey, computed, scaled_sums};
 
 /// The maximum nesting depth of statement functions that are inlined.

@@ -9,8 +9,7 @@ use super::alignment::{Alignment, Alignments};
 use super::dimension::SectionRange;
 use super::{LoweredStatement, Lowering};
 use crate::computations::unit::UnitContext;
-use crate::formula::Function;
-use crate::formula::Operation;
+use crate::formula::{Function, Operation};
 
 /// Returns whether a specification can describe the operands of a statement: it selects, repeats or calls.
 pub fn has_specifiable_operands(kind: &StatementKind) -> bool {

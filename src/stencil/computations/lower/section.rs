@@ -180,7 +180,7 @@ impl Lowering<'_, '_> {
 
         let position = FlowPosition::default();
         let value = Evaluator { context, position, bindings: Some(&bindings), ..self.evaluator }.exact(bound);
-        // An opaque term such as `n/2` is identified by its text, which may have another value in the statement.
+        // An opaque term such as `n/2` is identified by its tree, which may have another value in the statement.
         let is_expression =
             |atom: &IndexAtom| matches!(atom, IndexAtom::Opaque(key) if matches!(**key, OpaqueKey::Expression(..)));
         let is_known = !value.form.atoms().any(is_expression);
