@@ -115,7 +115,6 @@ impl<'p, W: World<'p>> Machine<'p, W> {
         }
         let best_fit = fits.iter().max().filter(|&&fit| fit != ArgumentFit::No)?;
         let chosen = specifics[fits.iter().position(|fit| fit == best_fit)?];
-
         let callee = match chosen.name {
             SpecificName::Symbol(id) => {
                 self.callee_in_scope(file, file.names.symbol(id).scope, Entity { file, id }.name())

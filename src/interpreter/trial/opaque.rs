@@ -6,7 +6,9 @@
 //! first, so a run that repeats another is paired with it call by call.
 
 use std::rc::Rc;
+use std::sync::Arc;
 
+use camfort_project::program::calls::call_site;
 use camfort_project::program::effects::EffectSummary;
 use camfort_semantics::names;
 use camfort_syntax::intrinsics::{LibraryProcedure, library_procedure};
@@ -22,7 +24,7 @@ use crate::inputs::Stress;
 use crate::machine::calls::{Actual, Callee, Dummy};
 use crate::machine::memory::{Slot, SlotId, Status, Storage, View};
 use crate::machine::references::{Referent, whole_parts};
-use crate::program::{Entity, always_aborts, storage_key};
+use crate::program::{Entity, ProgramUnit, always_aborts, storage_key};
 use crate::trace::{Step, Trace};
 use crate::value::{Data, Fingerprint, Integer, RecordId, Type};
 
@@ -141,7 +143,7 @@ impl<'p> Machine<'p> {
         actuals: &[Actual<'p>],
         result: Option<Slot<'p>>,
     ) -> Result<Option<Referent<'p>>> {
-        let effects = callee.body.map(|body| self.program.effects(body));
+        let effects = self.callee_effects(callee);
         let mut observation = Observation::default();
         let targets = self.observe_actuals(callee, effects.as_deref(), actuals, result.is_some(), &mut observation)?;
         // Each `call random_number(x)` continues one sequence, so its results depend on its position.
@@ -195,6 +197,32 @@ impl<'p> Machine<'p> {
         let bounds = vec![(None, None); slot.rank];
         let slot = self.invent_with_bounds(slot, bounds, source)?;
         self.add_slot(slot).map(|slot| Some(Referent::Whole(slot)))
+    }
+
+    /// Returns the effects of a callee that has a body.
+    fn callee_effects(&self, callee: &Callee<'p>) -> Option<Arc<EffectSummary>> {
+        let body = callee.body?;
+        let effects = self.program.effects(body);
+        if !self.may_call_overrider_of(body) {
+            return Some(effects);
+        }
+        // The run has chosen the procedure of one dynamic type. That of another may use more arguments and variables.
+        Some(Arc::new(EffectSummary { is_incomplete: true, ..EffectSummary::clone(&effects) }))
+    }
+
+    /// Returns whether the present statement calls a procedure through a binding that has other procedures too.
+    fn may_call_overrider_of(&self, procedure: ProgramUnit<'_>) -> bool {
+        let (file, id) = (self.file, self.statement);
+        let mut has_overrider = false;
+        file.walk_entities(id, |_, reference, _| {
+            let overloads = call_site(file.context(id), reference).into_iter().flat_map(|site| site.overloads);
+            for overload in overloads.filter(|overload| overload.procedures.len() > 1) {
+                let mut specifics = overload.procedures.iter().flatten();
+                has_overrider |=
+                    specifics.any(|specific| specific.name.text(&file.tree, &file.names) == procedure.name());
+            }
+        });
+        has_overrider
     }
 
     /// Adds the values that a callee can read through its arguments, and returns the arguments that it may change.
