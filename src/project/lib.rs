@@ -33,7 +33,8 @@
 //!   summaries therefore cover cycles and calls that are dispatched at run time, and hold in all configurations. The
 //!   contracts of `shapes` and `requires` add what one configuration does to the values of the arguments.
 //! - *The model can be lazy.* `ProgramModel::for_files` reads some files and their callees. It reads the other files
-//!   only for a question that depends on them, such as the bounds with which a module's array is allocated.
+//!   only for a question about a module variable or a procedure pointer, such as the bounds with which a module's array
+//!   is allocated. Any file may assign such a variable, or call a procedure that does.
 
 pub mod analysis;
 pub mod program;

@@ -5,6 +5,7 @@
 
 use camfort_project::workspace::FileView;
 use camfort_semantics::flow::canonical_symbol;
+use camfort_semantics::names::GlobalName;
 use camfort_syntax::{Name, NameTable, Reference, StatementId, StatementKind, actual_index};
 use rustc_hash::FxHashSet;
 use serde::{Deserialize, Serialize};
@@ -22,9 +23,9 @@ const STATUS_NAMES: &[&str] = &[
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub struct GlobalInputs {
     /// The members of namelist groups.
-    namelist_variables: FxHashSet<String>,
+    namelist_variables: FxHashSet<GlobalName>,
     /// The variables that receive the rank of an MPI process.
-    process_ranks: FxHashSet<String>,
+    process_ranks: FxHashSet<GlobalName>,
 }
 
 /// The source of a value in a condition.

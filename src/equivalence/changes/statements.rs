@@ -450,7 +450,6 @@ pub(crate) fn callees_at(file: &File, id: StatementId) -> Vec<&str> {
             SymbolKind::Generic { .. } if access != Access::Called && reference.as_name().is_some() => {
                 names.push(entity.name())
             }
-
             SymbolKind::Function { .. } | SymbolKind::Subroutine { .. } | SymbolKind::ExternalProcedure
                 if access != Access::Declared =>
             {

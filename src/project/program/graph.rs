@@ -56,10 +56,14 @@ impl FileGraph {
         FileGraph { callees: text.callees.clone(), procedures, aliases: text.aliases.clone() }
     }
 
-    /// Returns the names that the procedures call. The code that may run at any time is left out.
-    pub(super) fn callees(&self) -> impl Iterator<Item = &CalleeName> {
-        let procedures = self.procedures.iter().filter(|procedure| !procedure.path.is_empty());
-        procedures.flat_map(|procedure| &procedure.callees).map(|id| &self.callees[id.index()])
+    /// Returns the name of each procedure with the names under which its callees may be defined, all without modules
+    /// and hosts. The code that may run at any time is left out.
+    pub(super) fn called_names(&self) -> impl Iterator<Item = (&str, impl Iterator<Item = &str>)> {
+        self.procedures.iter().filter(|procedure| !procedure.path.is_empty()).map(|procedure| {
+            let callees = procedure.callees.iter().map(|id| &self.callees[id.index()]);
+            let names = callees.flat_map(|callee| callee.resolved.iter().chain([&callee.name]));
+            (simple_name(&procedure.path), names.map(|name| simple_name(name)))
+        })
     }
 
     /// Returns whether the file has a procedure with a qualified name.

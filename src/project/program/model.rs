@@ -13,7 +13,7 @@ use super::collector::{CollectedFiles, Collector};
 use super::data::{self, DataFacts, FileData};
 use super::definitions::WordIndex;
 use super::effects::{FileEffects, ProgramEffects};
-use super::graph::{CallGraph, FileGraph, simple_name};
+use super::graph::{CallGraph, FileGraph};
 use super::reachability::{FileEntries, Reachability};
 use super::scan::{FileScan, ScannedText};
 use crate::workspace::{Driver, FileView, Project, ResultCache};
@@ -124,23 +124,39 @@ fn solve_calls(files: &[(&Path, &FileModel)], project: &Project) -> (ProgramCall
     (calls, effects)
 }
 
-/// Collects some files, and the files with the procedures that they may call, directly or through others.
+/// Collects some files, and the files with the procedures that they may call, directly or through others. The other
+/// procedures of a callee's file add no files.
 fn collect_with_callees(project: &Project, driver: &Driver, paths: &[&Path]) -> CollectedFiles<FileModel> {
     let words = WordIndex::new(project);
-    let mut files = CollectedFiles::default();
+    let collect =
+        |paths: &[&Path]| Collector::on_threads(project, Some(driver)).collect_files(paths, &FileModel::collect);
+    let mut files = collect(paths);
     let mut seen_paths = FxHashSet::from_iter(paths.iter().copied());
-    let mut pending = paths.to_vec();
-    while !pending.is_empty() {
-        let new_files = Collector::on_threads(project, Some(driver)).collect_files(&pending, &FileModel::collect);
-        let callees = new_files.parts(|model| &model.graph).into_iter().flat_map(|(_, graph)| graph.callees());
-        let names =
-            callees.flat_map(|callee| callee.resolved.iter().map(|path| simple_name(path)).chain([&*callee.name]));
-        let defining_files = names.flat_map(|name| words.defining_files(name));
-        pending = defining_files.filter(|&path| seen_paths.insert(path)).collect();
-        files.append(new_files);
-    }
 
+    // The calls of the collected procedures that have not been followed, by the names of these procedures.
+    let mut unfollowed_calls = FxHashMap::default();
+    add_calls(&files, &mut unfollowed_calls);
+    let mut pending_names = Vec::from_iter(unfollowed_calls.drain().flat_map(|(_, callees)| callees));
+    while !pending_names.is_empty() {
+        let defining_files = pending_names.iter().flat_map(|name| words.defining_files(name));
+        let new_paths = Vec::from_iter(defining_files.filter(|&path| seen_paths.insert(path)));
+        if !new_paths.is_empty() {
+            let new_files = collect(&new_paths);
+            add_calls(&new_files, &mut unfollowed_calls);
+            files.append(new_files);
+        }
+        pending_names = pending_names.iter().filter_map(|name| unfollowed_calls.remove(name)).flatten().collect();
+    }
     files
+}
+
+/// Adds the names that each procedure of some files calls to the entry for the name of that procedure.
+fn add_calls(files: &CollectedFiles<FileModel>, calls: &mut FxHashMap<String, Vec<String>>) {
+    for (_, graph) in files.parts(|model| &model.graph) {
+        for (caller, callees) in graph.called_names() {
+            calls.entry(caller.to_owned()).or_default().extend(callees.map(str::to_owned));
+        }
+    }
 }
 
 /// The model of all files, which is built when a model of some files is asked a question that depends on the others.

@@ -4,6 +4,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use camfort_semantics::names::GlobalName;
 use rustc_hash::FxHasher;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -129,7 +130,7 @@ pub enum VariableRoot {
     /// The dummy argument at this position, from 0.
     Dummy(u32),
     /// A variable of a module or COMMON block, identified by its program-wide name.
-    Global(Arc<str>),
+    Global(Arc<GlobalName>),
     /// A variable that an internal procedure accesses by host association: the host's name and the variable's name.
     Host(Arc<str>, Arc<str>),
     /// A variable of the unit itself, identified by the index of its symbol.
@@ -140,6 +141,12 @@ impl VariableRoot {
     /// Returns whether the variable belongs to a module, a COMMON block or a host, so that other units can name it.
     pub fn is_shared(&self) -> bool {
         matches!(self, VariableRoot::Global(_) | VariableRoot::Host(..))
+    }
+
+    /// Returns the name `module::name` of a variable of a module.
+    pub fn module_variable(&self) -> Option<&str> {
+        let VariableRoot::Global(global) = self else { return None };
+        if let GlobalName::Module(name) = &**global { Some(name) } else { None }
     }
 }
 

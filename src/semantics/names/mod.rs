@@ -74,7 +74,7 @@ pub use placeholders::declared_arrays;
 pub use resolve::missing_modules;
 pub use resolved::{BoundProcedure, ImportOrigin, Resolved};
 pub use scopes::ScopeKind;
-pub use storage::Storage;
+pub use storage::{GlobalName, Storage};
 pub use summary::{fingerprint, module_identifier};
 pub use symbol::*;
 pub use typing::{ExpressionType, ReferenceTypes, TypeCategory, TypeKind};

@@ -38,6 +38,20 @@ impl Storage {
     }
 }
 
+/// The name by which all units know one variable of a module or a COMMON block. All names are in lower case.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub enum GlobalName {
+    /// A scalar in COMMON.
+    Common {
+        /// The name of the block, which is empty for blank COMMON.
+        block: String,
+        /// The number of bytes before the scalar.
+        offset: i64,
+    },
+    /// An entity of a module, as `module::name`.
+    Module(String),
+}
+
 impl Resolved {
     /// Returns the storage of a variable.
     pub fn storage(&self, tree: &Tree, id: SymbolId) -> Storage {
@@ -66,12 +80,13 @@ impl Resolved {
         format!("{unit}::{}", tree.names.text(symbol.name))
     }
 
-    /// Returns the name by which all units know an entity of a module, `module::name`, or a scalar in COMMON,
-    /// `/block/offset`. A scalar has none unless it and all earlier members are scalars of a default size.
-    pub fn global_name(&self, tree: &Tree, id: SymbolId) -> Option<String> {
+    /// Returns the name by which all units know an entity of a module or a scalar in COMMON. Such a scalar has none
+    /// unless it and all earlier members are scalars of a default size.
+    pub fn global_name(&self, tree: &Tree, id: SymbolId) -> Option<GlobalName> {
         if !self.symbol(id).in_common {
-            return self.module_entity(tree, id).map(|(module, name)| format!("{module}::{name}"));
+            return self.module_entity(tree, id).map(|(module, name)| GlobalName::Module(format!("{module}::{name}")));
         }
+
         let (block, index) = self.common_block(id)?;
         let is_plain = |variable: &Symbol| {
             let has_default_size =
@@ -80,7 +95,7 @@ impl Resolved {
         };
         let offset = block.members[index].offset?;
         let is_named = block.members[..=index].iter().all(|member| is_plain(self.symbol(member.symbol)));
-        is_named.then(|| format!("/{}/{offset}", block.text(&tree.names)))
+        is_named.then(|| GlobalName::Common { block: block.text(&tree.names).to_owned(), offset })
     }
 
     /// Returns the module that declares an entity, and the entity's name there. Returns `None` for any other symbol.

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term};
+use camfort_semantics::names::GlobalName;
 use camfort_semantics::values::ArrayKey;
 use camfort_solve::conditions::ConditionSolver;
 use camfort_syntax::{Reference, StatementId};
@@ -110,11 +111,11 @@ impl<'t> SymbolicUnit<'t> {
     pub fn global_value(
         &mut self,
         state: &SymbolicState,
-        name: &str,
+        name: &GlobalName,
         components: &[String],
         aspect: Aspect,
     ) -> Option<Term> {
-        if aspect == Aspect::Value
+        if let (GlobalName::Module(name), Aspect::Value) = (name, aspect)
             && let Some(value) = self.entry_values.fixed_value(&mut self.store.variables, name)
         {
             return Some(value);

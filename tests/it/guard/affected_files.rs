@@ -197,8 +197,10 @@ fn only_a_comparison_of_results_parses_the_assumptions() {
 
 #[test]
 fn an_edited_subscript_is_checked_with_its_callees_and_without_the_other_files() {
-    let step = "subroutine step(a)\nreal :: a(4)\nk = 2\ncall advance(k)\na(k) = a(4)\nend\n";
-    let advance = "subroutine advance(k)\nprint *, k\nend\n";
+    let step = "subroutine step(a)\nreal :: a(4)\nk = 2\ncall advance(k, a)\na(k) = a(4)\nend\n";
+    // Neither a size in COMMON nor another procedure of the callee's file makes the third file matter.
+    let advance = "subroutine advance(k, a)\ncommon /grid/ n\nreal :: a(n)\nprint *, k, a\nend\n\
+                   subroutine finish\ncall other\nend\n";
     let folder = committed(&[("step.f90", step), ("advance.f90", advance), ("other.f90", "subroutine other\nend\n")]);
     edit(&folder, "step.f90", "a(k)", "a(k+3)");
 

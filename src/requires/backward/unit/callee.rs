@@ -55,6 +55,6 @@ impl Callee<'_> {
 
     /// Returns whether, according to whole-program analysis, the call may change a variable that is not an argument.
     pub(crate) fn may_change(&self, root: &VariableRoot) -> bool {
-        if let VariableRoot::Global(name) = root { self.changes.may_change_in_any_way(name) } else { true }
+        root.module_variable().is_none_or(|name| self.changes.may_change_in_any_way(name))
     }
 }

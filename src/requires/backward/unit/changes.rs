@@ -143,7 +143,7 @@ impl<'u> UnitChanges<'u> {
 
     /// Returns whether an implicit call may change a non-local variable.
     pub(crate) fn may_change_implicitly(&self, root: &VariableRoot) -> bool {
-        if let VariableRoot::Global(name) = root { self.callees.may_change_implicitly(name) } else { true }
+        root.module_variable().is_none_or(|name| self.callees.may_change_implicitly(name))
     }
 
     /// Returns the loop variable of the DO statement at a position.

@@ -69,7 +69,7 @@ impl<'u> UnitVariables<'u> {
             return VariableRoot::Dummy(position as u32);
         }
         if let Some(name) = self.resolved.global_name(self.tree, symbol) {
-            return VariableRoot::Global(Arc::from(name));
+            return VariableRoot::Global(Arc::new(name));
         }
         let variable = self.resolved.symbol(symbol);
         if !variable.in_common

@@ -4,6 +4,7 @@ use std::cell::OnceCell;
 
 use camfort_project::program::FileVariables;
 use camfort_semantics::flow::{FlowPosition, UnitFlow, canonical_symbol, ends_program, selector_of};
+use camfort_semantics::names::GlobalName;
 use camfort_semantics::names::{BaseType, Resolved, ScopeKind, Storage, SymbolId, SymbolKind};
 use camfort_semantics::procedures::dummy_symbols;
 use camfort_semantics::values::ArrayKey;
@@ -41,7 +42,7 @@ pub struct UnitCode<'t> {
     no_calls: StatementCalls<'t>,
     shared_variables: OnceCell<Vec<SharedVariable>>,
     /// The mentioned variables that have a program-wide name.
-    globals: OnceCell<FxHashMap<String, SymbolId>>,
+    globals: OnceCell<FxHashMap<GlobalName, SymbolId>>,
 }
 
 /// A variable that the unit mentions and that other procedures may change.
@@ -147,7 +148,7 @@ impl<'t> UnitCode<'t> {
     }
 
     /// Returns the symbol of the variable with a program-wide name, if this unit mentions the variable.
-    pub fn global_symbol(&self, name: &str) -> Option<SymbolId> {
+    pub fn global_symbol(&self, name: &GlobalName) -> Option<SymbolId> {
         let globals = self.globals.get_or_init(|| {
             let mut globals = FxHashMap::default();
             for symbol in self.mentioned.symbols() {

@@ -6,6 +6,7 @@
 
 use camfort_math::symbolic::{Condition, SymbolicVariable, Term, constant, maximum, variable_term};
 use camfort_project::program::data::{DataClass, DataFact, DataFactKind, SizeOperand, SizeSum, data_class};
+use camfort_semantics::names::GlobalName;
 use camfort_semantics::names::{SymbolId, SymbolKind};
 use camfort_semantics::values::ArrayKey;
 
@@ -39,7 +40,7 @@ impl<'t> EntryValues<'t> {
         if let Some(&cached_variable) = self.applied_facts.variables.get(name) {
             return cached_variable;
         }
-        let root = EntryVariable::Global(name.to_owned());
+        let root = EntryVariable::Global(GlobalName::Module(name.to_owned()));
         let origin = VariableOrigin::Entry(EntryValue { root, components: Vec::new(), aspect: Aspect::Value }.into());
         let variable = variables.fresh(name.rsplit(':').next().unwrap_or(name), LoopRegionId::new(0), origin);
         self.applied_facts.variables.insert(name.to_owned(), variable);

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use camfort_math::symbolic::{Atom, Condition, Operation, SymbolicVariable, Term, collect_variables, variable_term};
+use camfort_semantics::names::GlobalName;
 use serde::{Deserialize, Serialize};
 use thin_vec::ThinVec;
 
@@ -54,7 +55,7 @@ pub enum EntryVariable {
     /// The dummy argument at this position.
     Dummy(usize),
     /// A variable of a module or COMMON block, identified by its program-wide name.
-    Global(String),
+    Global(GlobalName),
     /// A variable that is not visible to callers.
     Local,
 }
