@@ -61,7 +61,8 @@ pub(super) struct Config {
     /// Files and directories to skip when searching: a name at any depth, or a path.
     #[serde(deserialize_with = "list")]
     pub exclude: Option<Located<Vec<Located<String>>>>,
-    /// The file of known findings, which are not reported, or `none`. `--write-baseline` writes it.
+    /// The file of known findings and accepted changes, or `none`. `--write-baseline` writes it. The default is
+    /// `camfort-baseline.txt` in the project's root.
     pub baseline: Option<Located<PathBuf>>,
     /// The severity of rules, by code or name.
     #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]

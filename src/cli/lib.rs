@@ -7,6 +7,7 @@
 //! write there directly.
 
 mod arguments;
+mod baseline;
 mod build;
 mod caching;
 mod check;

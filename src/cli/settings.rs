@@ -23,6 +23,7 @@ use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
 use super::arguments::FormArgument;
+use super::baseline;
 use super::config::{self, Config, NO_FILE};
 use super::flags::Flags;
 use super::merge::{SettingLine, SettingsMerge, searched_directories, setting_lines_text, toml_string};
@@ -136,6 +137,7 @@ impl Settings {
         let exclusions = Arc::new(Exclusions::new(&flags.exclude, &configured_exclusions, None, roots.clone())?);
         let headers = HeaderSearch::new(&searched_directories(named_paths, &roots, flags.isolated), exclusions);
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
+        let baseline = baseline.or_else(|| baseline::default_file(named_paths, &roots));
         let paper = merge.switch("paper", flags.paper, &config.paper);
         let annotation = merge.choice("annotate", flags.annotate, &config.annotate, Annotation::Neighbours);
         // The paper knows only one level.

@@ -4,6 +4,9 @@
 //! This keeps its diffs readable and lets branches merge. Paths are relative to the baseline's directory, so the file
 //! does not depend on the working directory. A fingerprint has the finding's program unit in place of its path, so a
 //! finding moves with its procedure.
+//!
+//! An entry may also accept a [change](Finding::change) between two versions. Its line goes on after a tab, with a
+//! description for the reviewer.
 
 use std::collections::{BTreeSet, HashMap};
 use std::fmt;
@@ -15,6 +18,8 @@ use super::fingerprint::{Fingerprints, enclosing_unit, has_unit};
 use super::render::quotation::printable;
 use super::{Finding, Severity, paths};
 
+/// The name of the baseline that needs no configuration, in the root of a project.
+pub const DEFAULT_FILE: &str = "camfort-baseline.txt";
 /// The start of a baseline file in all versions of the format.
 const SIGNATURE: &str = "# camfort-rs baseline ";
 /// The start of a baseline file, with the version of the format.
@@ -22,6 +27,7 @@ const HEADER: &str = "# camfort-rs baseline 3:";
 /// The unit of a finding that is outside all units.
 const NO_UNIT: &str = "-";
 
+/// An entry of a baseline.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct KnownFinding {
     /// The path of the file, relative to the directory of the baseline.
@@ -33,12 +39,15 @@ pub struct KnownFinding {
     unit: String,
     /// The entry does not hide a finding that is more severe.
     severity: Severity,
+    /// The description of the change, if the entry accepts one.
+    pub change: Option<String>,
 }
 
 impl fmt::Display for KnownFinding {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let KnownFinding { path, code, fingerprint, unit, severity } = self;
-        write!(formatter, "{code} {} {fingerprint} {unit} {path}", severity.name())
+        let KnownFinding { path, code, fingerprint, unit, severity, change } = self;
+        write!(formatter, "{code} {} {fingerprint} {unit} {path}", severity.name())?;
+        change.iter().try_for_each(|description| write!(formatter, "\t{description}"))
     }
 }
 
@@ -111,6 +120,7 @@ impl Baseline {
                 fingerprint: fingerprints.next_with_path(finding, Path::new(unit.as_ref().unwrap_or(&path))),
                 unit: unit.unwrap_or_else(|| NO_UNIT.to_owned()),
                 severity: finding.severity,
+                change: finding.change.map(|_| description(finding)),
                 path,
             }
         };
@@ -118,7 +128,7 @@ impl Baseline {
     }
 
     /// Returns the entry that hides a finding. It may be in another file, if the finding's unit has left that file.
-    fn entry_hiding(&self, finding: &KnownFinding, read: ReadSource<'_>) -> Option<&KnownFinding> {
+    pub fn entry_hiding(&self, finding: &KnownFinding, read: ReadSource<'_>) -> Option<&KnownFinding> {
         let has_moved = |entry: &&KnownFinding| {
             let path = self.directory.join(&entry.path);
             read(&path).is_none_or(|source| !has_unit(&path, &source, &entry.unit))
@@ -154,7 +164,8 @@ impl Baseline {
 
     /// Returns a path as it is written in the baseline.
     pub fn path_text(&self, path: &Path) -> String {
-        printable(&paths::relative_text(&self.directory, &paths::normalised(path))).into_owned()
+        // A tab would end the path in its entry.
+        printable(&paths::relative_text(&self.directory, &paths::normalised(path))).replace('\t', " ")
     }
 
     /// Returns the findings, in order.
@@ -163,8 +174,18 @@ impl Baseline {
     }
 }
 
+/// Returns the message and the remarks of a finding on one line.
+fn description(finding: &Finding) -> String {
+    let sentences = Vec::from_iter([finding.message.as_str()].into_iter().chain(finding.remarks()));
+    printable(&sentences.join("; ").replace(char::is_control, " ")).into_owned()
+}
+
 /// Parses one line of a baseline.
 fn parse_known_finding(line: &str) -> Option<KnownFinding> {
+    let (line, change) = match line.split_once('\t') {
+        Some((entry, description)) => (entry, Some(description.to_owned())),
+        None => (line, None),
+    };
     let [code, severity, fingerprint, unit, path] = line.splitn(5, ' ').collect::<Vec<_>>().try_into().ok()?;
     let severity =
         [Severity::Note, Severity::Warning, Severity::Error].into_iter().find(|known| known.name() == severity)?;
@@ -176,6 +197,7 @@ fn parse_known_finding(line: &str) -> Option<KnownFinding> {
         fingerprint,
         unit,
         severity,
+        change,
     })
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use camfort_source::{LineColumn, SourceTexts, Span};
+use camfort_source::{LineColumn, SourceText, SourceTexts, Span};
 use serde::{Deserialize, Serialize, Serializer, ser};
 use serde_json::value::RawValue;
 
@@ -27,6 +27,15 @@ impl Location {
     pub fn from_span(texts: &SourceTexts, span: Span) -> Self {
         let (path, start, end) = texts.locate(span);
         Location { path: path.to_path_buf(), start, end }
+    }
+
+    /// Returns the location of a line without its indentation.
+    pub fn whole_line(source: &SourceText, line: u32) -> Self {
+        let text = String::from_utf8_lossy(source.line(line));
+        let indentation = text.chars().take_while(|character| character.is_whitespace()).count();
+        let [start, end] = [0, text.trim().chars().count()]
+            .map(|offset| LineColumn { line, column: (indentation + offset) as u32 + 1 });
+        Location { path: source.path.clone(), start, end }
     }
 
     /// Whether `other` lies within this location. Equal locations enclose each other.
@@ -87,6 +96,9 @@ pub struct Finding {
     pub cause: Option<String>,
     /// The code that the fault keeps from running, such as the body of a reversed loop.
     pub skipped_code: Option<Location>,
+    /// A hash of the old and the new code that the finding stands for, if it is about a change between two versions. A
+    /// baseline then accepts the finding only for this pair.
+    pub change: Option<u128>,
 }
 
 /// Refuses to serialise a finding that has a part which cannot be read back. Such a finding is not cached.
@@ -126,6 +138,7 @@ impl Finding {
             records: Vec::new(),
             cause: None,
             skipped_code: None,
+            change: None,
         }
     }
 
@@ -142,6 +155,17 @@ impl Finding {
         let is_in_name = |character: char| character.is_ascii_alphanumeric() || matches!(character, '_' | '%' | '$');
         let name = code.split(|character| !is_in_name(character)).next();
         self.subjects.extend(name.filter(|name| name.starts_with(char::is_alphabetic)).map(str::to_ascii_lowercase));
+    }
+
+    /// Records that the finding also stands for the [change](Finding::change) with some hash. The order does not
+    /// matter.
+    pub fn add_change(&mut self, hash: u128) {
+        self.change = Some(self.change.unwrap_or(0).wrapping_add(hash));
+    }
+
+    /// Records that the finding also stands for the change of another finding, which is not reported.
+    pub fn add_change_of(&mut self, other: &Finding) {
+        other.change.into_iter().for_each(|hash| self.add_change(hash));
     }
 
     /// Marks the text that is wrong.

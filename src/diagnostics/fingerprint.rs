@@ -3,6 +3,7 @@
 //!
 //! A fingerprint depends on the rule, the path, the text of the statement or comment, and the number of equal findings
 //! before it in the file. It does not depend on line numbers, blanks, letter case, continuation lines or the message.
+//! The fingerprint of a finding about a change also depends on the old and the new code.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -43,12 +44,14 @@ impl<'a> Fingerprints<'a> {
     }
 }
 
-/// Returns the part of a fingerprint that equal findings share: the rule, the given path and the statement.
+/// Returns the part of a fingerprint that equal findings share: the rule, the given path, the statement and the change.
 pub fn identity(finding: &Finding, path: &Path, texts: Option<&SourceTexts>) -> Vec<u8> {
     let item = texts.and_then(|texts| item_of(finding, texts)).map(|(plain, index)| &plain.items[index]);
     let text = item.map(|item| without_layout(&item.text)).unwrap_or_default();
     // NUL is an unambiguous separator, because codes and paths cannot contain it.
-    [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), &text].join(&0)
+    let mut identity = [finding.rule.code.as_bytes(), path.as_os_str().as_encoded_bytes(), &text].join(&0);
+    identity.extend(finding.change.into_iter().flat_map(u128::to_le_bytes));
+    identity
 }
 
 /// Returns source text, or a message that quotes it, in lower case and without blanks and continuation marks.

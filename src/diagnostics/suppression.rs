@@ -149,11 +149,6 @@ impl Suppressions {
         self.malformed_comments.extend(other.malformed_comments);
     }
 
-    /// Keeps the suppressions that `is_kept` accepts, given the rule and the location of its name in the comment.
-    pub fn retain(&mut self, mut is_kept: impl FnMut(&'static Rule, &Location) -> bool) {
-        self.suppressions.retain(|(location, _), suppression| is_kept(suppression.rule, location));
-    }
-
     /// Returns whether a comment suppresses a finding, and marks that comment as used. The comment may cover the
     /// finding's own location, or `anchor`, the statement that the finding is about.
     pub fn suppress(&mut self, finding: &Finding, anchor: Option<&Location>) -> bool {
@@ -177,7 +172,8 @@ impl Suppressions {
         let unused_suppressions =
             self.suppressions.iter().filter(move |(_, suppression)| !suppression.is_used && was_run(suppression.rule));
         unused_suppressions.map(|((location, _), Suppression { rule, .. })| {
-            let message = format!("This comment suppresses nothing: rule {} reports no finding here", rule.code);
+            let reason = if rule.is_silenceable { "reports no finding here" } else { "cannot be allowed by a comment" };
+            let message = format!("This comment suppresses nothing: rule {} {reason}", rule.code);
             Finding::new(&UNUSED_ALLOW, location.clone(), message)
         })
     }

@@ -19,13 +19,11 @@
 //! 7. `evidence` decides whether a difference is credible, and blames an edit.
 //! 8. `search` chooses scenarios until the changes are tested or the versions differ.
 //! 9. `verdict` sums up.
-//! 10. `acceptance` applies the `allow` comments.
-//! 11. `account` checks that these steps have dealt with every changed line.
+//! 10. `account` checks that these steps have dealt with every changed line.
 //!
 //! The steps share the `rules`, the `obstacle` that keeps a procedure from being compared, its `cause`, and some
 //! `wording`.
 
-mod acceptance;
 mod account;
 mod cause;
 mod changes;
@@ -45,8 +43,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
+use camfort_diagnostics::Finding;
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Registry};
 use camfort_guard::ProgramComparison;
 use camfort_interpreter::execution::{Budget, Resource};
 use camfort_interpreter::inputs::Assumption;
@@ -57,8 +55,6 @@ use camfort_project::workspace::words::WordCache;
 use camfort_project::workspace::{Driver, OtherFiles, Project};
 use camfort_source::join_with_and;
 
-use self::acceptance::Allowances;
-use self::acceptance::other_edits::Retrial;
 use self::account::Auditor;
 pub use self::account::ChangeRecord;
 pub use self::cause::Cause;
@@ -111,25 +107,19 @@ pub struct ComparedResults {
     pub results: Vec<ProcedureResult>,
     /// The account of each changed line.
     pub changes: Vec<ChangeRecord>,
-    allowances: Allowances,
+
     foreign_files: ForeignFiles,
 }
 
 impl ComparedResults {
-    /// Returns the findings that no `allow` comment accepts. A procedure counts as the same if its verdict is at most
-    /// `accepted`.
-    pub fn findings(&mut self, accepted: Verdict) -> Vec<Finding> {
+    /// Returns the findings. A procedure counts as the same if its verdict is at most `accepted`.
+    pub fn findings(&self, accepted: Verdict) -> Vec<Finding> {
         let mut findings = Vec::from_iter(self.results.iter().flat_map(|result| &result.findings).cloned());
         if accepted >= Verdict::SameUpToRounding {
             findings.retain(|finding| finding.rule != &rules::ROUNDING_DIFFERS);
         }
-        findings.retain(|finding| !self.allowances.accepts(finding));
-        findings
-    }
 
-    /// Returns a finding for each `allow` comment that has accepted none of the [findings](Self::findings).
-    pub fn unused_suppressions(&self) -> impl Iterator<Item = Finding> {
-        self.allowances.unused_findings()
+        findings
     }
 
     /// Returns the line that counts the changed files in other languages, if there are any.
@@ -152,8 +142,7 @@ pub struct ResultComparer<'c> {
     pub named: (&'c [PathBuf], &'c Versions),
     /// The submodules of git that have changed, and are not checked out.
     pub missing_submodules: &'c BTreeSet<PathBuf>,
-    /// The rules that `allow` comments can name.
-    pub rules: Registry,
+
     /// The words of the texts that the run has already scanned.
     pub word_cache: &'c WordCache,
     /// The old and the new project, as [`index_versions`] returns them. They are indexed only if a file was edited.
@@ -188,7 +177,7 @@ impl ResultComparer<'_> {
         files: &Files,
         progress: &mut dyn FnMut(ResultProgress),
     ) -> anyhow::Result<ComparedResults> {
-        let ResultComparer { driver, assumptions, .. } = *self;
+        let driver = self.driver;
         let projects = (self.projects)();
         let primary = &projects.each_ref().map(Program::new);
         let mut surroundings = driver.install(|| Surroundings::new(self.versions, primary, files, self.comparison));
@@ -203,17 +192,11 @@ impl ResultComparer<'_> {
         let mut results = self.run_all(procedures, &surroundings, progress)?;
 
         let readings = &dependents.readings(&pairs, files);
-        let mut allowances = Allowances::new(readings, self.rules);
-        let budget = Budget { steps: EDITED_STEPS, bytes: runs::MAX_RUN_BYTES };
         verdict::acquit_cleared_procedures(&mut results);
-        // The retrial comes before `merge_causes`, because it needs each finding with the procedure that has it.
-        Retrial { driver, projects, assumptions, budget }.add_hidden_edits(
-            procedures,
-            &mut results,
-            &mut allowances,
-        )?;
-        verdict::merge_causes(&mut results);
         unpaired::require_callers(procedures, &mut results);
+        // A merged finding stands for the code of all its procedures, so that is recorded first.
+        verdict::add_changed_code(procedures, &dependents.facts, &mut results);
+        verdict::merge_causes(procedures, files, &mut results);
         verdict::inherit_from_callees(procedures, &mut results);
         let unpaired = unpaired::unpaired_results(&pairs[0], readings, &results);
         results.extend(unpaired.into_iter().filter(|result| selection.has_path(&result.path)));
@@ -229,9 +212,9 @@ impl ResultComparer<'_> {
             procedures,
             results: &results,
         };
-        let (changes, untested) = driver.install(|| auditor.audit(&mut allowances));
+        let (changes, untested) = driver.install(|| auditor.audit());
         untested.into_iter().for_each(|change| change.add_to(&mut results));
-        Ok(ComparedResults { results, changes, allowances, ..ComparedResults::default() })
+        Ok(ComparedResults { results, changes, ..ComparedResults::default() })
     }
 
     /// Returns the procedures that need a verdict. `pairs` has an entry for each build of the `dependents`.
@@ -247,7 +230,7 @@ impl ResultComparer<'_> {
         let lists = self.driver.map(&Vec::from_iter(dependents.files()), |&index| {
             let builds = pairs.iter().zip(&dependents.builds).filter(|(_, build)| build.files.contains(&index));
             let pairs = Vec::from_iter(builds.map(|(pair, _)| pair));
-            let mut procedures = selection::changed_procedures(&files.pairs[index], &pairs, policy);
+            let mut procedures = selection::changed_procedures(files, index, &pairs, policy);
             procedures.retain(|procedure| selection.has_name(index, procedure.unit().name()));
             procedures
         });

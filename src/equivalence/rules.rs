@@ -47,6 +47,7 @@ configuration: `[guard] assume = [\"nzm == nz - 1\"]`.",
     good_example: Example::Versions { before: OLD_LOOP, after: step!("-temp(i-1,j) + temp(i,j)") },
     commands: &["guard"],
     options: &["--same-results"],
+    is_silenceable: false,
     ..Rule::DEFAULT
 };
 
@@ -60,7 +61,7 @@ procedure that is not inlined, or reads, writes or stops differently.
 **Why it matters.** A lost row is a slip, but a halo cell that is now zeroed or a new message may be harmless. The runs
 cannot tell these apart.
 
-**Options.** Needs `--same-results`. Accept a harmless difference with an `allow` comment.",
+**Options.** Needs `--same-results`. Accept a harmless difference with `--write-baseline`.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(i,j) - temp(i-1,j)", "  b(1,1) = 0\n") },
     ..RESULTS_DIFFER
 };
@@ -90,8 +91,8 @@ It also reports any other changed line that nothing has tested, such as a bindin
 
 **Why it matters.** Such a procedure needs another test, or a careful reading.
 
-**Options.** Needs `--same-results`. Once you have tested the procedure in another way, accept the finding with a new
-`allow` comment. To accept all such procedures, use `--ignore G015`.",
+**Options.** Needs `--same-results`. Once you have tested the procedure in another way, accept the finding with
+`--write-baseline`. To accept all such procedures, use `--ignore G015`.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(i,j) - temp(i-1,j)", "  sync all\n") },
     ..RESULTS_DIFFER
 };

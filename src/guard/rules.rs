@@ -132,15 +132,15 @@ pub(crate) static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
     level: Level::Warning,
-    explanation:
-        "\
+    explanation: "\
 **What it does.** Reports a use that cannot be compared with the old version, although the array's layout has
 changed. For example, the use is new, the order or number of its elements matters, an index was edited elsewhere, or
 another array inherits the bounds. It also reports each place that may be a use but cannot be resolved.
 
 **Why it matters.** The use may depend on the old layout, so review it by hand.
 
-**Options.** The uses with one reason are merged for each array, or for each changed width. `--verbose` lists them all.",
+**Options.** The uses with one reason are merged for each array, or for each changed width. `--verbose` lists them all.
+With `--same-stencils`, an edited assignment or loop that no preprocessor configuration compiles is an error.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
         after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
@@ -249,6 +249,9 @@ macro_rules! sections {
     };
 }
 
+/// The rules that `--same-stencils` makes errors.
+pub const STENCIL_RULES: &[&Rule] = &[&READS_CHANGED, &RANGE_CHANGED, &FORMULA_CHANGED];
+
 pub(crate) static READS_CHANGED: Rule = Rule {
     code: "G008",
     name: "reads-changed",
@@ -259,11 +262,12 @@ version, or reads another array in its place. Reads through scalars, associate n
 
 **Why it matters.** The change may be intended. In a refactoring it is usually a slip, and hard to see in the diff.
 
-**Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
-must be a revision or a directory.",
+**Options.** This note is shown by default. With `--same-stencils` it is an error, and `--write-baseline` accepts an
+intended change.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) - temp(i,j-1)") },
     good_example: Example::Versions { before: OLD_LOOP, after: sections!(":") },
     commands: &["guard"],
+    is_silenceable: false,
     ..Rule::DEFAULT
 };
 
@@ -278,8 +282,8 @@ new local array that is written for a smaller range than is read.
 **Why it matters.** When loops are fused, split or ported, a statement easily gets the range of its neighbour. It then
 misses a row, or overwrites a boundary.
 
-**Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
-must be a revision or a directory.",
+**Options.** This note is shown by default. With `--same-stencils` it is an error, and `--write-baseline` accepts an
+intended change.",
     bad_example: Example::Versions { before: OLD_LOOP, after: sections!("1:nx") },
     ..READS_CHANGED
 };
@@ -295,8 +299,8 @@ any. Order, factoring and temporaries do not count, nor does rounding. The rule 
 **Why it matters.** A sign or a factor is easily lost when a formula is rearranged or ported, and the result still looks
 plausible.
 
-**Options.** This note is shown by default. On a refactoring branch, make it an error in the configuration. The base
-must be a revision or a directory.",
+**Options.** This note is shown by default. With `--same-stencils` it is an error, and `--write-baseline` accepts an
+intended change.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny)", "temp(i,j) + temp(i-1,j)") },
     ..READS_CHANGED
 };
@@ -310,7 +314,7 @@ pub(crate) static SPECIFICATION_REMOVED: Rule = Rule {
 an array that it still reads.
 
 **Why it matters.** `check` cannot object to a comment that is gone, so a slip would pass unseen. If both changes are
-intended, remove the comment in a commit of its own.",
+intended, accept the finding with `--write-baseline`.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "      != stencil diff(dim=1, at=-1/2) :: temp\n", ""),
         after: step!("temp(nx,ny)", "temp(i,j) + temp(i-1,j)"),

@@ -32,7 +32,7 @@ impl ProjectComparison<'_> {
         let GuardSettings { exclusions, rules, levels } = self.settings;
         let versions =
             open_base(self.base, self.roots, self.paths.to_vec(), None, (options, &|_| options.clone()), exclusions)?;
-        let guard_options = GuardOptions { rules: *rules };
+        let guard_options = GuardOptions { rules: *rules, ..GuardOptions::default() };
         let mut recorder = ProgramRecorder {
             word_cache: &WordCache::default(),
             driver: self.driver,

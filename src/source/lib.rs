@@ -44,7 +44,7 @@ pub use headers::HeaderCache;
 pub use lookback::hollerith_length;
 pub use preprocess::{
     BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, UNKNOWN_STATEMENT, VaryingMacro,
-    VaryingMacros, include_candidates, is_preprocessed, line_role,
+    VaryingMacros, disabled_lines, include_candidates, is_preprocessed, line_role,
 };
 pub use prescan::{FormChoice, HeaderChoice, PrescanOptions, prescan};
 pub use prescanned::{

@@ -53,6 +53,11 @@ impl PlainText {
         self.items.iter().filter(|item| !item.is_comment).map(|item| &item.text[..])
     }
 
+    /// Returns the number of each line with the index of each item that has a part in it, in source order.
+    pub fn lines(&self) -> impl Iterator<Item = (u32, usize)> {
+        self.starts.iter().map(|&(start, index)| (start.line, index))
+    }
+
     /// Returns the index of the item at a position, or `None` if the line is blank.
     pub fn index_at(&self, position: LineColumn) -> Option<usize> {
         let (start, index) = self.starts[..self.starts.partition_point(|(start, _)| *start <= position)].last()?;

@@ -1,5 +1,6 @@
 //! `camfort-rs guard`: compares a program with an older version.
 
+mod acceptance;
 mod allocations;
 mod directives;
 #[cfg(feature = "schema")]
@@ -13,12 +14,14 @@ mod same_results;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use camfort_diagnostics::Contents;
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::refuse_escaping_links;
 use camfort_diagnostics::render::quotation::printable;
+use camfort_diagnostics::{Contents, Level, Rule, Severity};
 use camfort_equivalence::ComparedResults;
-use camfort_guard::{GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, Scope};
+use camfort_guard::{
+    GuardOptions, GuardOutcome, ProgramComparison, ProgramRecorder, RecordedVersions, STENCIL_RULES, Scope,
+};
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
 use camfort_project::workspace::{Driver, SourceOptions, SummaryCache};
@@ -29,6 +32,7 @@ use self::edits::EditedFiles;
 use self::same_results::{ResultOutcome, Sameness};
 use super::Exit;
 use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
+use super::baseline::{BaselineArguments, BaselineUse};
 use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::summary::joined_clauses;
@@ -40,6 +44,10 @@ Examples:
   camfort-rs guard                          compare with the last commit
   camfort-rs guard --staged                 check the next commit, as a hook does
   camfort-rs guard --base main src/         show changed reads and ranges, and stale uses
+  camfort-rs guard --base main --same-stencils
+                                            fail if a stencil changed: the gate for a refactoring
+  camfort-rs guard --base main --same-stencils --write-baseline
+                                            accept the changes that were intended
   camfort-rs guard --base main --same-results
                                             also run both versions of each changed procedure
   camfort-rs guard --base ../v1.2 .         compare with another directory
@@ -66,8 +74,11 @@ pub(super) struct GuardArguments {
     #[arg(long, visible_alias = "since", value_name = "DIR|REV", default_value = "HEAD")]
     pub base: String,
     /// Compare the files that are staged in git, and not those in the work tree
-    #[arg(long, conflicts_with = "fix")]
+    #[arg(long, conflicts_with_all = ["fix", "write_baseline"])]
     pub staged: bool,
+    /// Fail if a stencil has another formula, other offsets or another range
+    #[arg(long)]
+    same_stencils: bool,
     /// Run both versions of each changed procedure on invented inputs, and fail unless their results are the same
     #[arg(long, value_name = "HOW", num_args = 0..=1, require_equals = true, default_missing_value = "bitwise")]
     same_results: Option<Sameness>,
@@ -78,10 +89,10 @@ pub(super) struct GuardArguments {
     #[arg(long, requires = "same_results", hide = true)]
     debug_without_proofs: bool,
     /// Apply fixes; by default, only update specification comments to the new layouts
-    #[arg(long, group = "mode")]
+    #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub fix: bool,
     /// Show the fixes as a diff, without modifying any file
-    #[arg(long, group = "mode")]
+    #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
     /// With --fix or --diff, also repair the subscripts of stale uses and the bounds of dummy arrays; review the result
     #[arg(long, requires = "mode")]
@@ -89,6 +100,8 @@ pub(super) struct GuardArguments {
     #[command(flatten)]
     pub exclude: ExcludeArguments,
 
+    #[command(flatten)]
+    baseline: BaselineArguments,
     #[command(flatten)]
     pub source: SourceArguments,
     #[command(flatten)]
@@ -109,11 +122,14 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     }
     arguments.paths.iter().try_for_each(|path| refuse_option_value(path))?;
     if arguments.same_results.is_some() {
-        refuse_partial_selection(&arguments.output_options)?;
+        refuse_partial_selection("--same-results", camfort_equivalence::RULES, &arguments.output_options)?;
+    }
+    if arguments.same_stencils {
+        refuse_partial_selection("--same-stencils", STENCIL_RULES, &arguments.output_options)?;
     }
 
     let options = &arguments.output_options;
-    let flags = run::common_flags(&paths, &arguments.source, options);
+    let flags = arguments.baseline.with_flags(run::common_flags(&paths, &arguments.source, options));
     let named_paths = paths.named_paths();
     let config = &arguments.source.config;
     let base = Path::new(&arguments.base);
@@ -123,6 +139,9 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         (false, false) => revision::read_sparse_work_tree(&paths.paths[0])?,
     };
     let mut settings = Settings::load_from(current.as_ref(), &named_paths, flags.clone(), config)?;
+    if arguments.same_stencils {
+        STENCIL_RULES.iter().for_each(|rule| settings.stencils.levels.set(rule, Level::Error));
+    }
     if base.is_dir() {
         refuse_escaping_links(base).with_context(|| format!("cannot read '{}'", base.display()))?;
         settings.source.roots = settings.source.roots.with_directory(base);
@@ -134,6 +153,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         return Ok(Exit::Clean);
     }
 
+    let baseline = arguments.baseline.open(&settings, current.as_ref())?;
     terminal.set_output(options.output_file.as_deref(), Some(settings.format.into()))?;
     settings.report_warnings(terminal);
     let driver = Driver::new(options.jobs)?;
@@ -168,9 +188,9 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
 
     let project = named.whole_project(base, &paths.paths, &exclusions);
     let scope = Scope::new(&driver, named, project);
-    let exit = GuardRun { driver, arguments, settings, named_paths: paths.paths, exclusions: &exclusions, scope }
-        .compare(terminal)?;
-    Ok(if discovery.unreadable.is_empty() { exit } else { Exit::Failure })
+    let run =
+        GuardRun { driver, arguments, settings, baseline, named_paths: paths.paths, exclusions: &exclusions, scope };
+    run.compare(!discovery.unreadable.is_empty(), terminal)
 }
 
 /// Warns about the Fortran files that are skipped only for the name of their directory. Without a repository, nothing
@@ -202,14 +222,13 @@ fn refuse_option_value(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Fails if `--select` would turn off a rule of `--same-results` that `--ignore` does not name.
-fn refuse_partial_selection(options: &OutputArguments) -> anyhow::Result<()> {
+/// Fails if `--select` would turn off one of the `rules` of an option that `--ignore` does not name.
+fn refuse_partial_selection(option: &str, rules: &[&'static Rule], options: &OutputArguments) -> anyhow::Result<()> {
     let ignored = Vec::from_iter(options.ignore.iter().flat_map(|selector| RULES.select(selector)));
-    let omitted =
-        run::unselected_rules(camfort_equivalence::RULES, options).into_iter().filter(|rule| !ignored.contains(rule));
+    let omitted = run::unselected_rules(rules, options).into_iter().filter(|rule| !ignored.contains(rule));
     let codes = Vec::from_iter(omitted.map(|rule| rule.code)).join(",");
     if !options.select.is_empty() && !codes.is_empty() {
-        bail!("--select leaves out rules of --same-results: add {codes} to it, or pass `--ignore {codes}`");
+        bail!("--select leaves out rules of {option}: add {codes} to it, or pass `--ignore {codes}`");
     }
     Ok(())
 }
@@ -219,6 +238,7 @@ struct GuardRun<'a> {
     driver: Driver,
     arguments: &'a GuardArguments,
     settings: Settings,
+    baseline: Option<BaselineUse>,
     named_paths: Vec<PathBuf>,
     exclusions: &'a Exclusions,
     scope: Scope,
@@ -226,8 +246,9 @@ struct GuardRun<'a> {
 
 impl GuardRun<'_> {
     /// Compares the versions, applies the requested fixes, and reports the findings.
-    fn compare(mut self, terminal: &mut Terminal) -> anyhow::Result<Exit> {
-        let GuardArguments { diff, fix, fix_code, same_results, ref output_options, .. } = *self.arguments;
+    fn compare(mut self, has_unreadable_file: bool, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+        let GuardArguments { diff, fix, fix_code, same_stencils, same_results, ref output_options, .. } =
+            *self.arguments;
         let output_settings = OutputSettings::new(output_options, &self.settings, Contents::Findings, diff, fix)?;
         let (mut recordings, mut outcome) = self.record_and_compare();
 
@@ -250,25 +271,32 @@ impl GuardRun<'_> {
             }
         }
 
-        let results =
+        let mut results =
             same_results.map(|sameness| self.compare_results(sameness, &recordings, &mut outcome)).transpose()?;
         let reported = results.as_ref().map_or(&[][..], |results| &results.findings);
         self.add_overruns(&recordings, reported, &mut outcome);
-        let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal);
+        let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal) || has_unreadable_file;
         let has_pending_repairs = diff && !edits.is_empty();
         if fix || diff {
             edits.update_comments(&self.driver, &recordings.project, &mut outcome.comments, &is_editable);
             edits.write(&output_settings, terminal)?;
         }
 
-        let closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
+        let mut closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
+        closing_lines.push(self.apply_baseline(&mut outcome, results.as_mut(), is_incomplete)?);
+        outcome.causes.merge_differences(&mut outcome.footprints);
         if !output_options.verbose {
             outcome.causes.merge(&mut outcome.groups);
         }
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results, &output_settings, source, terminal)?;
+        if (same_stencils || same_results.is_some()) && counts.count_with_severity(Severity::Error) > 0 {
+            let option = if self.arguments.staged { " in place of --staged" } else { "" };
+            closing_lines.push(format!("to accept these findings, repeat the command with --write-baseline{option}"));
+        }
+        closing_lines.retain(|line| !line.is_empty());
         if !output_options.quiet {
-            terminal.print_to_stderr(&closing_lines);
+            terminal.print_to_stderr(&closing_lines.join("\n"));
         }
         if output_options.statistics {
             terminal.print_to_stderr(&counts.table());
@@ -288,7 +316,7 @@ impl GuardRun<'_> {
         let versions = self.scope.compared();
         let visit_count = 3 * (versions.old.files.len() + versions.new.files.len());
         let mut progress = Progress::new(visit_count, !self.arguments.output_options.quiet);
-        let options = GuardOptions { rules: RULES };
+        let options = GuardOptions { rules: RULES, is_stencil_gate: self.arguments.same_stencils };
         let mut recordings = ProgramRecorder {
             driver,
             options,
@@ -301,7 +329,7 @@ impl GuardRun<'_> {
         progress.finish();
 
         let options = CheckOptions { stencils: stencils.clone(), ..CheckOptions::default() };
-        let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, &versions.new, options);
+        let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, versions, options);
         if recordings.has_unchanged_file {
             let is_widened = self.scope.widen(&outcome.comparison);
             if is_widened {
@@ -350,7 +378,7 @@ impl GuardRun<'_> {
         recordings: &RecordedVersions,
         result_outcome: Option<&ResultOutcome>,
         edits: &EditedFiles,
-    ) -> String {
+    ) -> Vec<String> {
         let comparison = &outcome.comparison;
         let results = result_outcome.map(|outcome| &outcome.compared);
         let mut lines =
@@ -363,11 +391,7 @@ impl GuardRun<'_> {
         let scope = self.scope.closing_line(comparison).unwrap_or_default();
         lines.push(joined_clauses([camfort_guard::closing_text(comparison), scope.to_owned()]));
         lines.push(self.procedures_line(comparison, recordings, results));
-        if let Some(ResultOutcome { findings, .. }) = result_outcome {
-            lines.extend(report::acceptance_hint(findings, &self.settings.stencils.levels));
-        }
-        lines.retain(|line| !line.is_empty());
-        lines.join("\n")
+        lines
     }
 
     /// Returns the line that says which files were read and edited.

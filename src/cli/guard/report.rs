@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use camfort_diagnostics::{Document, Finding, FindingCounts, Levels, Output, Report, Severity};
+use camfort_diagnostics::{Document, Finding, FindingCounts, Output, Report, Severity};
 use camfort_equivalence::{ComparedResults, ProcedureResult};
 use camfort_guard::{ArrayFindings, GuardOutcome};
 use camfort_project::workspace::SourceOptions;
@@ -59,12 +59,10 @@ pub(super) fn print_findings(
     Ok(printer.counts)
 }
 
-/// Returns the line that says how to accept the first of the findings about results that fails the run, if one does.
-pub(super) fn acceptance_hint(findings: &[Finding], levels: &Levels) -> Option<String> {
-    let mut findings = findings.to_vec();
-    levels.apply(&mut findings);
-    let code = findings.iter().find(|finding| finding.severity == Severity::Error)?.rule.code;
-    Some(format!("to accept a finding, write `! camfort: allow({code})` above its line, or pass `--ignore {code}`"))
+/// Returns the text of a file, which is empty if the file lies outside the roots or cannot be read.
+pub(super) fn quotable_text(source: &SourceOptions, path: &Path) -> SourceTexts {
+    let bytes = if source.roots.contains(path) { source.files.read(path).unwrap_or_default() } else { Vec::new() };
+    SourceTexts::new(path, bytes)
 }
 
 /// A printer of findings, with the source texts that they quote.
@@ -80,14 +78,7 @@ impl FindingPrinter<'_> {
         let mut text = String::new();
         for finding in findings {
             let path = finding.location.path.clone();
-            let read = || {
-                if self.source.roots.contains(&path) {
-                    self.source.files.read(&path).unwrap_or_default()
-                } else {
-                    Vec::new()
-                }
-            };
-            let texts = self.texts.entry(path.clone()).or_insert_with(|| SourceTexts::new(path.clone(), read()));
+            let texts = self.texts.entry(path.clone()).or_insert_with(|| quotable_text(self.source, &path));
             let emitted_file = document.add(output.render(Report::from_findings(&path, Some(texts), vec![finding])))?;
             emitted_file.findings.iter().for_each(|finding| self.counts.add(finding));
             text.push_str(&emitted_file.text);

@@ -9,7 +9,7 @@ use camfort_guard::{EquivalentProcedure, GuardOutcome, RecordedVersions};
 use clap::ValueEnum;
 
 use super::{GuardRun, directives};
-use crate::RULES;
+
 use crate::terminal::Progress;
 
 /// The meanings of "the same results".
@@ -24,13 +24,13 @@ pub(super) enum Sameness {
 /// The outcome of `--same-results`.
 pub(super) struct ResultOutcome {
     pub(super) compared: ComparedResults,
-    /// The differences, the untested changes, and the new races and undefined values, unless they are accepted.
+    /// The differences, the untested changes, and the new races and undefined values.
     pub(super) findings: Vec<Finding>,
 }
 
 impl GuardRun<'_> {
     /// Compares both versions of each changed procedure that the paths select. Removes the findings that this refutes
-    /// from the `outcome`, and adds the unused `allow` comments.
+    /// from the `outcome`.
     pub(super) fn compare_results(
         &self,
         sameness: Sameness,
@@ -48,7 +48,7 @@ impl GuardRun<'_> {
             versions: self.scope.compared(),
             named: (&self.named_paths, versions),
             missing_submodules: gaps.changed_submodules(),
-            rules: RULES,
+
             word_cache: &self.scope.word_cache,
             projects: &|| &projects,
             comparison: &outcome.comparison,
@@ -78,7 +78,7 @@ impl GuardRun<'_> {
             Sameness::Algebraic => Verdict::SameUpToRounding,
         }));
         sort_findings(&mut findings);
-        outcome.unused_suppressions.extend(compared.unused_suppressions());
+
         outcome.remove_refuted_findings(&equivalent_procedures(&compared));
         self.scope.narrow(outcome, recordings);
         Ok(ResultOutcome { compared, findings })

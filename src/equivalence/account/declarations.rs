@@ -1,12 +1,13 @@
 //! Judges the changed facts: each is harmless by a named rule, is tested through its users, or is an error.
 
+use std::cell::LazyCell;
+
 use camfort_diagnostics::{Finding, Location, paths};
 use camfort_project::workspace::Side::{self, Old};
 use rustc_hash::FxHashSet;
 
 use super::record::Reason;
 use super::{Auditor, FactReasons, untested_text};
-use crate::acceptance::Allowances;
 use crate::cause::Cause;
 use crate::changes::facts::{Aspect, Change, ChangedFact, Subject};
 use crate::changes::text::ChangedText;
@@ -16,13 +17,14 @@ use crate::wording::last_name;
 
 impl Auditor<'_, '_> {
     /// Returns the reason for each line with a changed fact, and the verdicts on the facts that no run has tested.
-    pub(super) fn judge_facts(&self, allowances: &mut Allowances) -> (FactReasons, Vec<OtherChange>) {
-        let refuted_words = self.refuted_words(allowances);
+    pub(super) fn judge_facts(&self) -> (FactReasons, Vec<OtherChange>) {
+        let refuted_words = self.refuted_words();
+        let linked_files = LazyCell::new(|| self.files_of_main_programs());
         let mut reasons = FactReasons::new();
         let mut untested = Vec::new();
         let mut reported = FxHashSet::default();
         for fact in &self.dependents.facts {
-            let reason = self.judge_fact(fact);
+            let reason = self.judge_fact(fact, &|| !linked_files.contains(&fact.file));
             for (side, location) in Side::enumerate(&fact.locations) {
                 let Some(Location { path, start, .. }) = location else { continue };
                 let known = reasons.entry((side, paths::canonical(path), start.line)).or_insert(reason);
@@ -44,21 +46,23 @@ impl Auditor<'_, '_> {
 
     /// Returns the words of the changed statements in the procedures with an error that shows other values. A second
     /// error about such a name would add nothing.
-    fn refuted_words(&self, allowances: &mut Allowances) -> FxHashSet<String> {
+    fn refuted_words(&self) -> FxHashSet<String> {
         let mut words = FxHashSet::default();
         for (procedure, result) in self.procedures.iter().zip(self.results) {
             let is_hidden = result.cause == Some(Cause::HiddenDifference);
-            let mut differences = result.findings.iter().filter(|finding| {
+            let shows_difference = result.findings.iter().any(|finding| {
                 finding.rule == &rules::RESULTS_DIFFER || is_hidden && finding.rule == &rules::RESULTS_NOT_COMPARED
             });
-            if differences.any(|finding| !allowances.accepts(finding)) {
+            if shows_difference {
                 words.extend(procedure.variants[0].changed_words().into_iter().flatten());
             }
         }
         words
     }
 
-    fn judge_fact(&self, fact: &ChangedFact) -> Reason {
+    /// Judges one fact. `is_in_library` says whether no main program of the project uses its file, so that its users
+    /// are unknown.
+    fn judge_fact(&self, fact: &ChangedFact, is_in_library: &dyn Fn() -> bool) -> Reason {
         let subject = &fact.subject;
         let unit = subject.owner.split("::").nth(1).unwrap_or(&subject.owner);
         let is_selected = self.selection.has_name(fact.file, unit)
@@ -79,7 +83,7 @@ impl Auditor<'_, '_> {
         let is_block = matches!(subject.aspect, Aspect::CommonValue | Aspect::CommonOffset);
         let declaration_count = usize::from(fact.locations[Side::New].is_some() && !is_block);
         let is_unused = || subject.word.as_ref().is_some_and(|word| self.count_mentions(word) <= declaration_count);
-        let is_exported = || subject.is_public && self.main_programs().next().is_none();
+        let is_exported = || subject.is_public && is_in_library();
         match subject.aspect {
             // If all units have the same storage, the offsets have changed for them alike.
             Aspect::CommonOffset
@@ -90,9 +94,9 @@ impl Auditor<'_, '_> {
             // Only the unknown users of a library could test a public constant that the library does not use.
             Aspect::Declaration if !is_exported() || !is_unused() => Reason::Dependents,
             // The unknown users of a library may declare the block too.
-            Aspect::CommonValue if self.main_programs().next().is_none() => Reason::Declaration,
+            Aspect::CommonValue if is_in_library() => Reason::Declaration,
             _ if is_unused() && !is_exported() => Reason::Unused,
-            Aspect::InitialValue if self.is_overwritten(subject) => Reason::Overwritten,
+            Aspect::InitialValue if !is_exported() && self.is_overwritten(subject) => Reason::Overwritten,
             Aspect::InitialValue if fact.change == Change::OtherValues => Reason::OtherValue,
             _ => Reason::Declaration,
         }
@@ -101,7 +105,7 @@ impl Auditor<'_, '_> {
     fn verdict_on(&self, fact: &ChangedFact, reason: Reason) -> Option<OtherChange> {
         let [old, new] = &fact.locations;
         let old_text = old.as_ref().and_then(|old| Some((self.old_text(old)?, old.start.line)));
-        // Prefer the new version even for a removed declaration, because an `allow` comment can only be written there.
+        // Prefer the new version even for a removed declaration, because findings quote only that version.
         let place = new.clone().or_else(|| old_text.map(|(text, line)| text.new_place(line))).or(old.clone())?;
         let (cause, clause) = description(&fact.subject);
         let mut change =
@@ -110,8 +114,9 @@ impl Auditor<'_, '_> {
             let message = format!("'{}' has another initial value than before", fact.subject.name);
             change.cause = None;
             change.finding = Finding::new(&rules::RESULTS_DIFFER, place, message);
-            change.finding.set_help("restore the value, or accept the new one with `! camfort: allow(G012)`");
+            change.finding.set_help("restore the value, or accept the new one with --write-baseline");
         }
+        change.finding.add_change(fact.values.into());
         // An unchanged line, such as `real :: x = c` with a new value of `c`, would not show the difference.
         if let Some((text, line)) = old_text
             && text.changed_items(Old).any(|item| item.lines.contains(&line))

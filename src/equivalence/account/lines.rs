@@ -1,15 +1,13 @@
 //! Finds the reason for each changed line, from what the compared configurations have made of it.
 
-use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use camfort_diagnostics::paths;
+use camfort_diagnostics::{Location, paths};
 use camfort_interpreter::program::ProgramUnit;
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::words::FileWords;
-use camfort_source::form::guess_form;
-use camfort_source::{BranchModel, PrescanOptions, SourceText, Span, contains_word, is_conditional_line};
+use camfort_source::{SourceText, Span, contains_word, disabled_lines, is_conditional_line};
 use camfort_syntax::{StatementId, UnitKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -18,7 +16,7 @@ use super::{Auditor, FactReasons, Reading, untested_text};
 use crate::cause::Cause;
 use crate::changes::files::file_name;
 use crate::changes::statements::running_units;
-use crate::changes::text::{ChangedText, Item, items, whole_line};
+use crate::changes::text::{ChangedText, Item, items};
 use crate::changes::variant::Variant;
 use crate::changes::versions::is_procedure;
 use crate::verdict::{OtherChange, Verdict};
@@ -118,8 +116,10 @@ impl<'a, 'p> Auditor<'a, 'p> {
             let is_first = reported.insert((text.path(New), hunk));
             if is_first {
                 let line = item.lines[0];
-                let place = if side == New { whole_line(&text.sources[New], line) } else { text.new_place(line) };
+                let place =
+                    if side == New { Location::whole_line(&text.sources[New], line) } else { text.new_place(line) };
                 let change = untested.push_mut(untested_text(place, cause, reason.clause()));
+                change.finding.add_change(text.hunk_digest(hunk));
                 if side == Old {
                     let quotation = String::from_utf8_lossy(text.sources[Old].line(line).trim_ascii());
                     change.finding.add_remark(format!("Line {line} of the old version was removed: `{quotation}`"));
@@ -336,7 +336,13 @@ impl<'a, 'p> Auditor<'a, 'p> {
                 if is_unexpanded || !inclusions.iter().any(|inclusion| inclusion.is_active(line)) && !is_disabled(line)
                 {
                     let reason = format!("'{name}' has changed, and no compared configuration compiles this use of it");
-                    changes.push(untested_text(whole_line(text, line), Cause::UncompiledLines, &reason));
+                    let change = changes.push_mut(untested_text(
+                        Location::whole_line(text, line),
+                        Cause::UncompiledLines,
+                        &reason,
+                    ));
+                    // Any edit may decide the meaning of the name, and the text may have further uses of it.
+                    self.files.texts.iter().for_each(|text| change.finding.add_change(text.digest()));
                     break;
                 }
             }
@@ -347,15 +353,6 @@ impl<'a, 'p> Auditor<'a, 'p> {
 
 fn by_verdict(verdict: Verdict, tested: Reason) -> Reason {
     if verdict == Verdict::NotCompared { Reason::NoVerdict } else { tested }
-}
-
-/// Returns a test for whether no build can compile a line, as after `#if 0`.
-fn disabled_lines(text: &SourceText) -> impl Fn(u32) -> bool {
-    // The model gets no macros and no headers, so that only the file's own text can disable a line.
-    let model = LazyCell::new(|| {
-        BranchModel::new(&text.path, &text.bytes, guess_form(&text.path, &text.bytes), &PrescanOptions::default())
-    });
-    move |line| model.disabled_lines().any(|lines| lines.contains(&line))
 }
 
 /// Clears the lines that were not compared, if the same unit has them between the same lines in the other version. A

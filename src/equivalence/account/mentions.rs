@@ -11,6 +11,7 @@ use camfort_source::SourceText;
 use camfort_syntax::UnitKind;
 
 use super::Auditor;
+use crate::changes::files::FilePair;
 use crate::changes::meaning::Meanings;
 use crate::changes::versions::{is_procedure, units};
 
@@ -84,7 +85,26 @@ impl<'p> Auditor<'_, 'p> {
         pairs.filter_map(|pair| self.primary.programs[New].file_at(pair.paths[New].as_ref()?))
     }
 
-    /// Returns the main programs. A project without one is a library, whose users are unknown.
+    /// Returns the indices of the files that have a main program, or that one of them may use, directly or not.
+    pub(super) fn files_of_main_programs(&self) -> BTreeSet<usize> {
+        let main_paths = BTreeSet::from_iter(self.main_programs().map(|main| &main.file.tree.source.texts.root().path));
+        let mut used = FileWords::default();
+        let mut linked = BTreeSet::new();
+        loop {
+            let is_reached = |pair: &FilePair| {
+                pair.paths[New].as_ref().is_some_and(|path| main_paths.contains(path)) || used.uses(&pair.words)
+            };
+            let others = (0..self.files.pairs.len()).filter(|index| !linked.contains(index));
+            let reached = Vec::from_iter(others.filter(|&index| is_reached(&self.files.pairs[index])));
+            if reached.is_empty() {
+                return linked;
+            }
+            reached.iter().for_each(|&index| used.add(&self.files.pairs[index].words));
+            linked.extend(reached);
+        }
+    }
+
+    /// Returns the main programs.
     pub(super) fn main_programs(&self) -> impl Iterator<Item = ProgramUnit<'p>> {
         self.files_with("program")
             .flat_map(units)

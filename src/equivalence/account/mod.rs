@@ -12,7 +12,7 @@ mod mentions;
 mod overwritten;
 mod record;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::{Finding, Location, paths};
@@ -22,10 +22,9 @@ use camfort_source::SourceText;
 
 pub use self::record::ChangeRecord;
 use self::record::Reason;
-use super::acceptance::Allowances;
+
 use super::cause::Cause;
 use super::changes::files::Files;
-use super::changes::text::whole_line;
 use super::changes::versions::ProgramPair;
 use super::selection::ChangedProcedure;
 use super::selection::dependents::{Dependents, Reading};
@@ -49,21 +48,27 @@ pub(super) struct Auditor<'a, 'p> {
 
 impl Auditor<'_, '_> {
     /// Returns the account of the changed lines, and the changes that no run has tested.
-    pub(super) fn audit(&self, allowances: &mut Allowances) -> (Vec<ChangeRecord>, Vec<OtherChange>) {
-        let (reasons, mut untested) = self.judge_facts(allowances);
+    pub(super) fn audit(&self) -> (Vec<ChangeRecord>, Vec<OtherChange>) {
+        let (reasons, mut untested) = self.judge_facts();
         let records = self.judge_lines(&reasons, &mut untested);
-        let mut lines = BTreeSet::new();
-        untested.retain(|OtherChange { finding, .. }| {
-            lines.insert((finding.location.path.clone(), finding.location.start.line))
-        });
-        (records, untested)
+        let mut distinct: Vec<OtherChange> = Vec::new();
+        let mut positions = BTreeMap::new();
+        for change in untested {
+            let Location { path, start, .. } = &change.finding.location;
+            let position = *positions.entry((path.clone(), start.line)).or_insert(distinct.len());
+            match distinct.get_mut(position) {
+                Some(first) => first.finding.add_change_of(&change.finding),
+                None => distinct.push(change),
+            }
+        }
+        (records, distinct)
     }
 }
 
 /// Returns the verdict on a submodule of git that has changed, and is not checked out.
 pub(super) fn missing_submodule(directory: &Path) -> OtherChange {
     let path = paths::relative(&paths::canonical(".".as_ref()), directory);
-    let place = whole_line(&SourceText::new(path, Vec::new()), 1);
+    let place = Location::whole_line(&SourceText::new(path, Vec::new()), 1);
     let mut change =
         untested_text(place, Cause::MissingSource, "the submodule has another commit, and is not checked out");
     change.finding.set_help("run `git submodule update --init`");

@@ -36,17 +36,17 @@ impl Auditor<'_, '_> {
         }
 
         let mut search = Search { program: &self.primary.programs[New], subject, known: FxHashMap::default() };
-        let main_programs = Vec::from_iter(self.main_programs());
-        // The unknown users of a library may read a public variable at any time.
-        if main_programs.is_empty() && subject.is_public {
-            return false;
-        }
+        let first_accesses = Vec::from_iter(self.main_programs().map(|main| search.procedure(main)));
         let is_set_up =
-            !main_programs.is_empty() && main_programs.iter().all(|&main| search.procedure(main) != FirstAccess::Read);
-        let mut users = all_units.into_iter().filter(|&unit| {
-            is_procedure(unit) && statement_words(unit.file, unit.statements().iter().copied()).contains(name)
+            first_accesses.contains(&FirstAccess::Overwrite) && !first_accesses.contains(&FirstAccess::Read);
+        let mut readers = all_units;
+        readers.retain(|&unit| {
+            is_procedure(unit)
+                && statement_words(unit.file, unit.statements().iter().copied()).contains(name)
+                && search.procedure(unit) == FirstAccess::Read
         });
-        is_set_up || users.all(|unit| search.procedure(unit) != FirstAccess::Read)
+        // A program that never gets to a reader, such as a tool beside a library, does not set the variable up for it.
+        readers.is_empty() || is_set_up && readers.iter().any(|&unit| search.program.is_called_by_main_program(unit))
     }
 }
 

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 
 use camfort_diagnostics::Location;
 use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::digest;
 use camfort_source::{Configuration, LineColumn, SourceText};
 use similar::{Algorithm, DiffTag, capture_diff_slices};
 
@@ -103,6 +104,17 @@ impl ChangedText {
         self.hunks.iter().flat_map(move |hunk| &self.items[side][hunk[side].clone()])
     }
 
+    /// Returns a hash of the old and the new items of the hunk with an index.
+    pub(crate) fn hunk_digest(&self, hunk: usize) -> u128 {
+        let texts = |side: Side| self.items[side][self.hunks[hunk][side].clone()].iter().map(|item| &item.text);
+        digest(&[Old, New].map(|side| Vec::from_iter(texts(side))))
+    }
+
+    /// Returns a hash of all hunks.
+    pub(crate) fn digest(&self) -> u128 {
+        digest(&Vec::from_iter((0..self.hunks.len()).map(|hunk| self.hunk_digest(hunk))))
+    }
+
     /// Returns the line of the new version that has the place of an old line.
     pub(crate) fn new_place(&self, old_line: u32) -> Location {
         let old = self.items[Old].partition_point(|item| item.lines[0] < old_line);
@@ -112,15 +124,6 @@ impl ChangedText {
             None => old,
         };
         let item = self.items[New].get(new).or(self.items[New].last());
-        whole_line(&self.sources[New], item.map_or(1, |item| item.lines[0]))
+        Location::whole_line(&self.sources[New], item.map_or(1, |item| item.lines[0]))
     }
-}
-
-/// Returns the location of a line without its indentation.
-pub(crate) fn whole_line(source: &SourceText, line: u32) -> Location {
-    let text = String::from_utf8_lossy(source.line(line));
-    let indentation = text.chars().take_while(|character| character.is_whitespace()).count();
-    let [start, end] =
-        [0, text.trim().chars().count()].map(|offset| LineColumn { line, column: (indentation + offset) as u32 + 1 });
-    Location { path: source.path.clone(), start, end }
 }

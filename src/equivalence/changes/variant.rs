@@ -41,6 +41,17 @@ impl<'p> Variant<'p> {
         Some(self.pair.changes(if side == Old { [unit, other] } else { [other, unit] }))
     }
 
+    /// Returns whether a callee of `side` has no runs of its own, because only one version has it or its arguments have
+    /// changed.
+    pub(crate) fn is_tested_by_callers(&self, side: Side, callee: ProgramUnit<'_>) -> bool {
+        let has_unconfirmed_arguments = |paths: &FxHashSet<String>| {
+            let new = if side == New { Some(callee) } else { self.counterpart(Old, callee) };
+            new.is_some_and(|unit| paths.contains(&unit.path()))
+        };
+        self.changes(side, callee).is_none_or(|changes| changes.has_new_arguments)
+            || self.pair.surroundings.unconfirmed_arguments.get().is_some_and(has_unconfirmed_arguments)
+    }
+
     pub(crate) fn counterpart(&self, side: Side, unit: ProgramUnit<'_>) -> Option<ProgramUnit<'_>> {
         let procedure = self.units[side];
         let other = self.units[side.other()];

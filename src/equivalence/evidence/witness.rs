@@ -322,15 +322,16 @@ impl Witness<'_> {
         for (name, obstacle) in &unused {
             finding.add_remark(format!("The runs did not use the formula that sets up '{name}', because {obstacle}"));
         }
-        finding.set_help(match finding.rule.code {
+        let advice = "correct the edit, or accept an intended change with --write-baseline";
+        finding.set_help(match unused.first() {
             _ if finding.rule == &rules::ROUNDING_DIFFERS => {
                 "undo the edit if the results must keep every bit, or else accept rounding with --same-results=algebraic".to_owned()
             }
-            code if let Some((name, _)) = unused.first() => format!(
-                "correct the edit, or accept an intended change with `! camfort: allow({code})`; if the edit relies on \
-                 the way in which '{name}' is set up, state that relation under `[guard] assume` in camfort.toml"
+            Some((name, _)) => format!(
+                "{advice}; if the edit relies on the way in which '{name}' is set up, state that relation under \
+                 `[guard] assume` in camfort.toml"
             ),
-            code => format!("correct the edit, or accept an intended change with `! camfort: allow({code})`"),
+            None => advice.to_owned(),
         });
 
         let shown =

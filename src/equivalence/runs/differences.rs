@@ -286,7 +286,7 @@ impl<'e> RunComparison<'e> {
 fn reordered_call(call: &Call, previous: &Call) -> Obstacle {
     let reason = format!("{} now runs after {}, and both may have side effects", subject(call), subject(previous));
     let help = "restore the order; or check that neither call depends on the other, and then accept this \
-                with `! camfort: allow(G015)`";
+                with --write-baseline";
     Obstacle::new(Cause::SideEffects, reason).with_help(help).about(&call.name).at(New, call.site)
 }
 
@@ -297,8 +297,7 @@ fn changed_context(old: &Call, new: &Call) -> Option<Obstacle> {
     let (_, (name, _)) = variables.find(|(key, _)| value_hash(old, key) != value_hash(new, key))?;
 
     let reason = format!("'{name}' has another value than before at {}, which may read it", subject(new));
-    let help =
-        format!("check that the callee does not read '{name}', and then accept this with `! camfort: allow(G015)`");
+    let help = format!("check that the callee does not read '{name}', and then accept this with --write-baseline");
     Some(Obstacle::new(Cause::SideEffects, reason).with_help(help).about(name).at(New, new.site))
 }
 

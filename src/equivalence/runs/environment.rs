@@ -112,7 +112,7 @@ impl<'p> OtherVersion<'p> {
     fn inlining(&self, callee: ProgramUnit<'_>) -> Inlining {
         let Some(changes) = self.variant.changes(self.side, callee) else { return Inlining::Dependent };
         // These callees have no separate runs that could test them.
-        if changes.has_new_arguments || callee.host_procedure().is_some() || self.has_unconfirmed_arguments(callee) {
+        if callee.host_procedure().is_some() || self.variant.is_tested_by_callers(self.side, callee) {
             return Inlining::Dependent;
         }
         if !changes.is_empty() {
@@ -148,13 +148,6 @@ impl<'p> OtherVersion<'p> {
         } else {
             Inlining::Never
         }
-    }
-
-    /// Returns whether the first runs of a callee have cast doubt on the pairing of its arguments.
-    fn has_unconfirmed_arguments(&self, callee: ProgramUnit<'_>) -> bool {
-        let Some(paths) = self.variant.pair.surroundings.unconfirmed_arguments.get() else { return false };
-        let new = if self.side == New { Some(callee) } else { self.variant.counterpart(Old, callee) };
-        new.is_some_and(|unit| paths.contains(&unit.path()))
     }
 
     /// Returns whether the other version has the same statements, with the same callees.

@@ -334,8 +334,13 @@ impl<'p> Search<'p> {
             let (differs, condition) = match stress {
                 // Code that peels off the first level assumes that there is one, as the programs that run it do.
                 Stress::EmptyLoop(..) => (!fails && have_other_scalars(runs.each_ref()), "a loop is empty"),
+                // `real(n)` equals `dble(n)` only below 2**24. A known difference in rounding needs no second report.
                 Stress::LargeValues => {
-                    (fails || comparison.has_exact_difference(), "integers are very large or strings are long")
+                    let is_rounded_anew = self.findings.is_empty() && !comparison.differences.is_empty();
+                    (
+                        fails || comparison.has_exact_difference() || is_rounded_anew,
+                        "integers are very large or strings are long",
+                    )
                 }
                 Stress::ChangedByCalls => (
                     fails || comparison.has_exact_difference(),

@@ -27,7 +27,7 @@ pub(super) fn changed_device_use(variant: &Variant<'_>) -> Option<Obstacle> {
     } else {
         return None;
     };
-    let help = "compare the results on a GPU, and then accept this with `! camfort: allow(G015)`";
+    let help = "compare the results on a GPU, and then accept this with --write-baseline";
     Some(Obstacle::new(Cause::NotModelled, format!("{change}, which no run can test")).with_help(help))
 }
 

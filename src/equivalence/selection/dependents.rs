@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use camfort_interpreter::program::{File, Program};
+use camfort_interpreter::program::{Entity, File, Program};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::words::FileWords;
 use camfort_project::workspace::{Driver, FileView, Project};
 use camfort_semantics::names::SymbolKind;
 use camfort_source::{Configuration, is_name_byte};
-use camfort_syntax::{StatementKind, UseItem};
+use camfort_syntax::{StatementId, StatementKind, UseItem};
 use rustc_hash::FxHashSet;
 
 use crate::changes::facts::{Aspect, ChangedFact, changed_facts};
@@ -226,7 +226,7 @@ impl<'p> DependentSearch<'_, 'p> {
     }
 
     /// Returns the files with a constant that depends on a macro, if only one version of the edited lines names that
-    /// constant, or one that is computed from it. Writing `1000.` for `density` may be right in only one build.
+    /// constant, or a value that is computed from it. Writing `1000.` for `density` may be right in only one build.
     fn varying_modules(&self, pair: &FilePair, side: Side) -> Vec<FileView<'p>> {
         let Some(file) = versions_of(self.primary, pair)[side] else { return Vec::new() };
         let [words, other_words] = [side, side.other()].map(|version| {
@@ -242,16 +242,31 @@ impl<'p> DependentSearch<'_, 'p> {
         let mut paths = BTreeSet::new();
         while let Some(entity) = pending.pop() {
             let is_new = seen.insert((entity.file.id, entity.id));
-            if !is_new || !matches!(entity.symbol().kind, SymbolKind::Parameter(_)) {
+            let is_constant = matches!(entity.symbol().kind, SymbolKind::Parameter(_));
+            // The runs use the value of a switch such as `damped = has_sponge`, if nothing else sets it.
+            let is_switch = entity.symbol().is_scalar_variable() && (entity.is_global() || entity.symbol().is_saved);
+            if !is_new || !is_constant && !is_switch {
                 continue;
             }
-            let constant = program.home(entity);
-            let symbol = constant.symbol();
-            let names = statement_words(constant.file, constant.declaring_statements().iter().copied());
-            pending.extend(names.iter().filter_map(|name| program.entity_named(constant.file, symbol.scope, name)));
+            let home = program.home(entity);
+            let definitions = home
+                .declaring_statements()
+                .iter()
+                .copied()
+                .chain(is_switch.then(|| assignments_to(home)).into_iter().flatten());
+            for id in definitions {
+                let scope = home.file.names.scope_of(id);
+                let names = statement_words(home.file, [id]);
+                let operands = names.iter().filter_map(|name| program.entity_named(home.file, scope, name));
+                pending.extend(operands.filter(|operand| matches!(operand.symbol().kind, SymbolKind::Parameter(_))));
+            }
 
-            let source = &constant.file.tree.source;
-            if symbol.declaration_span.is_some_and(|span| source.conditionals.iter().any(|lines| lines.encloses(span)))
+            let source = &home.file.tree.source;
+            if is_constant
+                && home
+                    .symbol()
+                    .declaration_span
+                    .is_some_and(|span| source.conditionals.iter().any(|lines| lines.encloses(span)))
             {
                 paths.insert(&source.texts.root().path);
             }
@@ -275,13 +290,10 @@ impl<'p> DependentSearch<'_, 'p> {
             wanted.extend(further.iter().map(FileView::configuration).cloned());
         }
         for side in [Old, New] {
-            let modules = self.varying_modules(file, side);
-            wanted.extend(
-                modules
-                    .iter()
-                    .flat_map(|view| view.configurations().split_off(1))
-                    .map(|view| view.configuration().clone()),
-            );
+            for view in self.varying_modules(file, side) {
+                let further = view.configurations().split_off(1).into_iter().chain(view.declaration_configurations());
+                wanted.extend(further.map(|view| view.configuration().clone()));
+            }
         }
 
         let options = self.projects[New].options();
@@ -321,4 +333,13 @@ fn combine(outer: &Configuration, inner: &Configuration) -> Configuration {
         has_openmp: outer.has_openmp || inner.has_openmp,
         unexpanded: inner.unexpanded.clone(),
     }
+}
+
+/// Returns the statements in the file of a variable that assign it as a whole.
+fn assignments_to(variable: Entity<'_>) -> impl Iterator<Item = StatementId> {
+    let statements = variable.file.tree.statements.iter_enumerated();
+    statements.filter_map(move |(id, statement)| {
+        let StatementKind::Assignment { target, .. } = statement.kind.executed_statement() else { return None };
+        (target.as_name()?.name == variable.symbol().name).then_some(id)
+    })
 }

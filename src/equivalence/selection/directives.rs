@@ -220,7 +220,7 @@ pub(crate) fn removed_safeguard(
     };
     let obstacle =
         Obstacle::new(Cause::RemovedSafeguard, format!("{change}{old_line}, which a serial run cannot test"));
-    let help = "compare the results of a parallel build, and then accept this with `! camfort: allow(G015)`";
+    let help = "compare the results of a parallel build, and then accept this with --write-baseline";
     Some(obstacle.marking(mark).with_help(help))
 }
 

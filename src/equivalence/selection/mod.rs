@@ -1,14 +1,17 @@
 //! Finds the procedures that changed.
 //!
 //! Entry point: [`changed_procedures`]; result: a [`ChangedProcedure`] for each procedure that needs a verdict. A
-//! change that no run can test, such as a lost safeguard in the `directives` or other `objects`, already gets its
-//! obstacle here. `dependents` finds the files to look at, and `paths` the changes that the user has asked about.
+//! change that no run can test, such as a lost safeguard in the `directives`, other `objects`, bypassed
+//! `private_copies` or `overlaps` of arguments, already gets its obstacle here.
+//! `dependents` finds the files to look at, and `paths` the changes that the user has asked about.
 
 mod cuda;
 pub(super) mod dependents;
 mod directives;
 mod objects;
+mod overlaps;
 pub(super) mod paths;
+mod private_copies;
 
 use std::cell::LazyCell;
 
@@ -22,8 +25,10 @@ use self::cuda::changed_device_use;
 use self::dependents::versions_of;
 use self::directives::{ParallelCode, removed_safeguard};
 use self::objects::{changed_dispatch, changed_object};
+use self::overlaps::overlapping_arguments;
+use self::private_copies::bypassed_private_copy;
 use super::cause::Cause;
-use super::changes::files::FilePair;
+use super::changes::files::{FilePair, Files};
 use super::changes::signature::Fate;
 use super::changes::statements::{called_names, callees_at, running_units};
 use super::changes::variant::Variant;
@@ -85,15 +90,16 @@ impl ChangedProcedure<'_> {
     }
 }
 
-/// Returns the changed procedures of a file of the new version, given its configurations.
+/// Returns the changed procedures of the file with an index, given its configurations.
 pub(crate) fn changed_procedures<'p>(
-    source: &FilePair,
+    files: &Files,
+    index: usize,
     pairs: &[&'p ProgramPair<'p>],
     policy: RunPolicy,
 ) -> Vec<ChangedProcedure<'p>> {
     let mut directives: FxHashMap<*const File, Directives> = FxHashMap::default();
-    let describe = |variants| find_changes(variants, &mut directives, policy);
-    let mut procedures = Vec::from_iter(variants_by_procedure(source, pairs).into_iter().map(describe));
+    let describe = |variants| find_changes(variants, files, &mut directives, policy);
+    let mut procedures = Vec::from_iter(variants_by_procedure(&files.pairs[index], pairs).into_iter().map(describe));
 
     let edited_units = Vec::from_iter(
         procedures.iter().filter(|procedure| procedure.is_edited()).map(|procedure| procedure.variants[0].units[New]),
@@ -146,19 +152,23 @@ fn variants_by_procedure<'p>(source: &FilePair, pairs: &[&'p ProgramPair<'p>]) -
 /// Finds out in which ways one procedure has changed. `directives` is a cache.
 fn find_changes<'p>(
     variants: Vec<Variant<'p>>,
+    files: &Files,
     directives: &mut FxHashMap<*const File, Directives>,
     policy: RunPolicy,
 ) -> ChangedProcedure<'p> {
-    let mut parallel_code = |unit: ProgramUnit<'_>| {
-        ParallelCode::new(unit, directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree)))
-    };
+    for unit in variants.iter().flat_map(|variant| variant.units) {
+        directives.entry(unit.file).or_insert_with(|| Directives::parse(&unit.file.tree));
+    }
+
     let mut untestable_change = variants.iter().find_map(|variant| {
         changed_device_use(variant).or_else(|| changed_dispatch(variant)).or_else(|| changed_object(variant))
     });
     let mut has_changed_directives = false;
     for variant @ &Variant { pair, units } in &variants {
         untestable_change = untestable_change.or_else(|| unassigned_result(variant));
-        let code = units.map(&mut parallel_code);
+        let directives = units.map(|unit| &directives[&std::ptr::from_ref(unit.file)]);
+        untestable_change = untestable_change.or_else(|| bypassed_private_copy(variant, directives));
+        let code = [Old, New].map(|side| ParallelCode::new(units[side], directives[side]));
         has_changed_directives |= code[Old].differs_from(&code[New]);
         let whole_change = || [Old, New].map(|side| ParallelCode::in_files(pair.edited_files(side)));
         untestable_change = untestable_change.or_else(|| removed_safeguard(&code, whole_change));
@@ -174,6 +184,7 @@ fn find_changes<'p>(
     let mut proofs = Vec::new();
     let mut unproved = Vec::new();
     for variant in variants.iter().filter(|variant| is_changed(variant)) {
+        untestable_change = untestable_change.or_else(|| overlapping_arguments(variant, files));
         let may_prove = policy == RunPolicy::Unproved && !has_new_arguments;
         match may_prove.then(|| prove(variant)).flatten() {
             Some(proof) => proofs.push(proof),

@@ -16,7 +16,7 @@ use crate::wording::location;
 fn other_inputs(case: &str) -> String {
     format!(
         "under `[guard] assume` in camfort.toml, describe inputs for which {case}; or test the edit in another way, \
-         and then accept it with `! camfort: allow(G015)`"
+         and then accept it with --write-baseline"
     )
 }
 
@@ -41,7 +41,7 @@ pub(crate) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap:
                     let reason =
                         format!("the edit runs only in new kinds of call, which the optional argument '{name}' allows");
                     let help = "the old version has no such calls to compare with: check the edit by reading, and then \
-                            accept it with `! camfort: allow(G015)`";
+                            accept it with --write-baseline";
                     Obstacle::new(Cause::NewKindOfCall, reason).with_help(help)
                 }
                 Some(lead) => {
@@ -123,6 +123,6 @@ fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, op
         _ => "it was overwritten, multiplied by 0 or outweighed in a MIN, a MAX or a test",
     };
     let help = "check by reading that the marked edit, and any listed lines, keep the results; then accept the change \
-                with `! camfort: allow(G015)`";
+                with --write-baseline";
     Obstacle::new(Cause::NoEffect, format!("{reason}: perhaps {cause}")).with_help(help)
 }

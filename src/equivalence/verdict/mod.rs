@@ -2,8 +2,11 @@
 //!
 //! Entry point: [`judgement::judge`]; result: a [`ProcedureResult`]. `gaps` explains the untested statements, and
 //! `not_compared` writes the finding for an obstacle. The functions here and in `unpaired` then reconcile the results
-//! of callers and callees. `other_changes` adds the changes that no run tests.
+//! of callers and callees. `changed_code` records the code that each finding stands for, `causes` keeps one finding for
+//! each edit, and `other_changes` adds the changes that no run tests.
 
+mod causes;
+mod changed_code;
 mod gaps;
 pub(super) mod judgement;
 mod not_compared;
@@ -11,7 +14,6 @@ mod other_changes;
 pub(super) mod unpaired;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use camfort_diagnostics::counts::counted;
@@ -23,13 +25,15 @@ use camfort_source::LineColumn;
 use rustc_hash::FxHashMap;
 use serde::Serialize;
 
+pub(super) use self::causes::merge_causes;
+pub(super) use self::changed_code::add_changed_code;
 pub(super) use self::not_compared::OTHER_TEST;
 pub(super) use self::other_changes::OtherChange;
 use super::cause::Cause;
 use super::changes::statements::called_names;
 use super::obstacle::Obstacle;
 use super::selection::ChangedProcedure;
-use super::wording::{heading, listed, location, spelling};
+use super::wording::{heading, location, spelling};
 use crate::rules;
 
 /// The reason why an edited procedure needs no run.
@@ -93,6 +97,8 @@ pub struct ProcedureResult {
     tested_callees: Vec<(String, Vec<Position>)>,
     /// For each version, the paths of the callees without verdicts of their own that the runs reached.
     pub(crate) reached: [Vec<String>; 2],
+    /// The finding of a caller that keeps it from testing this procedure's new arguments.
+    blocking_finding: Option<Location>,
 }
 
 /// The JSON record of a [`ProcedureResult`].
@@ -169,6 +175,7 @@ impl ProcedureResult {
             name,
             tested_callees: Vec::new(),
             reached: Default::default(),
+            blocking_finding: None,
         }
     }
 
@@ -239,14 +246,18 @@ impl ProcedureResult {
                 ProcedureResult { verdict, cause, reason: Some(reason), ..result }
             }
             (None, None) => {
-                let obstacle = untested_by_callers(&change, tests.first().map(|&(caller, _)| caller));
+                let caller = tests.first().map(|&(caller, _)| caller);
+                let obstacle = untested_by_callers(&change, caller);
                 let declaration = dummy.and_then(|dummy| {
                     Some(Location::from_span(&dummy.file.tree.source.texts, dummy.symbol().declaration_span?))
                 });
-                ProcedureResult::untested(
-                    procedure,
-                    obstacle.marking(declaration.filter(|found| result.location.encloses(found))),
-                )
+                let obstacle = obstacle.marking(declaration.filter(|found| result.location.encloses(found)));
+                let mut findings = caller.into_iter().flat_map(|caller| &caller.findings);
+                let blocking = findings.find(|finding| finding.rule != &rules::ROUNDING_DIFFERS);
+                ProcedureResult {
+                    blocking_finding: blocking.map(|finding| finding.location.clone()),
+                    ..ProcedureResult::untested(procedure, obstacle)
+                }
             }
         }
     }
@@ -287,7 +298,7 @@ fn untested_by_callers(change: &str, caller: Option<&ProcedureResult>) -> Obstac
         None => ("no run of a caller reached it".to_owned(), "add its callers to the paths".to_owned()),
     };
     let reason = format!("{change}, so only a caller can test it, and {failure}");
-    let help = format!("{advice}; or test the change in another way, and then accept it with `! camfort: allow(G015)`");
+    let help = format!("{advice}; or test the change in another way, and then accept it with --write-baseline");
     Obstacle::new(Cause::ChangedArguments, reason).with_help(help)
 }
 
@@ -328,44 +339,6 @@ pub(crate) fn inherit_from_callees(procedures: &[ChangedProcedure<'_>], results:
         if results[caller].verdict == Verdict::NotCompared {
             results[caller].cause = Some(Cause::Callee);
         }
-    }
-}
-
-/// Keeps one finding for each edit, preferably that of the procedure which contains it. The other procedures that the
-/// edit affects become a remark under that finding.
-pub(crate) fn merge_causes(results: &mut [ProcedureResult]) {
-    let mut causes: BTreeMap<(PathBuf, u32), Vec<(usize, Finding)>> = BTreeMap::new();
-    for (index, result) in results.iter_mut().enumerate() {
-        for finding in result.findings.drain(..) {
-            causes
-                .entry((finding.location.path.clone(), finding.location.start.line))
-                .or_default()
-                .push((index, finding));
-        }
-    }
-
-    for mut findings in causes.into_values() {
-        let is_rounding = |finding: &Finding| finding.rule == &rules::ROUNDING_DIFFERS;
-        // The user may accept rounding, which must not hide another finding.
-        findings.sort_by_key(|(index, finding)| {
-            (
-                is_rounding(finding),
-                finding.rule == &rules::RESULTS_NOT_COMPARED,
-                !results[*index].location.encloses(&finding.location),
-            )
-        });
-        let (owner, mut finding) = findings.remove(0);
-        let mut others = Vec::from_iter(
-            findings
-                .iter()
-                .filter(|(index, _)| *index != owner)
-                .map(|(index, _)| format!("'{}'", results[*index].name)),
-        );
-        others.dedup();
-        if !others.is_empty() {
-            finding.add_remark(format!("This also affects {}", listed(others)));
-        }
-        results[owner].findings.push(finding);
     }
 }
 
@@ -428,6 +401,7 @@ fn tally_text(results: &[&ProcedureResult]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::changes::files::Files;
 
     fn lines(first: u32, last: u32) -> Location {
         Location {
@@ -457,7 +431,7 @@ mod tests {
             result("caller", 1, Verdict::Differs, difference_in(15)),
             result("callee", 11, Verdict::Differs, difference_in(15)),
         ];
-        merge_causes(&mut results);
+        merge_causes(&[], &Files::default(), &mut results);
         assert_eq!(results.each_ref().map(|result| result.findings.len()), [0, 1]);
         assert_eq!(results[1].findings[0].notes, [Note::Remark("This also affects 'caller'".to_owned())]);
     }

@@ -17,7 +17,7 @@ use crate::rules;
 use crate::wording::{heading, location, spelling};
 
 /// The advice if nothing that the user could supply would let the runs decide.
-pub(crate) const OTHER_TEST: &str = "test the change in another way, and then accept it with `! camfort: allow(G015)`";
+pub(crate) const OTHER_TEST: &str = "test the change in another way, and then accept it with --write-baseline";
 /// The end of the label on an edit that the runs did not test.
 const UNTESTED: &str = "is not fully tested";
 /// The number of missing modules that a message names.
@@ -32,7 +32,7 @@ impl Obstacle {
             return self;
         };
         let help = "complete the renaming or the move in all statements; or test it in another way, and then \
-                    accept it with `! camfort: allow(G015)`";
+                    accept it with --write-baseline";
         Obstacle { cause: Cause::UnpairedVariable, reason: doubt.clone(), ..self }.with_help(help)
     }
 

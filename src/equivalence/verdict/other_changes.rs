@@ -32,8 +32,9 @@ impl OtherChange {
             result.cause = cause;
             result.reason = Some(reason);
         }
-        if !result.findings.iter().any(|known| is_alike(known, &finding)) {
-            result.findings.push(finding);
+        match result.findings.iter_mut().find(|known| is_alike(known, &finding)) {
+            Some(known) => known.add_change_of(&finding),
+            None => result.findings.push(finding),
         }
     }
 }

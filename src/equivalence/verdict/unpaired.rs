@@ -4,6 +4,7 @@
 use camfort_guard::pairing::Caller;
 use camfort_project::workspace::Side::{New, Old};
 
+use super::changed_code::text_digest;
 use super::not_compared::not_compared;
 use super::{ProcedureResult, Verdict};
 use crate::cause::Cause;
@@ -55,7 +56,7 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
             }
             None => continue,
         };
-        let help = "add all its callers to the paths; or check them, and accept this with `! camfort: allow(G015)`";
+        let help = "add all its callers to the paths; or check them, and accept this with --write-baseline";
         let obstacle = Obstacle::new(Cause::ChangedArguments, format!("its arguments were reordered, and {cause}"))
             .with_help(help);
         results[index] = ProcedureResult::untested(procedure, obstacle);
@@ -105,10 +106,11 @@ pub(crate) fn unpaired_results(
             1 => format!("it resembles the deleted {}, but so does another new procedure", quoted(candidates.clone())),
             _ => format!("it resembles the deleted {} equally", quoted(candidates.clone())),
         };
-        let help = "if it replaces a deleted procedure, rename that in a commit of its own; if not, accept this with `! camfort: allow(G015)`";
+        let help = "if it replaces a deleted procedure, rename that in a commit of its own; \
+                    if not, accept this with --write-baseline";
         let mut result = ProcedureResult::for_units([unit; 2], Verdict::NotCompared, Some(reason.clone()));
         result.cause = Some(Cause::UnpairedProcedure);
-        result.findings.push(not_compared(unit, &reason, Some(help)));
+        result.findings.push_mut(not_compared(unit, &reason, Some(help))).add_change(text_digest(unit));
         unreached.push(result);
     }
     unreached

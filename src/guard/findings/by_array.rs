@@ -2,16 +2,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use camfort_project::workspace::digest;
+use camfort_project::workspace::program::Versions;
 use serde::Serialize;
 
+use super::causes::add_places;
 use crate::compare::ProgramComparison;
+use crate::footprint::FootprintChange;
+use crate::footprint::edit::EditFinder;
 use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
 use crate::message::{Message, fortran, message, quoted};
 use crate::record::spelling::Speller;
 use crate::rules;
 use crate::snapshot::{ArrayDeclaration, subscripts_text};
 use camfort_diagnostics::counts::counted;
-use camfort_diagnostics::{Finding, Location, Mark, Rule, Suppressions, sort_findings};
+use camfort_diagnostics::{Finding, Location, Mark, Rule, Suppressions};
 
 /// The description of a compared array. It accompanies the finding that precedes the array's uses.
 #[derive(Serialize, Debug)]
@@ -125,7 +130,9 @@ fn array_findings(array: &ArrayReport, speller: Speller<'_>) -> Option<ArrayFind
     let mut heading = Finding::new(&rules::LAYOUT_CHANGED, location, message);
     heading.add_remark(use_counts_text(array));
     heading.add_record("array", &record);
-    let uses = array.uses.iter().map(|array_use| use_finding(array, array_use, speller)).collect();
+    let mut uses = Vec::from_iter(array.uses.iter().map(|array_use| use_finding(array, array_use, speller)));
+    // A use that is accepted for one change of its array is not accepted for the next.
+    uses.iter_mut().for_each(|finding| finding.add_change(digest(&(&heading.message, &finding.message))));
     Some(ArrayFindings { array: array.array.clone(), heading: Some(heading), uses, is_harmless: array.is_harmless() })
 }
 
@@ -238,42 +245,39 @@ fn use_finding(array: &ArrayReport, array_use: &ComparedUse, speller: Speller<'_
     finding
 }
 
-/// Returns the findings G008 to G011 that no comment suppresses, in source order. A difference that recurs in a file
-/// is reported once.
-pub(super) fn changed_footprints(
-    comparison: &ProgramComparison,
+/// Returns the findings G008 to G011 in source order, each with its [difference](FootprintChange::difference). An edit
+/// that flows into several statements is reported once.
+pub(super) fn changed_footprints<'c>(
+    comparison: &'c ProgramComparison,
     speller: Speller<'_>,
-    suppressions: &mut Suppressions,
-) -> Vec<Finding> {
-    let mut groups: BTreeMap<_, BTreeMap<&Location, Finding>> = BTreeMap::new();
-    let changes = comparison.footprints.iter().flatten();
-    let mut reported = BTreeSet::new();
-    for change in changes {
-        let finding = change.finding(speller);
-        let is_suppressed = suppressions.suppress(&finding, None);
-        if is_suppressed {
-            continue;
-        }
-        let location = &change.location;
-        // One read may flow into several statements, each of which describes it in its own terms.
-        if change.rule == &rules::READS_CHANGED {
-            let is_first = reported.insert(location);
-            if !is_first {
-                continue;
-            }
-        }
-        groups.entry((&location.path, &change.difference)).or_default().entry(location).or_insert(finding);
+    versions: &Versions,
+) -> Vec<(Finding, &'c [String])> {
+    let mut edits = EditFinder::new(versions);
+    let mut by_place: BTreeMap<_, Vec<(&FootprintChange, Finding)>> = BTreeMap::new();
+    for change in comparison.footprints.iter().flatten() {
+        let mut finding = change.finding(speller);
+        edits.mark_edit(change, &mut finding);
+        // Other offsets are also another formula, and one configuration may show the edit as either.
+        let rule = if finding.rule == &rules::FORMULA_CHANGED { &rules::READS_CHANGED } else { finding.rule };
+        by_place.entry((finding.location.clone(), rule)).or_default().push((change, finding));
     }
 
     let mut findings = Vec::new();
-    for mut group in groups.into_values() {
-        let Some((_, mut finding)) = group.pop_first() else { continue };
-        if !group.is_empty() {
-            finding.add_repeats(group.into_keys().cloned().collect());
-        }
-        findings.push(finding);
+    for mut group in by_place.into_values() {
+        group.sort_by_key(|(change, _)| change.rule.code);
+        let (first, mut finding) = group.remove(0);
+        // Several configurations may show the same change.
+        let hashes = BTreeSet::from_iter(
+            group.iter().filter_map(|(_, other)| other.change).filter(|&hash| Some(hash) != finding.change),
+        );
+        hashes.into_iter().for_each(|hash| finding.add_change(hash));
+        let statements = group
+            .iter()
+            .filter_map(|(change, _)| change.statement())
+            .filter(|&statement| Some(statement) != first.statement());
+        add_places(&mut finding, "statement", Vec::from_iter(BTreeSet::from_iter(statements.cloned())));
+        findings.push((finding, &first.difference[..]));
     }
-    sort_findings(&mut findings);
     findings
 }
 

@@ -1,6 +1,7 @@
-//! Merges the findings about uses that have one cause.
+//! Merges the findings that have one cause.
 //!
-//! This comes last, because `allow` comments, fixes and the runs of `--same-results` apply to single uses.
+//! This comes last, because `allow` comments, the baseline, fixes and the runs of `--same-results` apply to single
+//! findings.
 
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::{Finding, Location, Suppressions, paths};
@@ -27,13 +28,15 @@ enum Key {
     Header(Location),
 }
 
-/// The causes of the findings about uses.
+/// The causes of the findings about uses and footprints.
 #[derive(Default)]
 pub struct Causes {
     /// The key of each finding that has one, by its array and its location.
     keys: FxHashMap<(String, Location), Key>,
     /// The findings that replace those in each loop with a wrong header.
     headers: FxHashMap<Key, Finding>,
+    /// The indices or arrays that differ, by the code and the location of a finding about footprints.
+    differences: FxHashMap<(&'static str, Location), Vec<String>>,
 }
 
 impl Causes {
@@ -61,6 +64,35 @@ impl Causes {
             }
         }
         causes
+    }
+
+    /// Records the indices or arrays in which the footprints of a finding differ.
+    pub(super) fn add_difference(&mut self, finding: &Finding, difference: &[String]) {
+        self.differences.insert((finding.rule.code, finding.location.clone()), difference.to_vec());
+    }
+
+    /// Replaces the findings about footprints that have the same difference in one file by the first of them.
+    pub fn merge_differences(&self, findings: &mut Vec<Finding>) {
+        let mut groups: Vec<(Finding, Vec<Location>)> = Vec::new();
+        let mut positions = FxHashMap::default();
+        for finding in findings.drain(..) {
+            let Finding { rule, location, .. } = &finding;
+            let key = self
+                .differences
+                .get(&(rule.code, location.clone()))
+                .map(|difference| (location.path.clone(), difference));
+            let position = key.map_or(groups.len(), |key| *positions.entry(key).or_insert(groups.len()));
+            match groups.get_mut(position) {
+                Some((_, repeats)) => repeats.push(finding.location),
+                None => groups.push((finding, Vec::new())),
+            }
+        }
+        for (mut finding, repeats) in groups {
+            if !repeats.is_empty() {
+                finding.add_repeats(repeats);
+            }
+            findings.push(finding);
+        }
     }
 
     fn key(&self, array: &str, finding: &Finding) -> Option<&Key> {

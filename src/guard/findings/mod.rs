@@ -9,7 +9,7 @@ use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
 use camfort_project::analysis::Analysis;
 use camfort_project::workspace::Driver;
-use camfort_project::workspace::program::Program;
+use camfort_project::workspace::program::Versions;
 use camfort_stencil::CheckOptions;
 
 use self::by_array::{ArrayFindings, changed_footprints, findings_by_array};
@@ -39,16 +39,16 @@ pub struct GuardOutcome {
     pub unused_suppressions: Vec<Finding>,
 }
 
-/// Compares the old and new versions of a program. `program` is the new version, whose specification comments are
-/// checked with `options`.
+/// Compares the old and new versions of a program. The specification comments of the new version are checked with
+/// `options`.
 pub fn compare_versions(
     driver: &Driver,
     recordings: &mut RecordedVersions,
-    program: &Program,
+    versions: &Versions,
     options: CheckOptions,
 ) -> GuardOutcome {
     let comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
-    let checker = CommentChecker { driver, program, options };
+    let checker = CommentChecker { driver, program: &versions.new, options };
     let mut comments = checker.out_of_date_findings(&recordings.project, &recordings.new.snapshot, &comparison);
 
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
@@ -58,16 +58,26 @@ pub fn compare_versions(
 
     let suppressions = &mut recordings.new.suppressions;
     let mut syntax_errors = new_syntax_errors(&recordings.old.syntax_errors, &recordings.new.syntax_errors);
+    if recordings.old.long_lines.is_empty() && !recordings.new.long_lines.is_empty() && !versions.old.has_long_lines() {
+        syntax_errors.append(&mut recordings.new.long_lines);
+    }
     syntax_errors.retain(|finding| !suppressions.suppress(finding, None));
     comments.retain(|finding| !suppressions.suppress(finding, None));
     let mut groups = Vec::from_iter(groups.into_iter().map(|group| group.without_suppressed(suppressions)));
-    let causes = Causes::new(&comparison.arrays, speller);
+    let mut causes = Causes::new(&comparison.arrays, speller);
     causes.remove_suppressed(&mut groups, suppressions);
-    let footprints = changed_footprints(&comparison, speller, suppressions);
+    let mut footprints = Vec::new();
+    for (finding, difference) in changed_footprints(&comparison, speller, versions) {
+        causes.add_difference(&finding, difference);
+        footprints.push(finding);
+    }
+    footprints.retain(|finding| !suppressions.suppress(finding, None));
+    footprints.extend(recordings.new.assignments.uncompiled_edits(&recordings.old.assignments));
 
-    // The rules that need an option cannot be judged yet.
-    let unused_suppressions =
-        suppressions.unused_findings(|rule| rule.is_reported_by(Guard::NAME) && rule.options.is_empty()).collect();
+    let unused_suppressions = suppressions
+        .unused_findings(|rule| rule.is_reported_by(Guard::NAME) && (rule.options.is_empty() || !rule.is_silenceable))
+        .collect();
+
     GuardOutcome { comparison, groups, causes, footprints, comments, syntax_errors, unused_suppressions }
 }
 

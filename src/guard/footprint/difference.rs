@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_project::workspace::{Side, digest};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::formula::{compare_formulas, first_new_term};
@@ -30,6 +31,10 @@ pub(crate) struct FootprintChange {
     citations: Vec<(Location, &'static str)>,
     /// The indices or arrays that differ. The changes in a file that agree in them are reported together.
     pub difference: Vec<String>,
+    /// For each version, the code that may cause the difference. The statement itself comes first.
+    pub(super) sources: [Vec<Location>; 2],
+    /// The hashes of the compared footprints.
+    digests: Vec<u128>,
 }
 
 impl FootprintChange {
@@ -47,7 +52,26 @@ impl FootprintChange {
             remarks: vec![remark],
             citations: Vec::new(),
             difference,
+            sources: Default::default(),
+            digests: Vec::new(),
         }
+    }
+
+    /// Records the footprints that differ.
+    pub(super) fn between(mut self, old: &Footprint, new: &Footprint) -> Self {
+        self.sources = [old, new].map(|footprint| {
+            // A range does not depend on the right side.
+            let count = if self.rule == &RANGE_CHANGED { 1 } else { usize::MAX };
+            let sources = footprint.sources().take(count).chain(footprint.loops.iter().flatten());
+            sources.map(Provenance::location).collect()
+        });
+        self.digests = vec![old.digest(), new.digest()];
+        self
+    }
+
+    /// Returns the location of the new statement whose footprint differs, if it has an old version.
+    pub(crate) fn statement(&self) -> Option<&Location> {
+        self.sources[Side::New].first()
     }
 
     /// Returns the finding that reports the difference.
@@ -56,6 +80,7 @@ impl FootprintChange {
         let mut finding = Finding::new(self.rule, self.location.clone(), print(&self.message));
         self.remarks.iter().for_each(|remark| finding.add_remark(print(remark)));
         self.citations.iter().for_each(|(location, label)| finding.cite(location.clone(), *label));
+        finding.add_change(digest(&(&self.digests, &self.difference)));
         finding
     }
 
@@ -115,20 +140,21 @@ fn merging_key(old_texts: Vec<String>, new_texts: Vec<String>) -> Vec<String> {
 pub(super) fn compare_pair(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints) -> Vec<FootprintChange> {
     let (old_footprint, merged_iterations) = with_peeled_iterations(old, new, &leftovers.old);
     let (new_footprint, peeled_iterations) = with_peeled_iterations(new, old, &leftovers.new);
-    let mut changes = Vec::from_iter(compare_ranges(&old_footprint, &new_footprint));
+    let mut changes = Vec::from_iter(
+        compare_ranges(&old_footprint, &new_footprint).map(|change| change.between(&old_footprint, &new_footprint)),
+    );
 
     if let Some(change) = compare_stencils(old, new, leftovers) {
-        changes.push(change);
-        changes.extend(lost_specification(old, new));
+        changes.extend([change].into_iter().chain(lost_specification(old, new)).map(|change| change.between(old, new)));
     }
 
     // An iteration outside the loop must read the same elements as the loop in the other version.
     let no_leftovers = TargetFootprints::default();
     for iteration in merged_iterations {
-        changes.extend(compare_reads(iteration, new, &no_leftovers));
+        changes.extend(compare_reads(iteration, new, &no_leftovers).map(|change| change.between(iteration, new)));
     }
     for iteration in peeled_iterations {
-        changes.extend(compare_reads(old, iteration, &no_leftovers));
+        changes.extend(compare_reads(old, iteration, &no_leftovers).map(|change| change.between(old, iteration)));
     }
     changes
 }
@@ -358,22 +384,24 @@ fn compare_reads(old: &Footprint, new: &Footprint, leftovers: &TargetFootprints)
 
 /// Reports the assignments without a counterpart that store the same reads in another array.
 pub(super) fn changed_targets(unpaired: &TargetFootprints) -> Vec<FootprintChange> {
-    let mut old_targets = FxHashMap::default();
+    let mut old_by_reads = FxHashMap::default();
     for old in &unpaired.old {
-        old_targets.extend(read_keys(old).into_iter().map(|key| (key, &old.target)));
+        old_by_reads.extend(read_keys(old).into_iter().map(|key| (key, old)));
     }
 
     let mut changes = Vec::new();
     for new in &unpaired.new {
         // The key is removed, so that it explains only one new assignment.
-        let old_target = read_keys(new).iter().find_map(|key| old_targets.remove(key));
-        if let Some(old_target) = old_target
-            && *old_target != new.target
+        let old = read_keys(new).iter().find_map(|key| old_by_reads.remove(key));
+        if let Some(old) = old
+            && old.target != new.target
         {
-            let message = message!(quoted(&new.target), " is written in place of ", quoted(&old_target));
-            let difference = vec![old_target.clone(), new.target.clone()];
+            let message = message!(quoted(&new.target), " is written in place of ", quoted(&old.target));
+            let difference = vec![old.target.clone(), new.target.clone()];
             let remark = message!("the reads are the same");
-            changes.push(FootprintChange::new(&RANGE_CHANGED, &new.location, message, remark, difference));
+            changes.push(
+                FootprintChange::new(&RANGE_CHANGED, &new.location, message, remark, difference).between(old, new),
+            );
         }
     }
     changes
@@ -435,7 +463,9 @@ pub(super) fn check_temporary(array: &str, footprints: &[Footprint]) -> Option<F
             let written_range = subscripts_text(&displayed_indices(first, array, &first.range));
             let read = subscripts_text(&displayed_indices(reader, array, &read_range));
             let remark = message!("written for ", fortran(&written_range), ", read for ", fortran(&read));
-            let change = FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
+            let mut change =
+                FootprintChange::new(&RANGE_CHANGED, &first.location, message, remark, vec![array.to_owned()]);
+            change.digests = writers.iter().chain([&reader]).map(|footprint| footprint.digest()).collect();
             let change = change.with_citations(first.loops[dimension].iter(), "the range comes from this loop");
             return Some(change.with_citations([provenance].into_iter(), "read here"));
         }

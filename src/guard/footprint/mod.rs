@@ -6,7 +6,8 @@
 //!   depends on neither the names nor the order of the loops, and a section equals the corresponding loop;
 //! - *region*: the IF and CASE branches around a statement.
 //!
-//! Entry point: [`compare`], which brings both versions of a unit into the same terms and compares each target.
+//! Entry point: [`compare`], which brings both versions of a unit into the same terms and compares each target, in
+//! each configuration of the preprocessor. `edit` then finds the line that causes a difference.
 //!
 //! Reads are followed through scalars but not through temporary arrays, because the union of several stencils hides a
 //! slip in one of them. Indices are sums over names, since two versions share no symbols and a module may be missing.
@@ -15,10 +16,11 @@
 
 mod copies;
 mod difference;
+pub(crate) mod edit;
 mod formula;
 mod pairing;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_project::workspace::Side::Old;
 use camfort_stencil::computations::RootKind;
@@ -51,7 +53,7 @@ pub(crate) fn compare(
     for units in versions.units.iter().map(|&(old, new)| [&versions.old.units[old], &versions.new.units[new]]) {
         let [Some(old), Some(new)] = units.map(|unit| unit.footprints.as_deref()) else { continue };
         // The formulas of an unchanged unit may still use a named constant or a function that changed.
-        let has_same_text = old.text_hashes == new.text_hashes;
+        let has_same_text = old.has_same_text(new);
         if has_same_text && !old.formulas().zip(new.formulas()).any(|(old, new)| old.has_other_arithmetic(new)) {
             continue;
         }
@@ -150,27 +152,20 @@ impl UnitVersions<'_, '_> {
         }
 
         let mut unpaired = TargetFootprints::default();
-        for ((kind, target), mut rest) in targets {
-            if kind == FootprintKind::Call {
-                changes.extend(self.changed_arguments(&target, rest));
-                continue;
-            }
-            let mut pairs = self.pair_footprints(&mut rest);
-            let excess = rest.take_excess();
-            if kind == FootprintKind::ASSIGNMENT {
-                copies::pair_copies(&mut pairs, &mut rest);
-            }
-            for (old, new) in pairs {
-                match kind {
-                    FootprintKind::OPERANDS => changes.extend(difference::compare_operands(&old, &new, &rest)),
-                    FootprintKind::Root(RootKind::Accumulation) => {
-                        changes.extend(formula::compare_formulas(&old, &new))
-                    }
-                    _ => changes.extend(difference::compare_pair(&old, &new, &rest)),
+        for ((kind, target), mut footprints) in targets {
+            // Like is compared with like. Then the rest is compared, as when a statement has moved to another `#if`.
+            if !footprints.has_one_meaning() {
+                let mut paired = BTreeSet::new();
+                for in_configuration in footprints.by_configuration() {
+                    let candidates = in_configuration.identities();
+                    let rest = self.compare_target(kind, &target, in_configuration, &mut changes);
+                    paired.append(&mut (&candidates - &rest.identities()));
                 }
+                footprints.remove(&paired);
             }
-            unpaired.old.extend(rest.old.into_iter().chain(excess.old));
-            unpaired.new.extend(rest.new.into_iter().chain(excess.new));
+            let mut rest = self.compare_target(kind, &target, footprints, &mut changes);
+            unpaired.old.append(&mut rest.old);
+            unpaired.new.append(&mut rest.new);
         }
 
         // A temporary that only one version has replaces nothing.
@@ -183,8 +178,43 @@ impl UnitVersions<'_, '_> {
         changes
     }
 
-    /// Compares the bounds that the calls of a procedure pass, by the new names of its dummy arguments.
-    fn changed_arguments(&self, procedure: &str, mut calls: TargetFootprints) -> Vec<FootprintChange> {
+    /// Adds the differences between the footprints of one target to `changes`, and returns those without a counterpart.
+    fn compare_target(
+        &self,
+        kind: FootprintKind,
+        target: &str,
+        mut rest: TargetFootprints,
+        changes: &mut Vec<FootprintChange>,
+    ) -> TargetFootprints {
+        if kind == FootprintKind::Call {
+            changes.extend(self.changed_arguments(target, &mut rest));
+            return rest;
+        }
+        let mut pairs = self.pair_footprints(&mut rest);
+        let mut excess = rest.take_excess();
+        if kind == FootprintKind::ASSIGNMENT {
+            copies::pair_copies(&mut pairs, &mut rest);
+        }
+        for (old, new) in pairs {
+            let difference = match kind {
+                FootprintKind::OPERANDS => difference::compare_operands(&old, &new, &rest),
+                FootprintKind::Root(RootKind::Accumulation) => formula::compare_formulas(&old, &new),
+                _ => {
+                    changes.extend(difference::compare_pair(&old, &new, &rest));
+                    continue;
+                }
+            };
+            changes.extend(difference.map(|change| change.between(&old, &new)));
+        }
+
+        rest.old.append(&mut excess.old);
+        rest.new.append(&mut excess.new);
+        rest
+    }
+
+    /// Compares the bounds that the calls of a procedure pass, by the new names of its dummy arguments. Only the calls
+    /// without a counterpart remain.
+    fn changed_arguments(&self, procedure: &str, calls: &mut TargetFootprints) -> Vec<FootprintChange> {
         let Some([old_callee, new_callee]) = self.calls.callees(self.units, procedure) else { return Vec::new() };
         let names = new_names(self.correspondence, old_callee);
         for call in &mut calls.old {
@@ -193,8 +223,10 @@ impl UnitVersions<'_, '_> {
         for call in &mut calls.new {
             call.bind_arguments(|position| new_callee.dummy_at(position).cloned());
         }
-        let pairs = self.pair_footprints(&mut calls);
-        pairs.iter().filter_map(|(old, new)| difference::compare_calls(old, new, &new_callee.bound_dummies)).collect()
+        let compare = |(old, new): (Footprint, Footprint)| {
+            Some(difference::compare_calls(&old, &new, &new_callee.bound_dummies)?.between(&old, &new))
+        };
+        self.pair_footprints(calls).into_iter().filter_map(compare).collect()
     }
 
     /// Returns the values of LBOUND, UBOUND and SIZE. Both versions use the same values, so that new bounds are

@@ -1,14 +1,17 @@
 //! Pairs the old and new footprints of one target. Text and order are poor guides, because a refactoring changes both.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::hash::Hash;
 
+use camfort_diagnostics::Location;
+use camfort_project::workspace::Side;
 use camfort_source::limits;
 use rustc_hash::FxHashSet;
 
 use crate::align::matching::take_equal_pairs;
 use crate::snapshot::affine::SymbolicSubscript;
-use crate::snapshot::footprints::{Footprint, FootprintFormula, FootprintKind, contiguous_union};
+use crate::snapshot::footprints::{ConfigurationId, Footprint, FootprintFormula, FootprintKind, contiguous_union};
 
 /// The maximum number of changed footprints of one target that are all compared with each other.
 const MAX_CANDIDATES: usize = 64;
@@ -21,6 +24,13 @@ enum Agreement {
     ReadsAndFormula,
 }
 
+/// The version and the statement of a footprint, and the first configuration that gives the statement this meaning.
+pub(super) type FootprintIdentity = (Side, Location, Option<ConfigurationId>);
+
+fn identity(side: Side, footprint: &Footprint) -> FootprintIdentity {
+    (side, footprint.location.location(), footprint.configurations.first().copied())
+}
+
 /// The footprints of one target in both versions.
 #[derive(Default)]
 pub(super) struct TargetFootprints {
@@ -29,6 +39,47 @@ pub(super) struct TargetFootprints {
 }
 
 impl TargetFootprints {
+    /// Returns the footprints of each configuration in which both versions have some. Equal lists occur once.
+    pub(super) fn by_configuration(&self) -> Vec<TargetFootprints> {
+        let versions = [&self.old, &self.new];
+        let [old_configurations, new_configurations] = versions
+            .map(|footprints| BTreeSet::from_iter(footprints.iter().flat_map(|footprint| &footprint.configurations)));
+        let selections = BTreeSet::from_iter(old_configurations.intersection(&new_configurations).map(|id| {
+            versions.map(|footprints| {
+                Vec::from_iter((0..footprints.len()).filter(|&index| footprints[index].configurations.contains(id)))
+            })
+        }));
+
+        let select = |footprints: &[Footprint], indices: &[usize]| {
+            indices.iter().map(|&index| footprints[index].clone()).collect()
+        };
+        let lists = selections
+            .iter()
+            .map(|[old, new]| TargetFootprints { old: select(&self.old, old), new: select(&self.new, new) });
+        lists.collect()
+    }
+
+    /// Returns whether all footprints belong to the same configurations.
+    pub(super) fn has_one_meaning(&self) -> bool {
+        let mut configurations = self.old.iter().chain(&self.new).map(|footprint| &footprint.configurations);
+        configurations.next().is_none_or(|first| configurations.all(|other| other == first))
+    }
+
+    /// Returns the identities of the footprints.
+    pub(super) fn identities(&self) -> BTreeSet<FootprintIdentity> {
+        let versions = Side::enumerate([&self.old, &self.new]);
+        versions
+            .flat_map(|(side, footprints)| footprints.iter().map(move |footprint| identity(side, footprint)))
+            .collect()
+    }
+
+    /// Removes the footprints with some identities.
+    pub(super) fn remove(&mut self, identities: &BTreeSet<FootprintIdentity>) {
+        for (side, footprints) in Side::enumerate([&mut self.old, &mut self.new]) {
+            footprints.retain(|footprint| !identities.contains(&identity(side, footprint)));
+        }
+    }
+
     /// Removes the footprints that have a counterpart, and returns the pairs that may differ as (old, new).
     pub(super) fn take_pairs(&mut self) -> Vec<(Footprint, Footprint)> {
         let mut pairs = self.take_unchanged();

@@ -2,35 +2,49 @@
 
 use std::collections::BTreeSet;
 
+use camfort_project::workspace::is_long_line;
 use camfort_project::workspace::program::{SourceFile, Versions};
-use camfort_project::workspace::words::{FileWords, WordCache, WordScanner};
+use camfort_project::workspace::words::{FileWords, WordScanner};
 use camfort_project::workspace::{Driver, Project};
+use camfort_source::form::form_of_extension;
+use camfort_source::{SourceForm, words};
 use camfort_source::{SourceText, is_name_byte};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::affected::{Reach, Relevance, relevance_of_files};
+use super::ProgramRecorder;
+use super::affected::{Relevance, relevance_of_files};
 
 /// Returns the amount of analysis that each unchanged file needs, keyed by its name. Also returns the words of both
 /// versions of the other files, which count as defining the `wanted_words` too.
 pub(super) fn file_relevance(
-    driver: &Driver,
+    recorder: &ProgramRecorder<'_>,
     versions: &Versions,
-    reach: Reach,
-    wanted_words: &BTreeSet<String>,
-    cache: &WordCache,
 ) -> (FxHashMap<String, Relevance>, FileWords) {
+    let ProgramRecorder { driver, options, reach, wanted_words, word_cache: cache, .. } = *recorder;
+
     let programs = [&versions.old, &versions.new];
     let projects = programs.map(|program| Project::new(&program.paths(), Vec::new(), program.options.clone()));
     let scanners = projects.each_ref().map(|project| WordScanner::new(project.options(), cache));
     let includes = versions.old.changed_includes(&versions.new);
-    let (names, words): (Vec<String>, Vec<FileWords>) =
-        unchanged_files(driver, versions, &includes, &projects, &scanners[1]).unzip();
+    let mut unchanged = Vec::from_iter(unchanged_files(driver, versions, &includes, &projects, &scanners[1]));
+    let texts_without = |unchanged: &[(String, FileWords)]| {
+        let names = FxHashSet::from_iter(unchanged.iter().map(|(name, _)| name));
+        programs.map(|program| {
+            let files = program.files.iter().filter(|file| !names.contains(&file.name));
+            Vec::from_iter(files.filter_map(|file| program.read(file)))
+        })
+    };
+    let mut changed_texts = texts_without(&unchanged);
+    if options.is_stencil_gate {
+        let names = redefined_names(&changed_texts);
+        if !names.is_empty() {
+            let owners = FileWords::new(changed_texts[1].iter().flat_map(|text| text.plain().statements()));
+            unchanged.retain(|(_, words)| !words.uses(&owners) || !names.iter().any(|name| words.contains(name)));
+            changed_texts = texts_without(&unchanged);
+        }
+    }
+    let (names, words): (Vec<String>, Vec<FileWords>) = unchanged.into_iter().unzip();
 
-    let unchanged_names = FxHashSet::from_iter(&names);
-    let changed_texts = programs.map(|program| {
-        let changed_files = program.files.iter().filter(|file| !unchanged_names.contains(&file.name));
-        Vec::from_iter(changed_files.filter_map(|file| program.read(file)))
-    });
     let mut changed_words = FileWords::default();
     for (texts, scanner) in changed_texts.iter().zip(&scanners) {
         for file_words in driver.map(texts, |text| scanner.words(text)) {
@@ -68,7 +82,14 @@ fn unchanged_files(
         let old_text = &old.read(old_files.get(&file.name)?)?;
         let new_text = &new.read(file)?;
         let is_identical = old_text.bytes == new_text.bytes;
-        if !is_identical && old_text.plain().statements().ne(new_text.plain().statements()) {
+        // An indentation that crosses column 72 may cut a statement short.
+        let has_long_line = |text: &SourceText| (1..=text.line_count()).any(|line| is_long_line(text.line(line)));
+        let crosses_column = || {
+            form_of_extension(&file.path) == Some(SourceForm::Fixed)
+                && has_long_line(new_text)
+                && !has_long_line(old_text)
+        };
+        if !is_identical && (old_text.plain().statements().ne(new_text.plain().statements()) || crosses_column()) {
             return None;
         }
 
@@ -82,6 +103,35 @@ fn unchanged_files(
         is_unchanged.then(|| (file.name.clone(), words))
     };
     driver.map(&new.files, scan).into_iter().flatten()
+}
+
+/// Returns the named constants and the functions that have lost a statement of their old definition.
+fn redefined_names([old_files, new_files]: &[Vec<SourceText>; 2]) -> BTreeSet<String> {
+    let kept = FxHashSet::from_iter(new_files.iter().flat_map(|text| text.plain().statements()));
+    let mut names = BTreeSet::new();
+    let mut function = None;
+    for statement in old_files.iter().flat_map(|text| text.plain().statements()) {
+        let mut rest = words(statement).skip_while(|word| !matches!(*word, b"function" | b"subroutine"));
+        if let Some(keyword) = rest.next() {
+            function = rest.next().filter(|_| keyword == b"function" && !statement.starts_with(b"end"));
+        } else if !kept.contains(statement) {
+            let is_constant = words(statement).any(|word| word == b"parameter");
+            names.extend(assigned_names(statement).filter(|_| is_constant).chain(function));
+        }
+    }
+    names.into_iter().map(|name| String::from_utf8_lossy(name).into_owned()).collect()
+}
+
+/// Returns the names to which the plain text of a statement or a `#define` gives a value.
+pub(crate) fn assigned_names(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let heads = statement.split_inclusive(|&byte| byte == b'=').filter_map(|part| part.strip_suffix(b"="));
+    let names = heads.filter_map(|head| {
+        // `weights(2)=` is the declaration of a table.
+        let head = if head.ends_with(b")") { &head[..head.iter().rposition(|&byte| byte == b'(')?] } else { head };
+        words(head).last().filter(|name| head.ends_with(name))
+    });
+    let is_macro = statement.starts_with(b"#") && words(statement).next() == Some(b"define");
+    names.chain(words(statement).nth(1).filter(|_| is_macro))
 }
 
 /// Returns the names of the arrays that two versions of the changed files may allocate in different ways. Their users

@@ -4,15 +4,16 @@
 
 pub(crate) mod affected;
 pub(crate) mod branches;
-mod changed_files;
+pub(crate) mod changed_files;
 pub(crate) mod collect;
 mod definitions;
 mod footprints;
 mod lexical_mentions;
 pub(crate) mod outline;
 pub(crate) mod spelling;
+mod uncompiled;
 mod units;
-mod written;
+pub(crate) mod written;
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
@@ -20,16 +21,19 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_diagnostics::counts::Additive;
-use camfort_diagnostics::rules::SYNTAX;
-use camfort_diagnostics::{Finding, Registry, Rule, Severity, Suppressions, paths};
+use camfort_diagnostics::rules::{SOURCE_FORM_GUESSED, SYNTAX};
+use camfort_diagnostics::{Finding, Location, Registry, Rule, Severity, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::words::WordCache;
-use camfort_project::workspace::{Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup, analyse_branches};
-use camfort_source::Configuration;
+use camfort_project::workspace::{
+    Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup, analyse_branches, is_long_line,
+};
+use camfort_source::{Configuration, SourceNote};
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
 use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
+use rustc_hash::FxHashSet;
 
 use self::affected::{Reach, Relevance, retain_affected_uses};
 use self::branches::{add_configuration, configuration_views};
@@ -37,6 +41,7 @@ use self::changed_files::file_relevance;
 use self::lexical_mentions::add_lexical_mentions;
 use self::outline::{add_outlines, record_outlines};
 use self::spelling::{NameSpelling, ProgramSpellings, Speller, name_spellings};
+use self::uncompiled::WrittenAssignments;
 use self::units::record_units;
 use self::written::{uncompiled_lines, unexpanded_source};
 use crate::rules;
@@ -49,6 +54,9 @@ use crate::snapshot::{Snapshot, UnitSnapshot};
 pub struct GuardOptions {
     /// The rules that `allow` comments can name.
     pub rules: Registry,
+    /// Whether to compare the unchanged files that use an edited constant or function too, and to report the edited
+    /// assignments and loops that no configuration of the preprocessor compiles.
+    pub is_stencil_gate: bool,
 }
 
 /// The recorded data of one file.
@@ -117,6 +125,10 @@ pub struct RecordedProgram {
     pub(crate) suppressions: Suppressions,
     /// The syntax errors in the changed files, each with the text of its line.
     pub(crate) syntax_errors: Vec<(String, Finding)>,
+    /// A finding for each changed fixed-form file that is read beyond column 72, although no option says so.
+    pub(crate) long_lines: Vec<Finding>,
+    /// The assignments and loops of the changed files, if [`GuardOptions::is_stencil_gate`] is set.
+    pub(crate) assignments: WrittenAssignments,
     /// An error message for each file that is missing from the snapshot.
     pub failures: Vec<String>,
     /// How much of the program was analysed.
@@ -133,17 +145,31 @@ struct FileContribution {
     outlines: Vec<UnitOutline>,
     coverage: Coverage,
     syntax_errors: Vec<(String, Finding)>,
+    long_line: Option<Finding>,
+    assignments: WrittenAssignments,
     configurations: Vec<Configuration>,
 }
 
 impl FileContribution {
     /// Completes the recording of a file. `name` is the name by which the comparison knows the file.
-    fn new(recorded_file: RecordedFile, view: &FileView<'_>, name: &str, relevance: Relevance) -> Self {
+    fn new(
+        recorded_file: RecordedFile,
+        view: &FileView<'_>,
+        name: &str,
+        relevance: Relevance,
+        options: GuardOptions,
+    ) -> Self {
         let is_changed = relevance == Relevance::Changed;
         FileContribution {
             recorded_file,
-            configurations: view.configurations()[1..].iter().map(|other| other.configuration().clone()).collect(),
+            configurations: further_configurations(view),
             syntax_errors: if is_changed { syntax_errors(view) } else { Vec::new() },
+            long_line: if is_changed { first_long_line(view) } else { None },
+            assignments: if is_changed && options.is_stencil_gate {
+                WrittenAssignments::new(view)
+            } else {
+                WrittenAssignments::default()
+            },
             outlines: outlines(view, name, is_changed),
             coverage: Coverage::new(view),
         }
@@ -153,10 +179,20 @@ impl FileContribution {
 impl RecordedProgram {
     /// Adds the recording of a file, except for its spellings, which are sorted once for all files.
     fn add_file(&mut self, name: &str, relevance: Relevance, contribution: FileContribution) {
-        let FileContribution { recorded_file, outlines, coverage, syntax_errors, configurations } = contribution;
+        let FileContribution {
+            recorded_file,
+            outlines,
+            coverage,
+            syntax_errors,
+            long_line,
+            assignments,
+            configurations,
+        } = contribution;
         let RecordedFile { units, source, suppressions, spellings: _ } = recorded_file;
         self.configurations.insert(name.to_owned(), configurations);
         self.syntax_errors.extend(syntax_errors);
+        self.long_lines.extend(long_line);
+        self.assignments.merge(assignments);
         self.coverage.add(&coverage);
         self.suppressions.merge(suppressions);
 
@@ -170,15 +206,36 @@ impl RecordedProgram {
         self.snapshot.source.merge(source);
     }
 
-    /// Returns a view of another version of a file in the configurations of this version, so that like is compared with
-    /// like. It gets further configurations only for the lines that these do not reach.
+    /// Returns a view of another version of a file in the configurations of this version.
     fn counterpart<'p>(&self, file: &SourceFile, view: &FileView<'p>) -> FileView<'p> {
         let Some(configurations) = self.configurations.get(&file.name) else { return view.clone() };
-        view.with_configurations(configurations, &|views| {
-            let mut lines = uncompiled_lines(views, views[0].texts().root());
-            lines.all(|line| self.snapshot.source.uncompiled_lines.contains(&line))
-        })
+        in_configurations(view, configurations, &self.snapshot.source.uncompiled_lines)
     }
+}
+
+/// Returns a view of a file in the `configurations` of another version, so that like is compared with like. It gets
+/// further ones only for the lines that these do not reach, unless these are `uncompiled` in the other version too.
+fn in_configurations<'p>(
+    view: &FileView<'p>,
+    configurations: &[Configuration],
+    uncompiled: &FxHashSet<u64>,
+) -> FileView<'p> {
+    view.with_configurations(configurations, &|views| {
+        uncompiled_lines(views, views[0].texts().root()).all(|line| uncompiled.contains(&line))
+    })
+}
+
+/// Returns a view of a file that also has the configurations which only its `old` version needs. A term that was
+/// deleted from an `#ifdef` is missing only in those.
+fn with_old_configurations<'p>(view: &FileView<'p>, old: &FileView<'_>) -> FileView<'p> {
+    let uncompiled = uncompiled_lines(&view.configurations(), view.texts().root()).collect();
+    let own = further_configurations(view);
+    let all = further_configurations(&in_configurations(old, &own, &uncompiled));
+    if all.len() > own.len() { view.with_configurations(&all, &|_| true) } else { view.clone() }
+}
+
+fn further_configurations(view: &FileView<'_>) -> Vec<Configuration> {
+    view.configurations()[1..].iter().map(|other| other.configuration().clone()).collect()
 }
 
 /// Both versions of a program, restricted to the parts that the change affects.
@@ -218,13 +275,14 @@ pub struct ProgramRecorder<'r> {
 
 impl ProgramRecorder<'_> {
     /// Records the files of a program that must be compared. The modules of all relevant files are available to them.
-    /// `new_version` is the recording of the new version, if this is the old one. `adapt` edits the units of each file
-    /// before they are stored.
+    /// `new_version` is the recording of the new version, if this is the old one. `configure` chooses the preprocessor
+    /// configurations of a file, and `adapt` edits its units before they are stored.
     fn record_files(
         &mut self,
         program: &Program,
         new_version: Option<&RecordedProgram>,
         relevance: &(dyn Fn(&SourceFile) -> Relevance + Sync),
+        configure: &(dyn for<'p> Fn(&SourceFile, &FileView<'p>) -> FileView<'p> + Sync),
         adapt: &(impl Fn(&SourceFile, &FileView<'_>, &dyn SummaryLibrary, &mut [UnitSnapshot]) + Sync),
     ) -> (RecordedProgram, Project) {
         let files_from = |least: Relevance| program.files.iter().filter(move |file| relevance(file) >= least);
@@ -241,20 +299,18 @@ impl ProgramRecorder<'_> {
             || (self.progress)(1),
         );
 
-        let session: Session<'_, Guard> = Session::new(&project, self.options);
+        let options = self.options;
+        let session: Session<'_, Guard> = Session::new(&project, options);
         let snapshot = new_version.map(|new_version| new_version.shared.clone()).unwrap_or_default();
         let mut recording = RecordedProgram { snapshot, ..RecordedProgram::default() };
         let mut all_spellings = Vec::new();
         let record = |file: &SourceFile, view: &FileView<'_>| {
-            let view = &match new_version {
-                Some(new_version) => new_version.counterpart(file, view),
-                None if relevance(file) == Relevance::Mentioned => view.with_configurations(&[], &|_| true),
-                None => view.clone(),
-            };
+            let view = &configure(file, view);
+
             let mut recorded_file = session.analyse(view);
             recorded_file.units.iter_mut().for_each(|unit| unit.file.clone_from(&file.name));
             session.query_file(view, |_, context| adapt(file, view, &context.summaries, &mut recorded_file.units));
-            FileContribution::new(recorded_file, view, &file.name, relevance(file))
+            FileContribution::new(recorded_file, view, &file.name, relevance(file), options)
         };
         self.driver.for_each_file(
             &project,
@@ -283,8 +339,7 @@ impl ProgramRecorder<'_> {
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
     pub fn record_with_base(&mut self, versions: &Versions) -> RecordedVersions {
         let Versions { old: old_program, new: new_program } = versions;
-        let (relevance_of, changed_words) =
-            file_relevance(self.driver, versions, self.reach, self.wanted_words, self.word_cache);
+        let (relevance_of, changed_words) = file_relevance(self, versions);
         (self.progress)(old_program.files.len() + new_program.files.len());
         let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
 
@@ -297,7 +352,22 @@ impl ProgramRecorder<'_> {
                     footprints::record_footprints(view, library, units);
                 }
             };
-        let (recorded_now, project) = self.record_files(new_program, None, &relevance, &adapt);
+        let old_project = Project::new(&old_program.paths(), Vec::new(), old_program.options.clone());
+        let old_view = |file: &SourceFile| {
+            let text = old_program.read(old_program.files.iter().find(|old| old.name == file.name)?)?;
+            text.bytes.contains(&b'#').then(|| old_project.view(&text.path, &text.bytes[..]))
+        };
+        let (recorded_now, project) = self.record_files(
+            new_program,
+            None,
+            &relevance,
+            &|file, view| match relevance(file) {
+                Relevance::Mentioned => view.with_configurations(&[], &|_| true),
+                Relevance::Changed if let Some(old) = old_view(file) => with_old_configurations(view, &old),
+                _ => view.clone(),
+            },
+            &adapt,
+        );
 
         let units_now: FxHashMap<_, _> =
             recorded_now.snapshot.units.iter().map(|unit| (unit_key(unit), unit)).collect();
@@ -306,8 +376,13 @@ impl ProgramRecorder<'_> {
                 adapt(file, view, library, units);
                 units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
             };
-        let (mut recorded_before, _) =
-            self.record_files(old_program, Some(&recorded_now), &relevance, &adapt_and_share);
+        let (mut recorded_before, _) = self.record_files(
+            old_program,
+            Some(&recorded_now),
+            &relevance,
+            &|file, view| recorded_now.counterpart(file, view),
+            &adapt_and_share,
+        );
         drop(units_now);
         let failure = old_program.revision.as_ref().and_then(|revision| revision.check_complete().err());
         recorded_before.failures.extend(failure.map(|error| error.to_string()));
@@ -346,6 +421,20 @@ fn syntax_errors(view: &FileView<'_>) -> Vec<(String, Finding)> {
         (String::from_utf8_lossy(line).into_owned(), finding)
     };
     analyse_branches(view, &errors, |findings| findings).0.into_iter().map(with_line).collect()
+}
+
+/// Returns an error at the first line that goes beyond column 72, if only a guess has made the rest of it count.
+fn first_long_line(view: &FileView<'_>) -> Option<Finding> {
+    let source = &view.tree().source;
+    source.notes.iter().find(|(_, note)| matches!(note, SourceNote::LineLengthGuessed { .. }))?;
+    let text = source.texts.root();
+    let line = (1..=text.line_count()).find(|&line| is_long_line(text.line(line)))?;
+    let message = "This line goes beyond column 72, where the old version's lines end, so a compiler may drop the rest";
+    let mut finding = Finding::new(&SOURCE_FORM_GUESSED, Location::whole_line(text, line), message);
+    finding.severity = Severity::Error;
+    finding
+        .set_help("continue the statement on another line, or set `fixed-line-length` if the build allows long lines");
+    Some(finding)
 }
 
 /// The key that identifies a unit across versions: its name, kind and file.

@@ -12,14 +12,14 @@ use crate::snapshot::subscripts_text;
 use crate::snapshot::written::{MacroDefinition, UnexpandedSource, WrittenBounds};
 
 /// The preprocessor branches of one text.
-pub(super) struct Branches {
+pub(crate) struct Branches {
     /// The first line of each run of lines, with a hash of the directives that select its innermost branch.
     starts: Vec<(u32, u64)>,
     macros: Vec<MacroDefinition>,
 }
 
 impl Branches {
-    pub(super) fn new(text: &SourceText) -> Self {
+    pub(crate) fn new(text: &SourceText) -> Self {
         let mut starts = Vec::new();
         let mut macros = Vec::new();
         let mut open_branches = Vec::<u64>::new();
@@ -48,7 +48,8 @@ impl Branches {
         Branches { starts, macros }
     }
 
-    fn branch_at(&self, line: u32) -> u64 {
+    /// Returns the hash of the innermost branch around a line, or 0.
+    pub(crate) fn branch_at(&self, line: u32) -> u64 {
         self.starts[..self.starts.partition_point(|&(start, _)| start < line)].last().map_or(0, |&(_, hash)| hash)
     }
 }

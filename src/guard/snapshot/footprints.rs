@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use camfort_project::workspace::digest;
 use camfort_semantics::expression::Form;
+use camfort_source::Configuration;
 use camfort_stencil::computations::RootKind;
 use camfort_stencil::formula::{ElementId, Formula, Function, NodeId, Operation, Symbol, seed};
 use camfort_syntax::BinaryOperator;
@@ -21,7 +23,7 @@ use crate::message::{Message, message, quoted};
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct UnitFootprints {
     /// A hash of the unit's statements in each configuration of the preprocessor.
-    pub(crate) text_hashes: FxHashSet<u128>,
+    pub(crate) text_hashes: BTreeMap<ConfigurationId, u128>,
     pub(crate) footprints: Vec<Footprint>,
     /// The values of the named constants in the footprints.
     pub(crate) constants: FxHashMap<String, i64>,
@@ -63,6 +65,12 @@ pub(crate) struct ResolvedCall {
 }
 
 impl UnitFootprints {
+    /// Returns whether another version has the same texts, and the same text in each configuration that both have.
+    pub(crate) fn has_same_text(&self, other: &UnitFootprints) -> bool {
+        let [texts, other_texts] = [self, other].map(|unit| BTreeSet::from_iter(unit.text_hashes.values()));
+        let agrees = |(configuration, text)| other.text_hashes.get(configuration).is_none_or(|other| other == text);
+        texts == other_texts && self.text_hashes.iter().all(agrees)
+    }
     pub(crate) fn formulas(&self) -> impl Iterator<Item = &FootprintFormula> {
         self.footprints.iter().flat_map(|footprint| &footprint.formula)
     }
@@ -111,7 +119,19 @@ pub(crate) struct Footprint {
     pub specified_arrays: Vec<String>,
     /// A hash of the conditions that the range does not express, or 0 if there are none.
     pub region_hash: u64,
+    /// The configurations of the preprocessor in which the statement has this footprint.
+    pub configurations: BTreeSet<ConfigurationId>,
     pub location: Provenance,
+}
+
+/// A hash of the macros of a configuration, which is the same in both versions.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) struct ConfigurationId(u128);
+
+impl From<&Configuration> for ConfigurationId {
+    fn from(configuration: &Configuration) -> Self {
+        ConfigurationId(digest(&(configuration.description(), configuration.has_openmp)))
+    }
 }
 
 /// An argument of a procedure reference.
@@ -214,6 +234,20 @@ pub(crate) fn choices(operation: &Operation) -> &[NodeId] {
 }
 
 impl Footprint {
+    /// Returns a hash of all that a comparison looks at. It does not depend on locations.
+    pub(crate) fn digest(&self) -> u128 {
+        let reads = [&self.reads, &self.sections].map(|reads| Vec::from_iter(reads.keys()));
+        let arguments = Vec::from_iter(self.arguments.iter().map(|argument| &argument.value));
+        let formula = self.formula.as_ref().map(FootprintFormula::fingerprint);
+        digest(&(&self.target, &self.range, reads, arguments, formula, self.region_hash))
+    }
+
+    /// Returns the locations of the statement, and of all parts of other statements that flow into it.
+    pub(crate) fn sources(&self) -> impl Iterator<Item = &Provenance> {
+        let nodes = self.formula.iter().flat_map(|formula| formula.locations.iter().rev());
+        [&self.location].into_iter().chain(nodes).chain(self.reads.values())
+    }
+
     /// Replaces atoms in all indices.
     pub(crate) fn substitute(&mut self, value: &dyn Fn(&Atom) -> Option<SymbolicSum>) {
         let change = |index: &SymbolicSubscript| substituted_subscript(index, value);

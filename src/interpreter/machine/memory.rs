@@ -396,6 +396,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
                 Data::Integer(Integer { value: wrap_to_kind(integer.value.into(), kind) as i64, ..integer }, kind)
             }
             (Data::Integer(integer, _), Type::Real(kind)) => {
+                if kind == 4 {
+                    W::observe(self, Event::SinglePrecision(integer));
+                }
                 Data::Real(Number::from_integer(integer.value, kind), kind)
             }
             (Data::Integer(integer, _), Type::Complex(kind)) => {

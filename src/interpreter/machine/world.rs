@@ -53,6 +53,8 @@ pub(crate) enum Event<'e> {
     RealTest(Exact),
     /// SIGN tests the sign of a real.
     SignTest,
+    /// An integer is converted to a real of single precision.
+    SinglePrecision(Integer),
     /// An integer is divided by zero.
     DivisionByZero,
     /// A variable with initial values or a constant has been created, or a module or saved variable.

@@ -92,6 +92,11 @@ impl Program<'_> {
         self.effects(procedure).may_change(&variable.storage())
     }
 
+    /// Returns whether a main program of the project is known to call a procedure, directly or not.
+    pub fn is_called_by_main_program(&self, procedure: ProgramUnit<'_>) -> bool {
+        self.definitions.is_called_by_main_program(self.project, &procedure.path())
+    }
+
     /// Returns whether a procedure certainly changes nothing but its result and its local variables.
     pub fn is_pure(&self, procedure: ProgramUnit<'_>) -> bool {
         let effects = self.effects(procedure);

@@ -61,6 +61,16 @@ impl Machine<'_> {
             Event::RealTest(difference) => self.record_comparison(difference),
             Event::SignTest => inputs.observe_threshold(Number::from_float(0.0)),
             Event::DivisionByZero => self.record_hazard(|| "an integer is divided by zero".to_owned()),
+            Event::SinglePrecision(integer) => {
+                // The number of cells in a real grid may exceed 2**24, but never does in a run.
+                let is_product = !integer.form.is_exact && self.forms.terms(integer.form).len() > 1;
+                if is_product && self.world.probes.is_some_and(|probes| probes.statements.contains(&site)) {
+                    self.record_hazard(|| {
+                        "a product of integers is converted to single precision, which rounds it if it is large"
+                            .to_owned()
+                    });
+                }
+            }
             Event::Static(entity, slot) => self.learn_static(entity, slot),
         }
     }

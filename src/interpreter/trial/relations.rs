@@ -85,7 +85,7 @@ impl<'p> Machine<'p> {
         // Invented values cover more cases than a constant, which a user of the program may edit or set.
         let is_constant_needed = || {
             self.is_one_sided(shared)
-                && (relation.is_protected || self.program.definitions.has_main_program(self.program.project))
+                && (relation.is_protected || self.program.is_called_by_main_program(self.world.entry))
         };
         let is_formula = relation.kind == RelationKind::Formula;
         // An invented value in one version would differ from a defined one in the other.

@@ -92,6 +92,11 @@ impl Tails {
     }
 }
 
+/// Returns whether a fixed-form line has text other than a comment after column 72.
+pub fn is_long_line(line: &[u8]) -> bool {
+    !Tails::new(line).is_empty()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -61,6 +61,7 @@ pub use files::Files;
 pub use forms::{FixedLineLength, GlobOverrides, PerFileSettings};
 pub use header_search::HeaderSearch;
 pub(crate) use layout::ProgramLayout;
+pub use line_length::is_long_line;
 pub use module_search::{FileModules, ModuleSearch, SummaryCache};
 pub use options::{DEFAULT_MAX_CONFIGURATIONS, SourceOptions};
 pub use order::FileDependencies;

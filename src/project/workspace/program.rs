@@ -5,11 +5,13 @@ use std::path::{Path, PathBuf};
 
 use anyhow::bail;
 use camfort_diagnostics::paths;
-use camfort_source::SourceText;
+use camfort_source::form::form_of_extension;
+use camfort_source::{SourceForm, SourceText};
 use walkdir::WalkDir;
 
 use super::Driver;
 use super::discovery::{self, Exclusions};
+use super::line_length::Tails;
 use super::revision::{MAX_INCLUDE_BYTES, Revision};
 use super::{SourceOptions, files};
 
@@ -55,6 +57,13 @@ impl Program {
     /// Returns the text of one of the program's files, or `None` if it cannot be read.
     pub fn read(&self, file: &SourceFile) -> Option<SourceText> {
         Some(SourceText::new(&file.path, self.options.files.read(&file.path).ok()?))
+    }
+
+    /// Returns whether the fixed-form files show that the program is compiled with lines of more than 72 columns.
+    pub fn has_long_lines(&self) -> bool {
+        let fixed_files = self.files.iter().filter(|file| form_of_extension(&file.path) == Some(SourceForm::Fixed));
+        let majorities = fixed_files.filter_map(|file| self.read(file)).map(|text| Tails::new(&text.bytes).majority());
+        majorities.map(|majority| majority as i64).sum::<i64>() > 0
     }
 
     /// Returns a word from the name of each non-Fortran file that differs between this program and `other`. A source

@@ -22,7 +22,7 @@ mod uses;
 pub(crate) use super::preprocess::branches::TextOutline;
 pub use super::preprocess::branches::{
     BranchModel, BranchScope, DependentLines, LineRole, MacroForm, NamedCombinations, VaryingMacro, VaryingMacros,
-    line_role,
+    disabled_lines, line_role,
 };
 pub(crate) use super::preprocess::inactive::InactiveText;
 pub(crate) use super::preprocess::includes::IncludeCache;

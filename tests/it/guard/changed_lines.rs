@@ -78,34 +78,59 @@ fn a_name_must_come_from_the_same_entity_of_a_missing_module() {
 }
 
 #[test]
-fn a_comment_accepts_a_change_only_if_it_is_new_or_reworded() {
-    let text = COOL.replace("- loss", "- loss ! camfort: allow(G012)");
-    let files = [("a.f90", text.as_str())];
-    gate(&edited(&files, &[SLIP]), &[], 1);
-    gate(&edited(&files, &[SLIP, ("G012)", "G012) it is a gain")]), &[], 0);
-    gate(&edited(&files, &[("0.9*heat", "0.8*heat ! camfort: allow(G012)")]), &[], 0);
-    let output = gate(&edited(&files, &[("0.9*heat", "heat*0.9")]), &[], 0).output;
-    assert!(output.contains("F007") && output.contains("an earlier change"), "{output}");
+fn a_comment_accepts_nothing() {
+    let output = gate(&edited(&[("a.f90", COOL)], &[("- loss", "+ loss ! camfort: allow(G012)")]), &[], 1).output;
+    assert!(output.contains("F007") && output.contains("cannot be allowed by a comment"), "{output}");
 }
 
 #[test]
-fn an_accepted_edit_hides_no_other() {
-    let accepted = ("0.9*heat", "0.8*heat ! camfort: allow(G012)");
-    for (other, status) in [
-        (SLIP, 1),
-        (("heat = heat - loss\n", ""), 1),
-        (("heat - loss", "-loss + heat"), 0),
-        (("- loss", "+ loss ! camfort: allow(G012)"), 0),
-    ] {
-        gate(&edited(&[("a.f90", COOL)], &[accepted, other]), &[], status);
+fn a_program_that_does_not_use_a_library_says_nothing_about_its_defaults() {
+    let library = "module surface\nreal :: drag = 1\nreal, parameter :: spare = 3\n\
+                   logical :: is_rough = .false.\ncontains\n\
+                   subroutine stress(u)\nu = drag*u\nif (is_rough) u = 2*u\nend subroutine\nend\n";
+    for tool in ["program version\nprint *, 1\nend\n", "program version\nuse surface\nprint *, 1\nend\n"] {
+        let files = [("a.f90", library), ("tool.f90", tool)];
+        gate(&edited(&files, &[("drag = 1", "drag = 1.0")]), &[], 0);
+        gate(&edited(&files, &[("drag = 1", "drag = 2")]), &[], 1);
+        gate(&edited(&files, &[("if (is_rough) u = 2*u\n", "")]), &[], 1);
     }
+    let files = [("a.f90", library), ("tool.f90", "program version\nend\n")];
+    gate(&edited(&files, &[("spare = 3", "spare = 4")]), &[], 1);
 }
 
 #[test]
-fn a_comment_accepts_a_default_or_a_line_that_is_not_a_statement() {
-    let files = [("a.f90", "module m\ninclude 'a.inc'\nreal :: drag = 1\nend\n")];
-    gate(&edited(&files, &[("= 1", "= 2 ! camfort: allow(G012)")]), &[], 0);
-    gate(&edited(&files, &[("include 'a", "! camfort: allow(G015)\ninclude 'b")]), &[], 0);
+fn one_edited_declaration_is_one_error_that_names_all_its_users() {
+    let ranks = "module ranks\ninteger, parameter :: me = 1\ninteger, parameter :: next = me + 1\nend\n";
+    let user = |(number, name)| format!("subroutine load{number}(x)\nuse ranks\nx = x*{name}\nend\n");
+    let users = String::from_iter((1..).zip(["me", "me", "next", "me", "next", "me"]).map(user));
+    let files = [("a.f90", ranks), ("b.f90", &users)];
+    let output = gate(&edited(&files, &[("me = 1", "me = 2")]), &["--format", "concise"], 1).output;
+    assert!(
+        output.lines().count() == 1 && (1..=6).all(|number| output.contains(&format!("'load{number}'"))),
+        "{output}"
+    );
+
+    // Two constants of the same name are two causes.
+    let local = |name| format!("subroutine {name}(x)\nparameter (c = 2)\nx = c*x\nend\n");
+    let text = local("one") + &local("two");
+    let output = gate(&edited(&[("a.f90", &text)], &[("c = 2", "c = 3")]), &["--format", "concise"], 1).output;
+    assert_eq!(output.lines().count(), 2, "{output}");
+}
+
+#[test]
+fn a_copy_of_a_callee_that_is_not_executed_is_no_difference() {
+    let table = String::from_iter((1..=50).map(|k| format!("if (mode == {}) f({k}) = {k}\n", k % 3)));
+    let helpers = |suffix| {
+        format!(
+            "subroutine factors{suffix}(mode, f)\nreal :: f(50)\nf = 1\n{table}end\n\
+         subroutine weigh{suffix}(mode, w)\nreal :: w(50), f(50)\ncall factors{suffix}(mode, f)\nw = w*f\nend\n"
+        )
+    };
+    let text = "subroutine total(mode, w)\nreal :: w(50)\ncall weigh(mode, w)\nend\n".to_owned() + &helpers("");
+    let copies = format!("call weigh_fast(mode, w)\nend\n{}", helpers("_fast"));
+    let result =
+        edited(&[("a.f90", &text)], &[("call weigh(mode, w)\nend\n", &copies)]).run(&["guard", "--same-results"]);
+    assert!(!result.output.contains("G012") && !result.output.contains("G013"), "{}", result.output);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The tests of `guard`.
 
 mod affected_files;
+mod baseline;
 mod changed_lines;
 mod changes;
 mod command;
@@ -11,3 +12,4 @@ mod long;
 mod moves;
 mod same_results;
 mod spelling;
+mod stencil_gate;

@@ -27,16 +27,18 @@ fn every_verdict_but_same_fails_in_every_format_until_it_is_accepted() {
         let folder = versions(&old, &kernel(body));
         let result = guard(&folder, &["--same-results"]);
         assert!(result.status == 1 && result.output.contains(&format!("error[{code}]")), "{}", result.output);
-        let hint = format!("write `! camfort: allow({code})` above its line, or pass `--ignore {code}`\n");
-        assert!(result.notes.ends_with(&hint), "{}", result.notes);
+        assert!(result.notes.ends_with("repeat the command with --write-baseline\n"), "{}", result.notes);
         for (format, error) in [("junit", "<failure"), ("sarif", r#""level": "error""#), ("github", "::error")] {
             let result = guard(&folder, &["--same-results", "--format", format]);
             let has_error = result.output.replace(": ", ":").contains(&error.replace(": ", ":"));
             assert!(result.status == 1 && has_error, "{code} {format}: {}", result.output);
         }
         assert_eq!(guard(&folder, &["--same-results", "--ignore", code]).status, 0);
-        let allowed = versions(&old, &kernel(&format!("! camfort: allow({code})\n{body}")));
-        assert_eq!(guard(&allowed, &["--same-results"]).status, 0, "{code}");
+        let accepted = versions(&old, &kernel(body));
+        for options in [&["--same-results", "--write-baseline"][..], &["--same-results"]] {
+            assert_eq!(guard(&accepted, options).status, 0, "{code}");
+        }
+
         std::fs::write(folder.path("new/camfort.toml"), format!("[rules]\n{code} = \"warning\"\n")).unwrap();
         let result = guard(&folder, &["--same-results"]);
         assert!(result.status == 0 && !result.notes.contains("to accept"), "{}", result.notes);

@@ -3,7 +3,9 @@
 use camfort_guard::pairing::Lifetime;
 use camfort_interpreter::Holder;
 use camfort_interpreter::program::Entity;
+use camfort_interpreter::program::declared_entities;
 use camfort_semantics::names::{BaseType, ScopeKind, SymbolKind, SymbolType};
+use camfort_syntax::{Attribute, DimensionSpec};
 use camfort_syntax::{Intent, StatementId};
 
 use super::collect::Collector;
@@ -45,6 +47,7 @@ impl<'p> Collector<'_, 'p> {
         let attributes = (self.other_attributes(name, statements), self.may_be_extended(symbol.type_));
         self.add(Aspect::Attributes, name, id, attributes);
         self.add_moved_table(entity, id);
+        self.add_copying(entity, id);
 
         match symbol.kind {
             SymbolKind::Variable if symbol.in_common => self.add_common_member(entity, id),
@@ -67,6 +70,19 @@ impl<'p> Collector<'_, 'p> {
             }
             _ => {}
         }
+    }
+
+    /// Adds whether a dummy array with the TARGET attribute may get a copy of its actual argument. A pointer to the
+    /// copy does not outlive the call (15.5.2.4), and runs never make one.
+    fn add_copying(&mut self, array: Entity<'p>, id: StatementId) {
+        let symbol = array.symbol();
+        let Some(shape) = array.declaration().shape.filter(|_| symbol.is_dummy && symbol.is_target) else { return };
+        let is_contiguous = array.declaring_statements().iter().any(|&id| {
+            let (attributes, entities) = declared_entities(&self.file.tree.statements[id].kind);
+            attributes.contains(&Attribute::Contiguous) && entities.iter().any(|entity| entity.name.name == symbol.name)
+        });
+        let has_assumed_shape = shape.dimensions.iter().all(|dimension| matches!(dimension, DimensionSpec::Colon(_)));
+        self.add(Aspect::Attributes, array.name(), id, is_contiguous || !has_assumed_shape).key += " copied";
     }
 
     /// Adds the elements of a constant array that was renamed or moved, or is a variable in the other version.

@@ -83,6 +83,9 @@ impl<'l> Lowering<'_, 'l> {
         let normaliser = self.normaliser();
         let Some(shape) = &symbol.shape else {
             let (id, value) = initialiser(entity)?;
+            if self.may_depend_on_build(entity.file, id, value) {
+                return None;
+            }
             return normaliser.initial_value(entity, id, value).filter(|value| !value.has_variables());
         };
         // The interpreter rounds a default real to 4 bytes, which a compiler option may not.

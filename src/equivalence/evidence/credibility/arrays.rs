@@ -99,8 +99,7 @@ impl Critic<'_> {
 
         let cause = if call.kind == CallKind::Missing { "whose source is missing" } else { "which could not be run" };
         let reason = format!("'{array}' has a new layout and is passed to '{}', {cause}", call.name);
-        let help =
-            format!("check that '{}' expects the new layout, and accept this with `! camfort: allow(G015)`", call.name);
+        let help = format!("check that '{}' expects the new layout, and accept this with --write-baseline", call.name);
         Some(Obstacle::new(Cause::ChangedLayout, reason).with_help(help))
     }
 

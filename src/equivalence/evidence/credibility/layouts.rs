@@ -35,7 +35,7 @@ impl<'c> Critic<'c> {
             }
         })?;
         let reason = format!("'{array}' has a new layout, and its elements could not all be matched with the old ones");
-        let help = format!("check the uses of '{array}', and accept this with `! camfort: allow(G015)`");
+        let help = format!("check the uses of '{array}', and accept this with --write-baseline");
         Some(Obstacle::new(Cause::ChangedLayout, reason).with_help(help))
     }
 

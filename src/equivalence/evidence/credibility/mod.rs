@@ -238,11 +238,13 @@ impl<'c> Critic<'c> {
             .with_help(format!("add the source of '{name}' to the paths")),
             CallKind::Known(key) if is_one_sided() => {
                 let path = self.runner.program(side).unit(key)?.path();
-                let cause = self.runner.environments[side].opaque.get(&path)?;
-                Obstacle::new(
-                    Cause::SkippedCode,
-                    format!("only the {version} version calls '{name}', in which {cause}"),
-                )
+                let reason = match self.runner.environments[side].opaque.get(&path) {
+                    Some(cause) => format!("in which {cause}"),
+                    // The other version may execute a copy of the callee, whose results are not invented.
+                    None if call.side_effects != SideEffects::Ordered => "which the runs did not execute".to_owned(),
+                    None => return None,
+                };
+                Obstacle::new(Cause::SkippedCode, format!("only the {version} version calls '{name}', {reason}"))
             }
             _ => return None,
         };
@@ -276,7 +278,7 @@ impl<'c> Critic<'c> {
                 )
                 .with_help(format!(
                     "check by reading that the new declaration or use of '{name}' and the marked edit keep the \
-                         results; then accept the change with `! camfort: allow(G015)`"
+                         results; then accept the change with --write-baseline"
                 )),
                 Origin::Undeclared if is_read_only_here(name) => Obstacle::new(
                     Cause::MissingSource,

@@ -32,19 +32,22 @@ use super::branches::{configuration_views, extend_with_new};
 use super::collect::argument_position;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum};
-use crate::snapshot::footprints::{ActualArgument, FootprintKind, UnitFootprints};
+use crate::snapshot::footprints::{ActualArgument, ConfigurationId, Footprint, FootprintKind, UnitFootprints};
 use crate::snapshot::{Provenance, UnitSnapshot, unqualified_name};
 
 /// An array of a file: the symbol of its first name, and all its names.
 type FileArray = (Option<SymbolId>, String);
 
-/// Adds the footprints of a file to its units. A statement is taken from the first configuration that compiles it.
+/// Adds the footprints of a file to its units. A statement has one for each meaning that the
+/// configurations of the preprocessor give it.
 pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrary, units: &mut [UnitSnapshot]) {
     let mut by_name: FxHashMap<String, UnitFootprints> = FxHashMap::default();
     for view in configuration_views(view) {
-        for (name, footprints) in configuration_footprints(&FileRecorder::new(view.tree(), view.names()), library) {
+        let configuration = view.configuration().into();
+        let file = FileRecorder::new(view.tree(), view.names());
+        for (name, footprints) in configuration_footprints(&file, configuration, library) {
             let unit = by_name.entry(name).or_default();
-            extend_with_new(&mut unit.footprints, footprints.footprints, |footprint| footprint.location.location());
+            add_footprints(&mut unit.footprints, footprints.footprints, configuration);
             extend_with_new(&mut unit.counter_terms, footprints.counter_terms, |term| term.location.location());
             extend_with_new(&mut unit.calls, footprints.calls, |call| call.location.location());
             unit.text_hashes.extend(footprints.text_hashes);
@@ -54,6 +57,21 @@ pub(crate) fn record_footprints(view: &FileView<'_>, library: &dyn SummaryLibrar
         }
     }
     units.iter_mut().for_each(|unit| unit.footprints = by_name.remove(&unit.name).map(Box::new));
+}
+
+/// Adds the footprints that a unit has in one configuration to those that it has in the earlier ones.
+fn add_footprints(known: &mut Vec<Footprint>, additions: Vec<Footprint>, configuration: ConfigurationId) {
+    let key = |footprint: &Footprint| (footprint.location.location(), footprint.kind, footprint.digest());
+    let positions = BTreeMap::from_iter(known.iter().map(key).zip(0..));
+    for footprint in additions {
+        // Most files have one configuration, and need no hashes.
+        let position: Option<&usize> = if positions.is_empty() { None } else { positions.get(&key(&footprint)) };
+        let footprint = match position {
+            Some(&position) => &mut known[position],
+            None => known.push_mut(footprint),
+        };
+        footprint.configurations.insert(configuration);
+    }
 }
 
 /// Returns the scalar dummy arguments that occur in the bounds of a unit's arrays, loops or sections.
@@ -72,7 +90,11 @@ pub(crate) fn bound_dummies(unit: &UnitSnapshot) -> Vec<String> {
 }
 
 /// Returns the name and the footprints of each unit in one configuration of a file.
-fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrary) -> Vec<(String, UnitFootprints)> {
+fn configuration_footprints(
+    file: &FileRecorder<'_>,
+    configuration: ConfigurationId,
+    library: &dyn SummaryLibrary,
+) -> Vec<(String, UnitFootprints)> {
     let mut shapes = FxHashMap::default();
     let mut units = Vec::new();
     let specifications = specified_arrays(file.tree);
@@ -92,7 +114,7 @@ fn configuration_footprints(file: &FileRecorder<'_>, library: &dyn SummaryLibrar
         let values = UnitValues::new(file, &context.values);
 
         let footprints = UnitFootprints {
-            text_hashes: FxHashSet::from_iter([fnv1a(&text)]),
+            text_hashes: BTreeMap::from([(configuration, fnv1a(&text))]),
             counter_terms: counter_terms(&values),
             ..UnitFootprints::default()
         };

@@ -1,6 +1,6 @@
 //! Expresses the reads of a statement through the origins of its target.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use camfort_semantics::expression::Form;
@@ -217,6 +217,7 @@ impl<'v, 't> Target<'v, 't> {
             formula: None,
             specified_arrays: Vec::new(),
             region_hash: self.region.residual_hash,
+            configurations: BTreeSet::new(),
             location,
         }
     }

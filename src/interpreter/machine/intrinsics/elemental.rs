@@ -202,6 +202,9 @@ impl<'p, W: World<'p>> Machine<'p, W> {
             _ if BIT_FUNCTIONS.contains(&name) => Some(bit_function(name, &values, kind)?),
             _ => return None,
         };
+        if let ("mod" | "modulo", [_, 0]) = (name, &values[..]) {
+            W::observe(self, Event::DivisionByZero);
+        }
         // `mod(i, 8)` and `iand(i, 7)` may give the position within a tile.
         if let ("mod" | "modulo" | "iand", &[index, size]) = (name, &integers[..]) {
             self.observe_tile_size(index, size);

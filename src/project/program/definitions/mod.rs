@@ -89,6 +89,8 @@ pub struct Definitions {
     /// Whether a procedure is not called before a variable is first assigned.
     orders: Memo<(Variable, String), Traced<Result<(), Refusal>>>,
     allocations: Memo<Variable, Traced<Answer<Allocation>>>,
+    /// Whether a main program calls a procedure.
+    called_procedures: Memo<String, Traced<bool>>,
 }
 
 impl Definitions {
@@ -151,8 +153,17 @@ impl Definitions {
         self.allocations.get_or_trace(array, || Search { index: self, project }.allocation(array))
     }
 
-    /// Returns whether the project has a main program. Otherwise other code may set its public variables.
-    pub fn has_main_program(&self, project: &Project) -> bool {
+    /// Returns whether a main program of the project is known to call a procedure, given as `module::procedure`,
+    /// directly or not. Otherwise it may belong to a library, whose users may set any public variable.
+    pub fn is_called_by_main_program(&self, project: &Project, procedure: &str) -> bool {
+        let search = Search { index: self, project };
+        self.called_procedures.get_or_trace(&procedure.to_owned(), || {
+            let callers = search.procedures(procedure).and_then(|procedures| search.callers(procedures.into_iter()));
+            callers.is_some_and(|callers| callers.nodes.iter().any(|caller| caller.is_main))
+        })
+    }
+
+    fn has_main_program(&self, project: &Project) -> bool {
         self.words(project).sources("program", Mention::First).next().is_some()
     }
 

@@ -23,7 +23,7 @@ mod unit;
 mod varying;
 
 pub use combinations::NamedCombinations;
-pub use model::{BranchModel, BranchScope};
+pub use model::{BranchModel, BranchScope, disabled_lines};
 pub(crate) use outline::TextOutline;
 pub use outline::{LineRole, line_role};
 pub use plan::DependentLines;

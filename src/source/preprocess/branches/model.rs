@@ -11,7 +11,9 @@ use super::condition::{BranchCondition, words};
 use super::macro_states::MacroStates;
 use super::outline::{MacroDirective, OutlineItem};
 use super::unit::{UnitOutline, UnitStep};
+use crate::SourceText;
 use crate::configuration::{Configuration, MacroOverride};
+use crate::form::guess_form;
 use crate::prescan::PrescanOptions;
 use crate::prescanned::SourceForm;
 
@@ -179,4 +181,13 @@ impl OpenConditional {
         self.remaining_condition = macros.circuit.and(self.remaining_condition, !is_true);
         is_active
     }
+}
+
+/// Returns a test for whether no build can compile a line of a text, as after `#if 0`.
+pub fn disabled_lines(text: &SourceText) -> impl Fn(u32) -> bool {
+    // The model gets no macros and no headers, so that only the file's own text can disable a line.
+    let model = std::cell::LazyCell::new(|| {
+        BranchModel::new(&text.path, &text.bytes, guess_form(&text.path, &text.bytes), &PrescanOptions::default())
+    });
+    move |line| model.disabled_lines().any(|lines| lines.contains(&line))
 }

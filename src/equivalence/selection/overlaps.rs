@@ -1,0 +1,214 @@
+//! Finds the calls in which a changed procedure gets the same storage under two names, and changes it.
+//!
+//! The standard forbids such calls (15.5.2.13), and both the proofs and the runs rely on that. But programs make them,
+//! as in `call scale(n, row, row(1))`, and their results then depend on the order of reads and writes in the callee.
+//!
+//! Only an overlap that the text of a call shows is found, also through callers that pass their own dummy arguments on.
+//! Subscripts with other texts are taken to differ.
+
+use camfort_diagnostics::Location;
+use camfort_interpreter::program::{Entity, File, Program, ProgramUnit};
+use camfort_project::program::calls::call_site;
+use camfort_project::workspace::Side::{New, Old};
+use camfort_semantics::names::SymbolKind;
+use camfort_syntax::{Argument, ArgumentValue, Reference, Section, StatementId, StatementKind};
+use rustc_hash::FxHashMap;
+use rustc_hash::FxHashSet;
+
+use crate::cause::Cause;
+use crate::changes::files::{Files, file_name};
+use crate::changes::statements::{control_statements, running_units, statement_words};
+use crate::changes::variant::Variant;
+use crate::obstacle::Obstacle;
+use crate::wording::location;
+
+/// A variable that a call passes by reference.
+#[derive(Clone, Copy)]
+struct Passed<'p> {
+    dummy: Entity<'p>,
+    actual: &'p Reference,
+    /// The entity of the first name in `actual`.
+    variable: Entity<'p>,
+}
+
+/// The uses of names in the new version of a procedure.
+struct Callee<'p> {
+    program: &'p Program<'p>,
+    unit: ProgramUnit<'p>,
+    words: FxHashSet<String>,
+    /// The module and COMMON variables that it mentions, by their [storage].
+    globals: FxHashMap<String, Entity<'p>>,
+}
+
+/// Returns the obstacle for a call of a changed procedure that passes overlapping variables, if the change may affect
+/// the order in which they are used.
+pub(super) fn overlapping_arguments(variant: &Variant<'_>, files: &Files) -> Option<Obstacle> {
+    let unit = variant.units[New];
+    if unit.dummies().is_empty() {
+        return None;
+    }
+    let program = &variant.pair.programs[New];
+    let callee = Callee::new(program, unit);
+    let words = variant.changed_words();
+    // A loop that runs in another order may reverse a read and a write in its unchanged body.
+    let has_changed_loop = [Old, New].into_iter().any(|side| {
+        let statements = &variant.units[side].file.tree.statements;
+        variant.changed_ids(side).any(|id| matches!(statements[id].kind, StatementKind::Do { .. }))
+    });
+    let is_affected = |names: &[&str; 2]| {
+        has_changed_loop || names.iter().any(|&name| words.iter().any(|words| words.contains(name)))
+    };
+
+    let own_names =
+        Vec::from_iter(program.signature(unit).dummies().iter().flatten().map(|&dummy| (dummy.name(), dummy)));
+    let mut pending = vec![(unit, own_names)];
+    let mut seen = FxHashSet::default();
+    while let Some((procedure, dummies)) = pending.pop() {
+        let users = files.pairs.iter().filter(|pair| pair.words.contains(procedure.name()));
+        for file in users.filter_map(|pair| program.file_at(pair.paths[New].as_ref()?)) {
+            for id in file.tree.statements.indices() {
+                for arguments in callee.calls_in((file, id), procedure, &dummies) {
+                    if let Some(names) = callee.overlaps(file, id, &arguments).into_iter().find(is_affected) {
+                        return Some(obstacle(&location(file, id), names));
+                    }
+                    let passed_on = arguments
+                        .iter()
+                        .filter(|passed| passed.variable.symbol().is_dummy && passed.actual.parts.len() == 1);
+                    let passed_on = Vec::from_iter(passed_on.map(|passed| (passed.variable.name(), passed.dummy)));
+                    if let Some(caller) = file.tree.unit_of[id].filter(|_| !passed_on.is_empty())
+                        && seen.insert((file.id, id))
+                    {
+                        pending.push((ProgramUnit { file, id: caller }, passed_on));
+                    }
+                }
+            }
+        }
+    }
+    None
+}
+
+fn obstacle(call: &Location, [first, second]: [&str; 2]) -> Obstacle {
+    let reason = format!(
+        "the call in line {} of {} makes '{first}' and '{second}' share storage, and the runs keep them apart",
+        call.start.line,
+        file_name(&call.path)
+    );
+    let help = "pass a copy in that call; or check that the edit keeps the order of their reads and writes, \
+                and then accept it with --write-baseline";
+    Obstacle::new(Cause::Hazard, reason).with_help(help)
+}
+
+/// Returns a name for the storage of a variable. Each unit may have other names for the members of a COMMON block.
+fn storage(variable: Entity<'_>) -> String {
+    match variable.file.names.common_block(variable.id) {
+        Some((block, position)) => format!("/{}/{position}", block.text(&variable.file.tree.names)),
+        None => variable.qualified_name(),
+    }
+}
+
+impl<'p> Callee<'p> {
+    fn new(program: &'p Program<'p>, unit: ProgramUnit<'p>) -> Self {
+        let statements = Vec::from_iter(running_units(unit).into_iter().flat_map(control_statements));
+        let mut globals = FxHashMap::default();
+        for &id in &statements {
+            unit.file.walk_entities(id, |entity, _, _| {
+                globals.extend(entity.is_global().then(|| (storage(entity), entity)))
+            });
+        }
+        Callee { program, unit, words: statement_words(unit.file, statements), globals }
+    }
+
+    /// Returns the variables that each call of a `procedure` in a statement passes on to the callee. `routes` has the
+    /// names of its dummy arguments, each with the dummy argument of the callee that it reaches.
+    fn calls_in(
+        &self,
+        (file, id): (&'p File, StatementId),
+        procedure: ProgramUnit<'p>,
+        routes: &[(&str, Entity<'p>)],
+    ) -> Vec<Vec<Passed<'p>>> {
+        let name = procedure.name();
+        let dummies = self.program.signature(procedure).dummies();
+
+        let mut calls = Vec::new();
+        file.walk_entities(id, |_, reference, _| {
+            let Some(site) = call_site(file.context(id), reference) else { return };
+            let is_named = site.specifics().iter().any(|specific| specific.name.text(&file.tree, &file.names) == name);
+            let body = || self.program.procedure(file, file.names.scope_of(id), name);
+            if !is_named || body().is_some_and(|body| body.key() != procedure.key()) {
+                return;
+            }
+
+            // The arguments of the site are those of the reference, followed by the passed object.
+            let positions = site.associate(dummies.iter().map(|dummy| dummy.map_or("*", Entity::name)));
+            let actuals =
+                reference.parts.last().into_iter().flat_map(|part| part.lists.first()).flat_map(|list| &list.items);
+            let passed = actuals.zip(positions).filter_map(|(argument, position)| {
+                let actual = argument.reference()?;
+                let name = (*dummies.get(position?)?)?.name();
+                let &(_, dummy) = routes.iter().find(|&&(start, _)| start == name)?;
+                Some(Passed { dummy, actual, variable: file.entity_at(id, actual)? })
+            });
+            let is_shared = |passed: &Passed<'_>| {
+                !passed.dummy.symbol().is_value && matches!(passed.variable.symbol().kind, SymbolKind::Variable)
+            };
+            calls.push(passed.filter(is_shared).collect());
+        });
+        calls
+    }
+
+    /// Returns the pairs of names under which the procedure uses the same storage in a call, and changes it under one.
+    fn overlaps(&self, file: &File, id: StatementId, arguments: &[Passed<'p>]) -> Vec<[&'p str; 2]> {
+        let is_changed = |entity| self.program.may_change(self.unit, entity);
+        // `call step(state, state%dt)` is harmless unless the callee names `dt`.
+        let names_rest = |designator: &Reference, shared_length: usize| {
+            designator.parts.iter().skip(shared_length).all(|part| self.words.contains(file.text(part.name.name)))
+        };
+
+        let mut pairs = Vec::new();
+        for (index, first) in
+            arguments.iter().enumerate().filter(|(_, passed)| self.words.contains(passed.dummy.name()))
+        {
+            if let Some(&global) = self.globals.get(&storage(first.variable))
+                && names_rest(first.actual, 1)
+                && (is_changed(first.dummy) || is_changed(global))
+            {
+                pairs.push([first.dummy.name(), global.name()]);
+            }
+            for second in arguments[index + 1..].iter().filter(|passed| self.words.contains(passed.dummy.name())) {
+                if first.dummy.id != second.dummy.id
+                    && may_overlap(file, id, [first, second])
+                    && names_rest(first.actual, second.actual.parts.len())
+                    && names_rest(second.actual, first.actual.parts.len())
+                    && (is_changed(first.dummy) || is_changed(second.dummy))
+                {
+                    pairs.push([first.dummy.name(), second.dummy.name()]);
+                }
+            }
+        }
+        pairs
+    }
+}
+
+/// Returns whether the text of two actual arguments shows that they may have an element in common.
+fn may_overlap(file: &File, id: StatementId, [first, second]: [&Passed<'_>; 2]) -> bool {
+    let context = file.context(id);
+    let is_section = |subscript: &Argument| matches!(subscript.value, ArgumentValue::Section(_));
+    let is_colon = |subscript: &Argument| {
+        matches!(subscript.value, ArgumentValue::Section(Section { lower: None, upper: None, .. }))
+    };
+    // If `a(1,k)` is passed to an array and `a(k,k)` to a scalar, the first stands for its column.
+    let has_one_array = first.dummy.rank().is_some() != second.dummy.rank().is_some();
+
+    first.actual.parts.iter().zip(&second.actual.parts).all(|(one, other)| {
+        let subscripts = one.lists.first().zip(other.lists.first());
+        let mut pairs = subscripts.into_iter().flat_map(|(one, other)| one.items.iter().zip(&other.items)).enumerate();
+        one.name.name == other.name.name
+            && pairs.all(|(dimension, (one, other))| {
+                context.resolve_argument(one) == context.resolve_argument(other)
+                    || is_section(one) != is_section(other)
+                    || is_colon(one)
+                    || is_colon(other)
+                    || dimension == 0 && has_one_array
+            })
+    })
+}

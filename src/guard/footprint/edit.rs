@@ -1,0 +1,175 @@
+//! Finds the edit that causes a difference between two footprints, and quotes its old and new text.
+//!
+//! The statement whose footprint differs is often not the one that was edited. After `force = -(far - near)/dx` has
+//! lost its sign, the footprint of `v(i) = v(i) + dt*force` differs.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use camfort_diagnostics::fingerprint::without_layout;
+use camfort_diagnostics::{Finding, Location};
+use camfort_project::workspace::Side::{self, New, Old};
+use camfort_project::workspace::program::Versions;
+use camfort_source::{SourceText, words};
+use rustc_hash::{FxHashMap, FxHashSet};
+use similar::{Algorithm, DiffTag, capture_diff_slices};
+
+use super::FootprintChange;
+use crate::record::changed_files::assigned_names;
+use crate::record::written::Branches;
+
+/// The maximum number of characters in a quotation.
+const MAX_QUOTED: usize = 200;
+
+/// A statement as it is written, with the lines of all preprocessor branches.
+#[derive(Clone)]
+struct WrittenStatement {
+    file: Rc<SourceText>,
+    /// Its index in the plain text of the file.
+    index: usize,
+}
+
+impl WrittenStatement {
+    /// Returns the text without layout and comments.
+    fn text(&self) -> &[u8] {
+        &self.file.plain().items[self.index].text
+    }
+
+    fn lines(&self) -> Vec<u32> {
+        self.file.plain().lines().filter(|&(_, index)| index == self.index).map(|(line, _)| line).collect()
+    }
+
+    /// Returns the lines that another statement lacks.
+    fn lines_without(&self, other: Option<&WrittenStatement>) -> Vec<u32> {
+        let code = |statement: &WrittenStatement, line| without_layout(statement.file.line(line));
+        let known = FxHashSet::from_iter(
+            other.iter().flat_map(|other| other.lines().into_iter().map(|line| code(other, line))),
+        );
+        self.lines().into_iter().filter(|&line| !known.contains(&code(self, line))).collect()
+    }
+
+    /// Returns some of its lines as one.
+    fn quotation(&self, lines: &[u32]) -> String {
+        let parts = lines.iter().map(|&line| String::from_utf8_lossy(self.file.line(line)));
+        let text = Vec::from_iter(parts.map(|part| part.trim().trim_matches('&').trim().to_owned())).join(" ");
+        let ellipsis = if text.chars().count() > MAX_QUOTED { "…" } else { "" };
+        format!("`{}{ellipsis}`", String::from_iter(text.chars().take(MAX_QUOTED)))
+    }
+}
+
+/// The texts of both versions, which are read when a finding needs them.
+pub(crate) struct EditFinder<'v> {
+    versions: &'v Versions,
+    files: FxHashMap<(Side, PathBuf), Rc<SourceText>>,
+}
+
+impl<'v> EditFinder<'v> {
+    pub(crate) fn new(versions: &'v Versions) -> Self {
+        EditFinder { versions, files: FxHashMap::default() }
+    }
+
+    /// Moves the finding for a change to the edited line, and adds a remark with the old and the new text.
+    pub(crate) fn mark_edit(&mut self, change: &FootprintChange, finding: &mut Finding) {
+        let Some(statement) = change.statement() else { return };
+        // The comparison's own guess comes first.
+        let old = self.statements(Old, change.sources[Old].iter());
+        let new = self.statements(New, [&change.location].into_iter().chain(&change.sources[New]));
+        let mut edited = [without_texts_of(&old, &new), without_texts_of(&new, &old)];
+        if edited[New].is_empty() {
+            let definitions = edited_definitions([&old, &self.statements(New, change.sources[New].iter())]);
+            if edited[Old].is_empty() || !definitions[New].is_empty() {
+                edited = definitions;
+            }
+        }
+
+        let Some(new) = edited[New].first() else {
+            edited[Old].iter().take(1).for_each(|old| {
+                finding.add_remark(format!("The old version also had {}", old.quotation(&old.lines())))
+            });
+            return;
+        };
+        let old = most_similar(new, &edited[Old]);
+        finding.add_remark(quote_edit(old, new));
+
+        let lines = new.lines_without(old);
+        // The same edit in another preprocessor branch is another change.
+        let branches = Branches::new(&new.file);
+        lines.iter().for_each(|&line| finding.add_change(branches.branch_at(line).into()));
+        let is_marked = finding.location.path == new.file.path && lines.contains(&finding.location.start.line);
+        if let Some(&line) = lines.first().filter(|_| !is_marked) {
+            finding.location = Location::whole_line(&new.file, line);
+            finding.marks.retain(|mark| mark.location.path != new.file.path || mark.location.start.line != line);
+            let is_elsewhere = statement.path != new.file.path || !new.lines().contains(&statement.start.line);
+            if is_elsewhere && finding.marks.iter().all(|mark| mark.location != *statement) {
+                finding.cite(statement.clone(), "the edit affects this statement");
+            }
+        }
+    }
+
+    /// Returns the distinct statements at some locations of one version.
+    fn statements<'l>(&mut self, side: Side, locations: impl Iterator<Item = &'l Location>) -> Vec<WrittenStatement> {
+        let mut seen = FxHashSet::default();
+        let mut statements = Vec::new();
+        for Location { path, start, .. } in locations {
+            let file = self.file(side, path);
+            let index = file.plain().index_at(*start).filter(|&index| seen.insert((path, index)));
+            statements.extend(index.map(|index| WrittenStatement { file, index }));
+        }
+        statements
+    }
+
+    fn file(&mut self, side: Side, path: &Path) -> Rc<SourceText> {
+        let program = if side == Old { &self.versions.old } else { &self.versions.new };
+        let read = || Rc::new(SourceText::new(path, program.options.files.read(path).unwrap_or_default()));
+        Rc::clone(self.files.entry((side, path.to_path_buf())).or_insert_with(read))
+    }
+}
+
+/// Returns the statements whose text none of the others has.
+fn without_texts_of(statements: &[WrittenStatement], others: &[WrittenStatement]) -> Vec<WrittenStatement> {
+    let texts = FxHashSet::from_iter(others.iter().map(WrittenStatement::text));
+    statements.iter().filter(|statement| !texts.contains(statement.text())).cloned().collect()
+}
+
+/// Returns the edited statements of a file that give a value to a name in some unchanged statements, as `ip = i + 1`
+/// and `parameter (c = 0.5)` do. The nearest one above the first of those statements comes first.
+fn edited_definitions(users: [&[WrittenStatement]; 2]) -> [Vec<WrittenStatement>; 2] {
+    let names = FxHashSet::from_iter(users[New].iter().flat_map(|user| words(user.text())));
+    let [old, new] = users.map(|users| {
+        let Some(WrittenStatement { file, index: position }) = users.first() else { return Vec::new() };
+        let indices = (0..*position).rev().chain(*position..file.plain().items.len());
+        let statements = indices.filter(|&index| !file.plain().items[index].is_comment);
+        let statements = statements.map(|index| WrittenStatement { file: Rc::clone(file), index });
+        let is_used = |name: &[u8]| names.contains(&name.to_ascii_lowercase()[..]);
+        statements.filter(|statement| assigned_names(statement.text()).any(is_used)).collect()
+    });
+    // Other loops may repeat the old definition, so equal statements cancel in their order.
+    let changes = capture_diff_slices(
+        Algorithm::Myers,
+        &Vec::from_iter(old.iter().map(WrittenStatement::text)),
+        &Vec::from_iter(new.iter().map(WrittenStatement::text)),
+    );
+    match changes.iter().find(|change| change.tag() != DiffTag::Equal) {
+        Some(change) => [old[change.old_range()].to_vec(), new[change.new_range()].to_vec()],
+        None => Default::default(),
+    }
+}
+
+/// Returns the candidate that differs from a statement in the fewest words.
+fn most_similar<'s>(statement: &WrittenStatement, candidates: &'s [WrittenStatement]) -> Option<&'s WrittenStatement> {
+    let statement_words = BTreeSet::from_iter(words(statement.text()));
+    candidates
+        .iter()
+        .min_by_key(|candidate| statement_words.symmetric_difference(&words(candidate.text()).collect()).count())
+}
+
+/// Returns the remark on an edit. Of a statement with several lines, it quotes only the edited line if there is one.
+fn quote_edit(old: Option<&WrittenStatement>, new: &WrittenStatement) -> String {
+    let Some(old) = old else { return format!("The statement {} is new", new.quotation(&new.lines())) };
+    let mut lines = [old.lines_without(Some(new)), new.lines_without(Some(old))];
+    if lines.iter().any(|lines| lines.len() != 1) {
+        lines = [old.lines(), new.lines()];
+    }
+    format!("The code was {}, and is now {}", old.quotation(&lines[Old]), new.quotation(&lines[New]))
+}
