@@ -26,7 +26,7 @@ Examples:
   camfort-rs check src/ --require               also report missing specifications
   camfort-rs check --diff --fix-code a.f90      show the repairs of the code that are certain
   camfort-rs check --since main src/            report only the findings that this branch added
-  camfort-rs check --write-baseline src/        record the present findings, and from now on hide them
+  camfort-rs check --write-baseline src/        accept the present findings
   camfort-rs check --format sarif src/          write findings for a code scanning service
 
 Exit status: 0 no error found, 1 an error in the code or its specifications, 2 the run itself failed.";

@@ -27,7 +27,7 @@ Examples:
   camfort-rs lint --pedantic               also show the less certain findings (notes)
   camfort-rs lint --format html >lint.html write a page to browse and search
   camfort-rs lint --diff --fix-code        show the suggested replacements as a diff
-  camfort-rs lint --write-baseline         record the present findings, and from now on hide them
+  camfort-rs lint --write-baseline         accept the present findings
 
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
 

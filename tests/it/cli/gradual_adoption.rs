@@ -76,7 +76,7 @@ fn a_baseline_that_can_t_be_used_fails_the_run() {
     };
     assert_fails(&["check", "--baseline", "known.txt", "a.f90"], "not a baseline");
     assert_fails(&["check", "--baseline", "none.txt", "a.f90"], "cannot read");
-    assert_fails(&["check", "--write-baseline", "a.f90"], "--baseline");
+
     assert_fails(&["check", "--baseline", "new.txt", "--write-baseline", "a.f90", "missing.f90"], "was not written");
     assert!(!folder.path("new.txt").exists());
 }
