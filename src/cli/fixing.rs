@@ -1,7 +1,7 @@
 //! Selects the fixes that `check` applies to a file, and verifies that they are safe to write.
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use anyhow::ensure;
 use camfort_diagnostics::edit::{self, LineChange};
@@ -38,8 +38,8 @@ impl FileFixes {
         let (repairs, has_deferred_repairs) =
             select_repairs(view, if scope == FixScope::Code { findings } else { &[] });
         let proposed_lines: Vec<LineChange> = repairs
-            .iter()
-            .filter_map(|(&line, line_repairs)| edit::repaired_line(&view.tree().source, line, line_repairs))
+            .chunk_by(|left, right| left.location.end.line == right.location.start.line)
+            .filter_map(|line_repairs| edit::repaired_lines(&view.tree().source, line_repairs))
             .collect();
         let in_code = without_new_errors(view, &proposed_lines, check);
         let safe_changes = |finding: &Finding| finding.fix.as_ref()?.safe_changes.clone();
@@ -89,14 +89,26 @@ impl FileFixes {
 /// Returns the repaired lines that introduce no new error. Each repair is computed for one statement, but may affect
 /// other statements. The lines are tried together, and bisected if that fails.
 fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck<'_>) -> Vec<LineChange> {
-    let errors_in = |text: &[u8]| -> BTreeSet<_> {
-        let errors = check(text).into_iter().filter(|finding| finding.severity == Severity::Error);
-        errors.map(|finding| (finding.location.path, finding.location.start.line, finding.message)).collect()
+    let errors_in = |batch: &[LineChange]| -> BTreeSet<_> {
+        // A repair that continues a line moves the errors below it.
+        let old_line = |line: u32| {
+            batch.iter().fold(line, |line, change| match line.checked_sub(change.first_line) {
+                Some(distance) if distance >= change.lines.len() as u32 => {
+                    line + change.line_count - change.lines.len() as u32
+                }
+                Some(_) => change.first_line,
+                None => line,
+            })
+        };
+        let findings = check(&edit::apply_changes(view.bytes(), batch));
+        let errors = findings.into_iter().filter(|finding| finding.severity == Severity::Error);
+        errors.map(|finding| (finding.location.path, old_line(finding.location.start.line), finding.message)).collect()
     };
-    let original_errors = LazyCell::new(|| errors_in(view.bytes()));
+    let original_errors = LazyCell::new(|| errors_in(&[]));
+
     let (mut accepted_lines, mut pending) = (Vec::new(), vec![lines]);
     while let Some(batch) = pending.pop() {
-        if batch.is_empty() || errors_in(&edit::apply_changes(view.bytes(), batch)).is_subset(&original_errors) {
+        if batch.is_empty() || errors_in(batch).is_subset(&original_errors) {
             accepted_lines.extend_from_slice(batch);
         } else if batch.len() > 1 {
             let (first, last) = batch.split_at(batch.len() / 2);
@@ -111,23 +123,20 @@ fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
     finding.replacement().filter(|_| !finding.has_other_repairs)
 }
 
-/// The repairs of each line, in order, by line number.
-type LineRepairs<'f> = BTreeMap<u32, Vec<&'f Suggestion>>;
-
-/// Returns the code repairs for the file in `view`, and whether any was left out because it overlaps an earlier one.
-fn select_repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (LineRepairs<'f>, bool) {
-    let (mut lines, mut has_deferred_repairs) = (LineRepairs::new(), false);
+/// Returns the code repairs for the file in `view` in source order, and whether any was left out because it overlaps an
+/// earlier one.
+fn select_repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (Vec<&'f Suggestion>, bool) {
+    let (mut repairs, mut has_deferred_repairs) = (Vec::<&Suggestion>::new(), false);
     for repair in findings.iter().filter_map(automatic_repair).filter(|repair| repair.location.path == view.path()) {
-        let (new, line_repairs) = (&repair.location, lines.entry(repair.location.start.line).or_default());
+        let new = &repair.location;
         // Two insertions at one position overlap too, because both may add the same name.
-        let overlaps = |old: &Location| old == new || old.start < new.end && new.start < old.end;
-        match line_repairs.iter().find(|candidate| overlaps(&candidate.location)) {
+        let overlaps =
+            |old: &Location| old.start == new.start && old.end == new.end || old.start < new.end && new.start < old.end;
+        match repairs.iter().find(|candidate| overlaps(&candidate.location)) {
             Some(&rival) => has_deferred_repairs |= rival != repair,
-            None => line_repairs.push(repair),
+            None => repairs.push(repair),
         }
     }
-    lines
-        .values_mut()
-        .for_each(|line_repairs| line_repairs.sort_by_key(|repair| (repair.location.start, repair.location.end)));
-    (lines, has_deferred_repairs)
+    repairs.sort_by_key(|repair| (repair.location.start, repair.location.end));
+    (repairs, has_deferred_repairs)
 }

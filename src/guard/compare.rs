@@ -7,7 +7,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::align::correspondence::{Correspondence, StaleMember};
-use crate::align::{AlignedVersions, StatementPairs, disambiguate, matching};
+use crate::align::{AlignedVersions, disambiguate, matching};
 use crate::footprint::{self, FootprintChange};
 use crate::layout::agreement::ShapeComparer;
 use crate::layout::array_report::{ArrayReport, ComparedUse, Doubt, UseClass};
@@ -20,6 +20,7 @@ use crate::layout::headers::blame_headers;
 use crate::layout::loops::UnitLoops;
 use crate::layout::mentions::report_mentions;
 use crate::layout::new_dimensions::NewDimensions;
+use crate::layout::removed_uses::RemovedUses;
 use crate::layout::scalars::FormerScalars;
 use crate::layout::statement::ComparedStatement;
 use crate::layout::{ChangedArrays, all_bounds, allocations};
@@ -62,6 +63,12 @@ impl ProgramComparison {
         self.footprints.len()
     }
 
+    /// Returns the qualified names of the arrays whose layout has changed, each with whether it has only taken over
+    /// that of another array.
+    pub fn changed_arrays(&self) -> impl Iterator<Item = (&str, bool)> {
+        self.arrays.iter().filter(|array| array.is_changed()).map(|array| (array.array.as_str(), array.is_inherited))
+    }
+
     /// Returns whether the uses of some array have to change.
     pub fn has_changed_layout(&self) -> bool {
         self.arrays.iter().any(ArrayReport::is_changed)
@@ -93,14 +100,15 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
     let mut arrays: FxHashMap<String, ArrayReport> = changes.reports(new);
     let edits = EditedValues::new(&versions, &changes, &calls);
     let scalars = FormerScalars::new(&versions, &changes);
-    report_uses(&versions, &changes, &calls, &edits, &scalars, &mut arrays);
+    let removed_uses = RemovedUses::new(&versions, &changes);
+    report_uses(&versions, &changes, &calls, &edits, &scalars, &removed_uses, &mut arrays);
 
     report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
-    changes.report_stale_dummies(&mut arrays);
+    changes.report_followers(&mut arrays);
     report_stale_members(&correspondence.stale_members, &mut arrays);
-    report_mentions(new, &changes, &mut arrays);
+    report_mentions(&versions, &changes, &mut arrays);
     report_redefined_bounds(&versions, &changes, &edits, &mut arrays);
-    count_removed_uses(&versions, &changes, &mut arrays);
+    arrays.values_mut().for_each(|array| array.removed_uses = removed_uses.of(&array.array).len());
 
     let mut arrays: Vec<ArrayReport> = arrays.into_values().filter(ArrayReport::is_reported).collect();
     arrays.sort_unstable_by(|left, right| left.array.cmp(&right.array));
@@ -131,13 +139,13 @@ fn report_uses<'s>(
     calls: &ProceduresByName<'_, 's>,
     edits: &EditedValues<'s>,
     scalars: &FormerScalars<'s>,
+    removed_uses: &RemovedUses<'s>,
     arrays: &mut FxHashMap<String, ArrayReport>,
 ) {
     let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
-        for (declaration, reason) in calls.stale_interfaces(unit) {
-            let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
-            ArrayReport::entry(arrays, &declaration.array).uses.push(report);
+        for (array, report) in calls.stale_interfaces(unit) {
+            ArrayReport::entry(arrays, array).uses.push(report);
         }
 
         let is_concerned = |array_use: &ArrayUse| {
@@ -152,7 +160,8 @@ fn report_uses<'s>(
         let loops = &UnitLoops::new(unit, pairs.as_ref(), changes);
         let new_dimensions = &NewDimensions::new(loops, changes);
         for (index, statement) in unit.statements.iter().enumerate() {
-            let compared = ComparedStatement { changes, calls, edits, shapes, unit, loops, new_dimensions, index };
+            let compared =
+                ComparedStatement { changes, calls, edits, shapes, unit, loops, new_dimensions, removed_uses, index };
             if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
                 compared.classify_uses(arrays);
             } else {
@@ -238,7 +247,13 @@ fn merge_meanings(array: &mut ArrayReport) {
     array.uses.sort_by_cached_key(|array_use| (array_use.location.location(), array_use.class));
     array.uses.dedup_by(|other, worst| {
         let is_same_use = other.location.location() == worst.location.location();
-        if is_same_use && other.repair != worst.repair && worst.repair.as_ref().is_some_and(Result::is_ok) {
+        // The mask of a WHERE construct is a use in each of its statements.
+        let is_same_statement = other.statement_location.location() == worst.statement_location.location();
+        if is_same_use
+            && is_same_statement
+            && other.repair != worst.repair
+            && worst.repair.as_ref().is_some_and(Result::is_ok)
+        {
             worst.repair = Some(Err(SHARED_TEXT));
         }
         is_same_use
@@ -262,35 +277,6 @@ fn withhold_shared_repairs(program: &Snapshot, arrays: &mut [ArrayReport]) {
         {
             if **path == provenance.path && **repaired_array != **array {
                 **repair = Some(Err(SHARED_TEXT));
-            }
-        }
-    }
-}
-
-/// Counts the uses of each changed array in the old statements that have no new version.
-fn count_removed_uses(
-    versions: &AlignedVersions<'_>,
-    changes: &ChangedArrays<'_>,
-    arrays: &mut FxHashMap<String, ArrayReport>,
-) {
-    let new_of: FxHashMap<usize, usize> = versions.units.iter().copied().collect();
-    for (old, unit) in versions.old.units.iter().enumerate() {
-        let pairs = new_of.get(&old).and_then(|&new| versions.statements[new].as_ref());
-        let matched_statements: FxHashSet<usize> = match pairs {
-            Some((_, StatementPairs::InOrder)) => continue,
-            Some((_, StatementPairs::ByNew(pairs))) => pairs.values().copied().collect(),
-            None => FxHashSet::default(),
-        };
-        let removed_statements =
-            unit.statements.iter().enumerate().filter(|(index, _)| !matched_statements.contains(index));
-        for (_, statement) in removed_statements {
-            for array_use in &statement.uses {
-                let new_name = versions.renamings.current_name(&array_use.array);
-                if changes.is_changed(&new_name)
-                    && let Some(array) = arrays.get_mut(&new_name)
-                {
-                    array.removed_uses += 1;
-                }
             }
         }
     }

@@ -1,8 +1,8 @@
 //! Finds the code that a new layout, halo width, range or offset may drive out of bounds.
 //!
 //! Entry point: [`IndexChanges::new`]. The result only selects the files and findings for the rules that prove such
-//! faults, so it identifies variables by their plain names, and may contain too much. It is empty after an edit to a
-//! pointwise formula.
+//! faults, so it identifies variables by their plain names, and may contain too much. It is empty after an edit that
+//! touches no array and no integer, such as that of a sign.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -271,42 +271,10 @@ fn has_other_reads(unit: &UnitSnapshot, comparison: &ProgramComparison) -> bool 
     })
 }
 
-/// Returns whether a unit uses one of its old arrays with new subscripts, no longer writes it with some subscripts, or
-/// has lost a definition or a test of an index.
+/// Returns whether a unit has other uses of arrays, other loops, or other definitions or tests of integers.
 fn has_other_indices(old: &UnitSnapshot, new: &UnitSnapshot) -> bool {
-    let [old_uses, new_uses] = [old, new].map(|unit| {
-        let uses = unit.uses().filter(|array_use| array_use.subscripts.is_some());
-        FxHashSet::from_iter(
-            uses.map(|array_use| (&array_use.array, &array_use.values, array_use.role == UseKind::Write)),
-        )
-    });
-    let old_arrays = FxHashSet::from_iter(old_uses.iter().map(|(array, ..)| array));
-    if new_uses.difference(&old_uses).any(|(array, ..)| old_arrays.contains(array))
-        || old_uses.difference(&new_uses).any(|&(.., is_written)| is_written)
-    {
-        return true;
-    }
-
-    // Several loops may have the same range, so the definitions are counted.
-    let mut lost_counts: FxHashMap<_, isize> = FxHashMap::default();
-    old.definitions.iter().for_each(|definition| *lost_counts.entry(definition).or_default() += 1);
-    new.definitions.iter().for_each(|definition| *lost_counts.entry(definition).or_default() -= 1);
-    lost_counts.into_iter().any(|(definition, count)| match &definition.target {
-        Target::Local(name) | Target::Host(name) | Target::Tested(name) => count > 0 && may_be_index(new, name),
-        Target::Global(_) | Target::Argument(..) => false,
-    })
-}
-
-/// Returns whether a unit has an integer in a subscript or a bound, or computes another integer from it.
-fn may_be_index(unit: &UnitSnapshot, name: &str) -> bool {
-    let lists = unit.uses().flat_map(subscript_lists).chain(unit.arrays.iter().map(|array| &*array.bounds));
-    let definitions = unit.definitions.iter().filter(|definition| match &definition.target {
-        Target::Local(target) | Target::Host(target) => **target != *name,
-        Target::Argument(..) => true,
-        Target::Global(_) | Target::Tested(_) => false,
-    });
-    let operands = definitions.flat_map(|definition| names_in(&definition.text));
-    lists.flat_map(names_in_list).chain(operands).any(|operand| operand == name)
+    let [old_loops, new_loops] = [old, new].map(|unit| unit.statements.iter().flat_map(|statement| &statement.loops));
+    old.uses().ne(new.uses()) || old_loops.ne(new_loops) || old.definitions != new.definitions
 }
 
 impl Correspondence {

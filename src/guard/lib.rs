@@ -54,5 +54,5 @@ pub use findings::{EquivalentProcedure, GuardOutcome, compare_layouts, compare_v
 pub use index_changes::{IndexChange, IndexChanges};
 pub use record::affected::Reach;
 pub use record::{Guard, GuardOptions, ProgramRecorder, RecordedProgram, RecordedVersions};
-pub use rules::STENCIL_RULES;
+pub use rules::{STENCIL_RULES, USE_NOT_COMPARED};
 pub use scope::Scope;

@@ -104,8 +104,8 @@ them. It also reports a procedure that still takes a variable from COMMON after 
 **Why it matters.** The use accesses the wrong element. Compilers catch a wrong rank if the declaration is visible,
 but they do not catch swapped dimensions or shifted bounds.
 
-**Options.** `--fix --fix-code` moves and shifts the subscripts. It adds or removes one only if its dimension has one
-element, and it leaves a use unchanged if the order of its elements may matter.",
+**Options.** `--fix --fix-code` rewrites the uses that were not edited, and the bounds of the arrays that must follow.
+It leaves a use unchanged if the order of its elements may matter.",
     bad_example: Example::Versions { before: OLD_LOOP, after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j)") },
     good_example: UPDATED_LOOP,
     commands: &["guard"],
@@ -128,25 +128,28 @@ in a separate commit.",
     ..Rule::DEFAULT
 };
 
-pub(crate) static USE_NOT_COMPARED: Rule = Rule {
+/// G004, which asks for a review of a use.
+pub static USE_NOT_COMPARED: Rule = Rule {
     code: "G004",
     name: "use-not-compared",
-    level: Level::Warning,
+    level: Level::Error,
     explanation: "\
-**What it does.** Reports a use that cannot be compared with the old version, although the array's layout has
-changed. For example, the use is new, the order or number of its elements matters, an index was edited elsewhere, or
-another array inherits the bounds. It also reports each place that may be a use but cannot be resolved.
+**What it does.** Reports a use that may depend on the old layout of its array, and cannot be compared with its old
+version. For example, the order or number of its elements matters, its index was edited elsewhere, or a library gets the
+array. It also reports each place that may be a use but cannot be resolved.
 
-**Why it matters.** The use may depend on the old layout, so review it by hand.
+**Why it matters.** The change is not known to be finished until someone has reviewed the use.
 
-**Options.** The uses with one reason are merged for each array, or for each changed width. `--verbose` lists them all.
-With `--same-stencils`, an edited assignment or loop that no preprocessor configuration compiles is an error.",
+**Options.** Edit the use so that it can be compared, or review it and accept it with `--write-baseline`. The uses with
+one reason are merged for each array, or for each changed width; `--verbose` lists them all. With `--same-stencils`,
+this rule also reports an edited assignment or loop that no preprocessor configuration compiles.",
     bad_example: Example::Versions {
         before: step!("temp(nx,ny)", "temp(i,j) - temp(i-1,j)", "", "  write (*,*) temp\n"),
         after: step!("temp(nx,ny,nz)", "temp(i,j,1) - temp(i-1,j,1)", "", "  write (*,*) temp\n"),
     },
     good_example: UPDATED_LOOP,
     commands: &["guard"],
+    is_silenceable: false,
     ..Rule::DEFAULT
 };
 
@@ -172,13 +175,13 @@ pub(crate) static ARGUMENT_SHAPE_DIFFERS: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports an actual argument that used to have the shape of its dummy argument and no longer does.
-Only one of the two changed its layout, they changed in different ways, or the call passes the wrong bounds. If all
-actual arguments changed alike, the declaration of the dummy argument is reported.
+Only one of the two changed its layout, they changed in different ways, or the call passes the wrong bounds. If the
+other array can follow, its declaration is reported.
 
 **Why it matters.** The procedure accesses the wrong elements. Without an explicit interface, the compiler cannot
 detect this.
 
-**Options.** If all actual arguments changed alike, `--fix --fix-code` changes the dummy argument and its uses.",
+**Options.** `--fix --fix-code` changes the array that was left behind, or passes the old section.",
     bad_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
         after: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),

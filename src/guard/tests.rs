@@ -294,7 +294,7 @@ end subroutine
 ";
     let after = before.replace("a(nx,ny)", "a(ny,nx)");
     let comparison = compare_sources(before, &after);
-    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [4, 5, 7, 7]);
+    assert_eq!(lines_with_class(&comparison, UseClass::Stale), [3, 4, 5, 7, 7]);
     assert_eq!(lines_with_class(&comparison, UseClass::NotCompared), [6, 8]);
     let updated_source =
         after.replace("b(nx,ny)", "b(ny,nx)").replace("size(a, 2)", "size(a, 1)").replace("dim=1", "dim=2");
@@ -322,7 +322,10 @@ end program
     let higher_rank_source = before.replace("t(4,5)", "t(4,5,6)");
     assert_eq!(lines_with_class(&compare_sources(before, &higher_rank_source), UseClass::ArgumentMismatch), [3]);
     let transposed_source = before.replace("x(4,5)", "x(5,4)").replace("x(1,2)", "x(2,1)");
-    assert_eq!(lines_with_class(&compare_sources(before, &transposed_source), UseClass::ArgumentMismatch), [3, 4]);
+    assert_eq!(
+        lines_with_class(&compare_sources(before, &transposed_source), UseClass::ArgumentMismatch),
+        [2, 2, 3, 4]
+    );
     let sliced = higher_rank_source.replace("step(t)", "step(t(:,:,2))");
     assert!(
         reported_uses(&compare_sources(before, &sliced)).is_empty(),

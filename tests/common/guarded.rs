@@ -47,3 +47,10 @@ pub fn output_of_build(folder: &Folder, side: &str, arguments: &str) -> String {
     assert!(run.status.success(), "{}", String::from_utf8_lossy(&run.stderr));
     String::from_utf8(run.stdout).unwrap()
 }
+
+/// Compiles some files of one version with checks of the bounds, and runs it. Returns `None` if either fails.
+pub fn checked_output(folder: &Folder, side: &str, files: &str) -> Option<String> {
+    let script = &format!("gfortran -w -std=legacy -fcheck=bounds -finit-real=nan {files} -o program && ./program");
+    let run = Command::new("sh").args(["-c", script]).current_dir(folder.path(side)).output().unwrap();
+    run.status.success().then(|| String::from_utf8(run.stdout).unwrap())
+}

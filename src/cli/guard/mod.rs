@@ -11,6 +11,7 @@ mod overruns;
 mod report;
 mod same_results;
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
@@ -59,8 +60,8 @@ Exit status: 0 no error found, 1 an error such as a stale use, 2 the run itself 
 With --same-results, any change that differs or is not compared is an error.";
 
 /// The maximum number of times that the code is repaired. A use inside the subscripts of another needs its own round,
-/// and each call through which a layout passes needs two.
-const MAX_REPAIR_ROUNDS: usize = 24;
+/// and so does each link through which a layout passes.
+const MAX_REPAIR_ROUNDS: usize = 64;
 
 /// Arguments of `guard`.
 #[derive(Args, Debug)]
@@ -94,7 +95,7 @@ pub(super) struct GuardArguments {
     /// Show the fixes as a diff, without modifying any file
     #[arg(long, group = "mode", conflicts_with = "write_baseline")]
     pub diff: bool,
-    /// With --fix or --diff, also repair the subscripts of stale uses and the bounds of dummy arrays; review the result
+    /// With --fix or --diff, also repair the stale uses, and the bounds of the arrays that must follow
     #[arg(long, requires = "mode")]
     pub fix_code: bool,
     #[command(flatten)]
@@ -233,6 +234,16 @@ fn refuse_partial_selection(option: &str, rules: &[&'static Rule], options: &Out
     Ok(())
 }
 
+/// Returns the note that lists the arrays whose layout has followed that of the `edited` ones, or an empty string.
+fn followers_note(comparison: &ProgramComparison, edited: &BTreeSet<String>) -> String {
+    let followers =
+        Vec::from_iter(comparison.changed_arrays().map(|(array, _)| array).filter(|array| !edited.contains(*array)));
+    if followers.is_empty() {
+        return String::new();
+    }
+    format!("note: {} followed the new layout: {}", counted(followers.len(), "array"), followers.join(", "))
+}
+
 /// A run of `guard` whose versions have been opened.
 struct GuardRun<'a> {
     driver: Driver,
@@ -259,6 +270,8 @@ impl GuardRun<'_> {
         let is_editable = |path: &Path| is_named(path) && !is_generated(path) && (diff || path.exists());
         // The repairs stay in memory until the comments have been updated for the repaired code.
         let mut edits = EditedFiles::default();
+        let edited_arrays = outcome.comparison.changed_arrays().filter(|&(_, is_inherited)| !is_inherited);
+        let edited_arrays = BTreeSet::from_iter(edited_arrays.map(|(array, _)| array.to_owned()));
         if fix_code {
             for _ in 0..MAX_REPAIR_ROUNDS {
                 let is_changed =
@@ -283,16 +296,24 @@ impl GuardRun<'_> {
         }
 
         let mut closing_lines = self.closing_lines(&outcome, &recordings, results.as_ref(), &edits);
+        if fix_code {
+            closing_lines.insert(0, followers_note(&outcome.comparison, &edited_arrays));
+        }
         closing_lines.push(self.apply_baseline(&mut outcome, results.as_mut(), is_incomplete)?);
         outcome.causes.merge_differences(&mut outcome.footprints);
         if !output_options.verbose {
             outcome.causes.merge(&mut outcome.groups);
         }
+        let needs_review = outcome.needs_review();
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results, &output_settings, source, terminal)?;
+        let option = if self.arguments.staged { " in place of --staged" } else { "" };
         if (same_stencils || same_results.is_some()) && counts.count_with_severity(Severity::Error) > 0 {
-            let option = if self.arguments.staged { " in place of --staged" } else { "" };
             closing_lines.push(format!("to accept these findings, repeat the command with --write-baseline{option}"));
+        } else if needs_review {
+            closing_lines.push(format!(
+                "review the uses that were not compared, and then accept them with --write-baseline{option}"
+            ));
         }
         closing_lines.retain(|line| !line.is_empty());
         if !output_options.quiet {

@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use camfort_diagnostics::{Finding, Severity, sort_findings};
+use camfort_diagnostics::{Finding, Location, Severity, sort_findings};
 use camfort_guard::pairing::unqualified_name;
-use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, add_places};
+use camfort_guard::{GuardOutcome, IndexChange, IndexChanges, RecordedVersions, Scope, USE_NOT_COMPARED, add_places};
 use camfort_lint_rules::Family;
 use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefined};
 use camfort_linter::ArrayRules;
@@ -43,6 +43,14 @@ impl GuardRun<'_> {
         options.levels.mark_selected();
         let search = OverrunSearch { driver, scope, changes, reported, options, other_files };
         let findings = search.new_findings(outcome);
+        // A proof of a fault replaces the doubt about its use.
+        let errors = findings.iter().filter(|finding| finding.severity == Severity::Error);
+        let places = Vec::from_iter(errors.flat_map(|finding| [&finding.location].into_iter().chain(&finding.repeats)));
+        for group in &mut outcome.groups {
+            let is_proved =
+                |doubt: &Location| places.iter().any(|place| place.encloses(doubt) || doubt.encloses(place));
+            group.uses.retain(|doubt| !is_review(doubt) || !is_proved(&doubt.location));
+        }
         outcome.footprints.extend(findings);
     }
 }
@@ -152,6 +160,11 @@ fn is_wanted(finding: &Finding) -> bool {
         || [&ELEMENTS_NOT_DEFINED, &NOT_ALLOCATED].contains(&finding.rule)
 }
 
+/// Returns whether a finding only asks for a review of a use, so that it may be accepted.
+fn is_review(finding: &Finding) -> bool {
+    finding.rule == &USE_NOT_COMPARED
+}
+
 fn is_for_other_build(finding: &Finding) -> bool {
     matches!(&finding.reasons[..], [reason] if OTHER_BUILD_REASONS.contains(&reason.as_str()))
 }
@@ -169,7 +182,7 @@ fn has_layout_error(PlacedFinding { finding, unit, statement }: &PlacedFinding, 
         let owner = group.array.rsplit("::").nth(1);
         let is_local = owner.is_some_and(|owner| unit.as_deref() == Some(owner) || mentions(owner));
 
-        let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error);
+        let mut errors = group.uses.iter().filter(|known| known.severity == Severity::Error && !is_review(known));
         errors.any(|error| is_visible && is_named || is_local || finding.location.encloses(&error.location))
     })
 }

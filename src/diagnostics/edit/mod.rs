@@ -21,7 +21,7 @@ mod write;
 pub use change::{LineChange, apply_changes, is_change_of, sorted_without_conflicts};
 pub use diff::{differences, unified_diff};
 pub use links::refuse_escaping_links;
-pub use repair::repaired_line;
+pub use repair::repaired_lines;
 pub use temporary::remove_all as remove_temporary_files;
 pub use write::{NewFile, WriteError, write_atomically, write_new};
 

@@ -6,7 +6,7 @@
 
 use camfort_source::limits;
 
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_negative, is_zero, minus, written};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_negative, is_zero, minus, plus_scaled, written};
 
 /// The highest array rank for which every permutation of the dimensions is tried. For higher ranks, only
 /// order-preserving mappings and single swaps are tried.
@@ -23,6 +23,8 @@ pub(crate) struct BoundsChange {
     pub(crate) growth: Growth,
     /// Whether the bounds do not show if the indices shifted, as from `1:n` to `first:last`. They are assumed not to.
     pub(crate) is_ambiguous: bool,
+    /// The index of the only element, if the dimension is new and is known to have one.
+    pub(crate) only_index: Option<i64>,
 }
 
 impl BoundsChange {
@@ -49,6 +51,20 @@ impl BoundsChange {
             shift: SymbolicSum::default(),
             is_ambiguous: !is_zero(&gained_below) && !is_halo,
             growth: [gained_below, gained_above.unwrap_or_default()],
+            only_index: None,
+        }
+    }
+
+    /// Returns the bounds of a dimension after the change: `0:n+1` for `n` and a halo of one element.
+    fn applied_to(&self, old: &SymbolicSubscript) -> SymbolicSubscript {
+        let [below, above] = &self.growth;
+        let lower = minus(&plus_scaled(&old.lower(), 1, &self.shift), below);
+        let upper = old.upper().map(|upper| plus_scaled(&plus_scaled(upper, 1, &self.shift), 1, above));
+        match (old, upper) {
+            (_, None) if lower == old.lower() => old.clone(),
+            (SymbolicSubscript::Index(_), Some(upper)) if lower == old.lower() => SymbolicSubscript::Index(upper),
+            (SymbolicSubscript::Star(_), _) => SymbolicSubscript::Star(Some(lower)),
+            (_, upper) => SymbolicSubscript::Section(Some(lower), upper, None),
         }
     }
 
@@ -93,6 +109,8 @@ pub(crate) struct LayoutChange {
     /// The change of the bounds of each current dimension.
     pub bounds: Vec<BoundsChange>,
     pub old_rank: usize,
+    /// Whether a dimension was removed that may have had several elements.
+    pub loses_slices: bool,
     /// Whether the extents or some use of the array support this mapping. If false, the rank changed and the dimensions
     /// cannot be matched.
     pub is_known: bool,
@@ -105,6 +123,7 @@ impl LayoutChange {
             old_dimensions: (0..rank).map(Some).collect(),
             bounds: vec![BoundsChange::default(); rank],
             old_rank: rank,
+            loses_slices: false,
             is_known: true,
         }
     }
@@ -120,7 +139,9 @@ impl LayoutChange {
         let bounds = old_dimensions.iter().zip(new).map(|(old_dimension, new)| {
             old_dimension.map(|dimension| BoundsChange::new(&old[dimension], new)).unwrap_or_default()
         });
-        LayoutChange { bounds: bounds.collect(), old_dimensions, old_rank: old.len(), is_known: true }
+        let bounds = bounds.collect();
+        let loses_slices = old_dimensions.iter().flatten().count() < old.len();
+        LayoutChange { bounds, old_dimensions, old_rank: old.len(), loses_slices, is_known: true }
     }
 
     /// Returns whether the same dimensions are in another order.
@@ -160,7 +181,60 @@ impl LayoutChange {
     /// move no other.
     pub(crate) fn moves_storage(&self) -> bool {
         let mut margins = self.bounds.iter().flat_map(|change| &change.growth);
-        self.moves_dimensions() || margins.next_back().is_some_and(is_negative) || !margins.all(is_zero)
+        !self.keeps_order() || margins.next_back().is_some_and(is_negative) || !margins.all(is_zero)
+    }
+
+    /// Returns whether the dimensions are in their old order, apart from new or removed ones that have one element.
+    pub(crate) fn keeps_order(&self) -> bool {
+        self.is_known
+            && !self.loses_slices
+            && self.common_dimensions().is_sorted()
+            && self.added_dimensions().into_iter().all(|new| self.bounds[new].only_index.is_some())
+    }
+
+    /// Returns whether the array has another number or order of elements.
+    pub(crate) fn changes_elements(&self) -> bool {
+        !self.keeps_order() || self.is_resized()
+    }
+
+    /// Returns the subscripts that select the same elements as some old ones, unless a new dimension has several.
+    pub(crate) fn moved_subscripts(&self, old: &[SymbolicSubscript]) -> Option<Vec<SymbolicSubscript>> {
+        let subscript = |(position, change): (&Option<usize>, &BoundsChange)| match position {
+            Some(position) => Some(old[*position].map(&|index| plus_scaled(index, 1, &change.shift))),
+            None => Some(SymbolicSubscript::Index(SymbolicSum::constant(change.only_index?))),
+        };
+        let is_mapped = self.is_known && old.len() == self.old_rank && !self.loses_slices;
+        is_mapped.then(|| self.old_dimensions.iter().zip(&self.bounds).map(subscript).collect())?
+    }
+
+    /// Returns the bounds that an array needs for this change, given those that it had. A deferred shape has no bounds,
+    /// so `is_deferred` leaves only the rank to change.
+    pub(crate) fn moved_bounds(&self, old: &[SymbolicSubscript], is_deferred: bool) -> Option<Vec<SymbolicSubscript>> {
+        let has_one_element = |&dimension: &usize| extent(&old[dimension]).is_none_or(|extent| is_zero(&extent));
+        if old.len() != self.old_rank || self.rank() == 0 || !self.dropped_dimensions().iter().all(has_one_element) {
+            return None;
+        }
+        if is_deferred {
+            return Some(vec![SymbolicSubscript::WHOLE; self.rank()]);
+        }
+
+        let is_assumed_shape = matches!(old.last(), Some(SymbolicSubscript::Section(_, None, _)));
+        let mut bounds = Vec::new();
+        for (position, change) in self.old_dimensions.iter().zip(&self.bounds) {
+            // Only the last dimension can have an assumed size: `x(*,n)` is invalid.
+            if let Some(SymbolicSubscript::Star(_)) = bounds.last() {
+                return None;
+            }
+            bounds.push(match position {
+                Some(position) => change.applied_to(&old[*position]),
+                None if is_assumed_shape && change.only_index.is_none_or(|index| index == 1) => {
+                    SymbolicSubscript::WHOLE
+                }
+                None if is_assumed_shape => return None,
+                None => single_element_bounds(change.only_index?),
+            });
+        }
+        Some(bounds)
     }
 
     /// Returns whether the rank or the order of the dimensions changed.
@@ -219,6 +293,15 @@ impl LayoutChange {
         }
         phrases.extend(self.bounds.iter().zip(1..).filter_map(|(change, dimension)| change.description(dimension)));
         phrases.join(", ")
+    }
+}
+
+/// Returns the bounds of a dimension whose only element has a given index.
+pub(crate) fn single_element_bounds(index: i64) -> SymbolicSubscript {
+    let bound = SymbolicSum::constant(index);
+    match index {
+        1 => SymbolicSubscript::Index(bound),
+        _ => SymbolicSubscript::Section(Some(bound.clone()), Some(bound), None),
     }
 }
 

@@ -164,7 +164,7 @@ impl<'s> StatementMatching<'s> {
                 (DiffOp::Equal { .. }, _) => {
                     for (old, new) in in_olds.zip(in_news) {
                         // A loop is identified by its variable, that is by its text.
-                        let is_loop = !(self.old[old].loops.is_empty() && self.new[new].loops.is_empty());
+                        let is_loop = self.old[old].is_loop_header() || self.new[new].is_loop_header();
                         if level == AlignmentLevel::Head && is_loop {
                             self.old_unmatched.push(old);
                             self.new_unmatched.push(new);

@@ -130,6 +130,21 @@ impl<'c> UseOutcomes<'c> {
                 shift_term(term, index + 1, direction(index)?, shift)?;
             }
         }
+        // Some operator must name each dimension that does not follow its namesake on the left side.
+        for index in 0..layout.rank() {
+            let identity = Operator::new(0, index + 1, Rational::ZERO);
+            let is_named =
+                sum.terms.iter().flat_map(|term| &term.operators).any(|operator| operator.dimension == index + 1);
+            for term in &mut sum.terms {
+                match direction(index) {
+                    Some(direction @ Direction::Along(_)) if !is_named => {
+                        term.operators.push(Operator { direction, ..identity.clone() })
+                    }
+                    _ if term.operators.len() > 1 => term.operators.retain(|operator| *operator != identity),
+                    _ => {}
+                }
+            }
+        }
         sum.terms.iter_mut().for_each(|term| term.operators.sort_by_key(|operator| operator.dimension));
         Some(sum)
     }

@@ -125,6 +125,12 @@ impl EquivalentProcedure<'_> {
 }
 
 impl GuardOutcome {
+    /// Returns whether the only errors about layouts are uses that could not be compared.
+    pub fn needs_review(&self) -> bool {
+        let uses = self.groups.iter().flat_map(|group| &group.uses);
+        let mut errors = uses.filter(|finding| finding.severity == Severity::Error).peekable();
+        errors.peek().is_some() && errors.all(|finding| finding.rule == &rules::USE_NOT_COMPARED)
+    }
     /// Removes the findings that cannot matter, given that some procedures have the same results as before.
     pub fn remove_refuted_findings(&mut self, procedures: &[EquivalentProcedure<'_>]) {
         // The layout of a dummy array still matters, because it concerns the callers.

@@ -42,7 +42,8 @@ impl UseClass {
 pub(crate) enum Doubt {
     /// The new layout is not known.
     Layout,
-    NewUse,
+    /// The use has no old version, but may be an old use that has moved.
+    MovedUse,
     /// The subscripts may select other elements.
     Subscripts,
     /// The use may reach beyond the new bounds.
@@ -112,6 +113,12 @@ impl ComparedUse {
         }
     }
 
+    /// Returns whether a subscript of the use is, or may be, in the old layout.
+    pub(crate) fn has_stale_subscripts(&self) -> bool {
+        let is_stale = self.class == UseClass::Stale && !self.wrong_subscripts.is_empty();
+        is_stale || self.cause == Some(Cause::Doubt(Doubt::Subscripts))
+    }
+
     pub(crate) fn not_compared(doubt: Doubt, location: &Provenance, unit: &str, message: Message) -> Self {
         ComparedUse {
             cause: Some(Cause::Doubt(doubt)),
@@ -145,11 +152,13 @@ pub(crate) struct ArrayReport {
     pub layout: LayoutChange,
     /// The array's uses in the new program, sorted by verdict and then by location.
     pub uses: Vec<ComparedUse>,
-    /// The number of uses in statements that were removed.
+    /// The number of old uses that have no new version.
     pub removed_uses: usize,
     /// Whether the new layout says which elements are the old ones. For a dummy array, its callers or its bounds must
     /// confirm that.
     pub(crate) is_settled: bool,
+    /// Whether the array has its old bounds, and takes its new layout from an array that it meets.
+    pub(crate) is_inherited: bool,
     /// Whether each new dimension has only one element.
     pub(crate) has_one_slice: bool,
     /// Whether a list gives the elements their initial values.
@@ -184,6 +193,7 @@ impl ArrayReport {
             uses: Vec::new(),
             removed_uses: 0,
             is_settled: false,
+            is_inherited: false,
             has_one_slice: true,
             has_table: false,
         })

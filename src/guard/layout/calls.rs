@@ -5,10 +5,12 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
+use super::array_report::{ComparedUse, UseClass};
+use super::repair::Replacement;
 use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::align::disambiguate::nearest_file;
-use crate::message::{Message, message, quoted};
+use crate::message::{message, quoted};
 use crate::snapshot::{
     ArgumentPosition, ArrayDeclaration, ArrayUse, Snapshot, UnitSnapshot, UseKind, plain_name, subscripts_text,
     unit_and_hosts,
@@ -67,8 +69,8 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             && (self.callee(unit, procedure).is_none() || self.dummy(unit, array_use).is_some())
     }
 
-    /// Returns the array declarations in an interface body that were not updated when the procedure itself changed.
-    pub(crate) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s ArrayDeclaration, Message)> {
+    /// Reports the arrays in an interface body that were not updated when the procedure itself changed.
+    pub(crate) fn stale_interfaces(&self, unit: &UnitSnapshot) -> Vec<(&'s str, ComparedUse)> {
         if unit.kind != UnitKind::InterfaceBody {
             return Vec::new();
         }
@@ -87,6 +89,11 @@ impl<'a, 's> ProceduresByName<'a, 's> {
             let Some(declaration) = body.declaration(&body_array) else { continue };
             let [layout, body_layout] =
                 [&dummy_array, &body_array].map(|array| self.changes.layout(array, declaration.bounds.len()));
+            // A square or an assumed shape looks the same in both layouts.
+            let required = layout.moved_bounds(&declaration.bounds, declaration.has_deferred_shape());
+            if body_layout.is_identity() && required.as_deref() == Some(&*declaration.bounds) {
+                continue;
+            }
             // The two units may have different names for their bounds.
             if layout.moves_dimensions() && layout.old_dimensions != body_layout.old_dimensions
                 || layout.shifts_indices() && !body_layout.shifts_indices()
@@ -99,7 +106,16 @@ impl<'a, 's> ProceduresByName<'a, 's> {
                     " in ",
                     quoted(&name)
                 );
-                stale_declarations.push((declaration, reason));
+                let has_names = layout
+                    .bounds
+                    .iter()
+                    .any(|change| change.constant_growth().is_none() || change.shift.as_constant().is_none());
+                let is_exact =
+                    body_layout.is_identity() && !has_names && self.changes.is_implied_by_bounds(&dummy_array);
+                let bounds = required.filter(|_| is_exact);
+                let repair = bounds.map(|bounds| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &bounds])));
+                let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
+                stale_declarations.push((declaration.array.as_str(), ComparedUse { repair, ..report }));
             }
         }
         stale_declarations

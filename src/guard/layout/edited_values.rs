@@ -3,13 +3,9 @@
 //! A subscript that looks stale may be right, because its index was adapted where it is computed: in an earlier
 //! statement, a named constant, an index array or a caller. A variable counts as *edited* if the text of one of its
 //! definitions or conditions changed, or if a definition reads an edited variable or the bounds of a changed array.
-//! Variables that may share their storage define each other. The analysis
-//! ignores the order of statements, and it identifies module variables and components by their names alone. It may
-//! therefore find too many variables, which only turns an error into a warning.
-//!
-//! A variable is *opaque* if it may have been adapted without such an edit: it is read from a file, is computed from a
-//! real number, is a counter, or comes from an unknown procedure. The sizes of the shifted arrays are never opaque,
-//! because they are not indices.
+//! Variables that may share their storage define each other. The analysis ignores the order of statements, and it
+//! identifies module variables and components by their names alone. It may therefore find too many variables, which
+//! only leaves a use for review.
 
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;
@@ -136,38 +132,6 @@ fn is_computed(variable: &Variable<'_>) -> bool {
     variable.is_assigned && !variable.name.starts_with('$')
 }
 
-/// Returns whether an intrinsic function converts a real number or a character to an integer.
-fn converts_to_integer(name: &str) -> bool {
-    matches!(name, "int" | "nint" | "floor" | "ceiling" | "ifix" | "idint" | "idnint" | "ichar" | "iachar")
-}
-
-/// Returns the variables that one of their own definitions makes opaque.
-fn opaque_sources<'s>(program: &'s Snapshot, calls: &ProceduresByName<'_, 's>) -> Vec<Variable<'s>> {
-    let mut sources = Vec::new();
-    let mut assigned_variables = FxHashSet::default();
-    let mut unknown_arguments = Vec::new();
-    for unit in &program.units {
-        for definition in &unit.definitions {
-            assigned_variables.extend(Variable::assigned(unit, &definition.target));
-            if definition.is_opaque || names_in(&definition.text).any(converts_to_integer) {
-                sources.extend(
-                    defined_variable(unit, definition, calls).filter(|&variable| variable != Variable::UNKNOWN_DUMMY),
-                );
-            }
-            if let Target::Argument(procedure, _, Some(actual)) = &definition.target
-                && calls.callee(unit, procedure).is_none()
-            {
-                let is_dummy = |variable: &Variable<'_>| unit.has_dummy(variable.name);
-                unknown_arguments.extend(Variable::assigned(unit, actual).filter(|actual| !is_dummy(actual)));
-            }
-        }
-    }
-
-    // If no statement assigns `k`, its value comes from the unknown procedure in `call locate(x, k)`.
-    sources.extend(unknown_arguments.into_iter().filter(|actual| !assigned_variables.contains(actual)));
-    sources
-}
-
 /// Returns the variable or the dummy argument that a definition in a unit gives a value.
 fn defined_variable<'s>(
     unit: &'s UnitSnapshot,
@@ -259,7 +223,6 @@ pub(crate) struct EditedValues<'s> {
     variables: FxHashSet<Variable<'s>>,
     /// The variables with a definition that was replaced, and those that are computed from them.
     redefined_variables: FxHashSet<Variable<'s>>,
-    opaque_variables: FxHashSet<Variable<'s>>,
     /// The unit and the name of each variable in an edited condition.
     tested_variables: FxHashSet<(&'s str, &'s str)>,
     /// The plain names of the arrays that were shifted or resized, each with whether it was resized.
@@ -319,35 +282,11 @@ impl<'s> EditedValues<'s> {
             dependents.add_indirect_calls(unit, calls);
         }
 
-        // Opaque values matter only for shifted indices, and do not spread through the nameless `UNKNOWN_DUMMY`.
-        let is_index = |variable: &Variable<'_>| {
-            !variable.name.is_empty() && !sizes.contains(variable.name.trim_start_matches('%'))
-        };
-        let has_shift = changes.changed_arrays().any(|(_, layout)| layout.shifts_indices());
-        let mut opaque = if has_shift { opaque_sources(versions.new, calls) } else { Vec::new() };
-        opaque.retain(is_index);
         EditedValues {
             variables: dependents.reachable_from(edited, &|_| true),
             redefined_variables: dependents.reachable_from(replaced, &is_computed),
-            opaque_variables: dependents.reachable_from(opaque, &is_index),
             ..edits
         }
-    }
-
-    /// Describes an opaque value among the names in an index. The variables in `counters` do not count.
-    pub(super) fn opaque_value(
-        &self,
-        unit: &UnitSnapshot,
-        names: &[&str],
-        counters: &[&LoopBounds],
-    ) -> Option<Message> {
-        let is_opaque =
-            |variable: &Variable<'_>| self.opaque_variables.contains(variable) && !variable.is_among(counters);
-        if let Some(variable) = Variable::read_in(unit, names).find(is_opaque) {
-            return Some(variable.quoted_name());
-        }
-        let is_converted = names.iter().copied().any(converts_to_integer);
-        is_converted.then(|| message!("a converted value"))
     }
 
     /// Returns the name of an array whose changed bounds or size an expression with these names may query.

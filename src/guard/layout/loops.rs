@@ -10,7 +10,7 @@ use super::edited_values::EditedValues;
 use super::subscripts::LoopChange;
 use crate::align::{Renamings, StatementPairs};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SymbolicSum, names_in_sum};
+use crate::snapshot::affine::{Atom, SymbolicSum, map_atoms, names_in_sum};
 use crate::snapshot::footprints::CounterTerm;
 use crate::snapshot::{ArrayUse, LoopBounds, UnitSnapshot, unqualified_name};
 
@@ -140,17 +140,18 @@ impl<'a, 's> UnitLoops<'a, 's> {
         self.shifted_around(index).next().is_some()
     }
 
-    /// Returns whether a term with a loop variable was edited, as if for a shift of its loop.
+    /// Returns whether a term with a loop variable was edited, as if for a shift of its loop. The subscripts of the
+    /// arrays in a term do not count, because they are compared themselves.
     pub(super) fn has_edited_terms(&self) -> bool {
-        self.old.as_ref().is_some_and(|(old, _)| old.unit.counter_terms() != self.unit().counter_terms())
-    }
-
-    /// Returns whether a callee can read the variable of a loop around a statement, other than as an argument.
-    pub(super) fn shares_counter(&self, index: usize) -> bool {
-        let terms = self.unit().counter_terms().iter();
-        let header_at = |header: usize| self.unit().statements[header].provenance.location();
-        let mut headers = terms.filter(|term| term.is_in_callee).map(|term| term.header.location());
-        headers.any(|location| self.new.headers(index).any(|header| header_at(header) == location))
+        let without_subscripts = |part: &Atom| part.as_array_element().map(Atom::variable);
+        let terms = |unit: &UnitSnapshot| {
+            let erased = |term: &CounterTerm| CounterTerm {
+                sum: map_atoms(&term.sum, |atom| SymbolicSum::atom(atom.replaced(&without_subscripts))),
+                ..term.clone()
+            };
+            Vec::from_iter(unit.counter_terms().iter().map(erased))
+        };
+        self.old.as_ref().is_some_and(|(old, _)| terms(old.unit) != terms(self.unit()))
     }
 
     /// Reports the terms outside subscripts that no longer have their old values, because their loop was shifted.
@@ -188,8 +189,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
                 let names = Vec::from_iter(names_in_sum(&term.sum));
                 let is_stale = is_unchanged
                     && term.comparison.is_some()
-                    && edits.changed_value(unit, &names, &self.around(header), &change).is_none()
-                    && edits.opaque_value(unit, &names, &self.around(header)).is_none();
+                    && edits.changed_value(unit, &names, &self.around(header), &change).is_none();
 
                 let variable = first_change.shift.keys().next().map_or("", String::as_str);
                 let cause = message!(

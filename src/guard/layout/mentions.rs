@@ -8,18 +8,21 @@ use rustc_hash::FxHashMap;
 
 use super::ChangedArrays;
 use super::array_report::{ArrayReport, ComparedUse, Doubt};
+use super::directives::compare_directive;
+use crate::align::AlignedVersions;
 use crate::align::dimensions::LayoutChange;
 use crate::message::{Message, message, quoted};
 use crate::snapshot::{
-    Mention, MentionKind, Snapshot, UnitSnapshot, host_name, is_within, plain_name, qualifier, unqualified_name,
+    Mention, MentionKind, UnitSnapshot, host_name, is_within, plain_name, qualifier, unqualified_name,
 };
 
 /// Reports each mention that may concern a changed array.
 pub(crate) fn report_mentions(
-    program: &Snapshot,
+    versions: &AlignedVersions<'_>,
     changes: &ChangedArrays<'_>,
     arrays: &mut FxHashMap<String, ArrayReport>,
 ) {
+    let program = versions.new;
     let units: FxHashMap<&str, &UnitSnapshot> = program.units.iter().map(|unit| (unit.name.as_str(), unit)).collect();
     let mut by_name: FxHashMap<String, Vec<ChangedArray<'_>>> = FxHashMap::default();
     for (array, layout) in changes.changed_arrays() {
@@ -27,11 +30,17 @@ pub(crate) fn report_mentions(
         changed_array.names().into_iter().for_each(|name| by_name.entry(name).or_default().push(changed_array));
     }
 
-    for unit in &program.units {
+    for (unit, pairs) in program.units.iter().zip(&versions.statements) {
         for mention in &unit.mentions {
             for changed_array in by_name.get(&*mention.name).into_iter().flatten() {
                 if let Some(message) = changed_array.doubt(mention, unit, changes) {
-                    let report = ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.name, message);
+                    let ChangedArray { array, layout, .. } = *changed_array;
+                    let compared = pairs
+                        .as_ref()
+                        .and_then(|(old, _)| compare_directive([old, unit], mention, array, layout, changes));
+                    let report = compared.unwrap_or_else(|| {
+                        ComparedUse::not_compared(Doubt::Mention, &mention.provenance, &unit.name, message)
+                    });
                     let uses = &mut ArrayReport::entry(arrays, changed_array.array).uses;
                     if changed_array.may_lose_shift(mention, changes) {
                         let repairs = uses.iter_mut().filter_map(|array_use| array_use.repair.as_mut());
@@ -91,6 +100,7 @@ impl ChangedArray<'_> {
         let is_named = *mention.name == *self.mentioned_name() && self.may_be_visible_in(unit);
         let is_owner = *mention.name == *owner;
         let is_reshaped = self.layout.moves_dimensions() || self.layout.is_resized();
+        let has_other_elements = self.layout.changes_elements();
         let is_dummy = self.unit.is_some_and(|unit| unit.has_dummy(name));
         let block_of = |array: &str| Some(array.strip_prefix('/')?.split([' ', '/']).next()?.to_owned());
         let has_changed_member = || {
@@ -105,11 +115,11 @@ impl ChangedArray<'_> {
             MentionKind::Uncompiled if is_named => {
                 message!("This line mentions ", quoted(&name), ", but no configuration reaches it")
             }
-            MentionKind::Directive if is_named => {
+            MentionKind::Directive if is_named && (self.layout.moves_indices() || self.layout.moves_storage()) => {
                 message!("The subscripts of ", quoted(&name), " in a directive are not compared")
             }
             MentionKind::CommonBlock
-                if is_owner && is_reshaped && self.array.starts_with('/') && !has_changed_member() =>
+                if is_owner && has_other_elements && self.array.starts_with('/') && !has_changed_member() =>
             {
                 message!("This COMMON block holds the storage of ", quoted(&name), " under another name or shape")
             }
@@ -122,7 +132,9 @@ impl ChangedArray<'_> {
                 message!("The subscripts of ", quoted(&name), " in namelist input now select other elements")
             }
             MentionKind::Structure | MentionKind::Namelist | MentionKind::Constructor
-                if is_owner && is_reshaped && self.array.contains('%') =>
+                if is_owner
+                    && self.array.contains('%')
+                    && (has_other_elements || is_reshaped && mention.kind != MentionKind::Structure) =>
             {
                 message!(
                     "This structure includes ",

@@ -8,7 +8,8 @@
 //!    ([`subscripts`]), no other edit may have changed these values ([`edited_values`]), its consumer accepts its new
 //!    shape ([`shape`]), and the arrays that it meets still have that shape ([`agreement`]). [`loops`], [`sections`]
 //!    and [`new_dimensions`] cover the edits of loops that go with a new layout.
-//! 3. [`scalars`] checks the scalars that became arrays, and [`mentions`] reports the places that cannot be compared.
+//! 3. [`scalars`] checks the scalars that became arrays, [`removed_uses`] the new uses, and [`directives`] the
+//!    subscripts in directives. [`mentions`] reports the places that cannot be compared.
 //! 4. [`headers`] finds the loop headers that explain several faults, and [`repair`] writes the replacements.
 
 pub(crate) mod agreement;
@@ -16,6 +17,7 @@ pub(crate) mod array_report;
 pub(crate) mod callee_allocations;
 pub(crate) mod calls;
 mod changes;
+mod directives;
 pub(crate) mod edited_values;
 pub(crate) mod elements;
 pub(crate) mod halo_widths;
@@ -24,6 +26,7 @@ pub(crate) mod loops;
 pub(crate) mod mentions;
 pub(crate) mod new_dimensions;
 mod ranges;
+pub(crate) mod removed_uses;
 pub(crate) mod repair;
 pub(crate) mod scalars;
 mod sections;

@@ -92,7 +92,8 @@ impl<'s> NewDimensions<'s> {
                     continue;
                 };
                 let wrong_subscripts = vec![(dimension, Message::default())];
-                *verdict = UseVerdict { wrong_subscripts, ..UseVerdict::new(UseClass::UnexplainedChange, message) };
+                let class = if array_use.subscripts.is_some() { UseClass::UnexplainedChange } else { UseClass::Stale };
+                *verdict = UseVerdict { wrong_subscripts, ..UseVerdict::new(class, message) };
             }
         }
     }
@@ -105,7 +106,8 @@ impl<'s> NewDimensions<'s> {
         added_dimensions: &[usize],
         loops: &[&'l LoopBounds],
     ) -> Option<&'l LoopBounds> {
-        if array_use.role == UseKind::Allocate || array_use.spans(dimension) {
+        // An assignment to all slices wipes those of the earlier iterations.
+        if array_use.role == UseKind::Allocate || array_use.spans(dimension) && array_use.role != UseKind::Write {
             return None;
         }
 

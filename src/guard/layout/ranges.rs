@@ -1,7 +1,7 @@
 //! The indices that a subscript runs through in its loops, and their distance from the bounds.
 
 use crate::snapshot::LoopBounds;
-use crate::snapshot::affine::{Atom, SymbolicSubscript};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, minus};
 use crate::snapshot::footprints::{range_ends, swept_range};
 
 /// Returns the indices that a subscript takes in some loops, which are listed outermost first.
@@ -18,7 +18,7 @@ pub(super) fn clearances(
     index: &SymbolicSubscript,
     bounds: &SymbolicSubscript,
     loops: &[&LoopBounds],
-) -> [Option<i64>; 2] {
+) -> [Option<SymbolicSum>; 2] {
     let index = match index {
         SymbolicSubscript::Section(first, last, _) => {
             let last = last.clone().or_else(|| bounds.upper().cloned());
@@ -28,5 +28,5 @@ pub(super) fn clearances(
     };
     let range = range_in_loops(&index, loops);
     let Some((first, last)) = range_ends(&range) else { return [None, None] };
-    [first.distance_from(&bounds.lower()), bounds.upper().and_then(|upper| upper.distance_from(last))]
+    [Some(minus(first, &bounds.lower())), bounds.upper().map(|upper| minus(upper, last))]
 }

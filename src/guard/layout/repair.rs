@@ -1,24 +1,27 @@
-//! Computes the replacements for stale uses and dummy arrays, which `--fix-code` applies.
+//! Writes the replacements for stale uses and declarations, which `--fix-code` applies.
 //!
-//! A replacement moves or shifts the subscripts of one reference. It selects the same values as before.
-//! It is withheld where the order of these values, or their place in memory, may matter.
+//! A replacement rewrites one list of subscripts or bounds, or one DIM argument. All stale subscripts of a statement
+//! are replaced, or none is.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use camfort_diagnostics::{Finding, Location, Suggestion, edit};
 use camfort_project::workspace::{Driver, FileView, Project};
-
 use camfort_source::Span;
+use camfort_syntax::intrinsics::{self, ResultShape};
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{ArraySpec, Entity, Part, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::array_report::ArrayReport;
+use super::array_report::{ArrayReport, ComparedUse};
+use crate::align::dimensions::LayoutChange;
 use crate::record::branches::configuration_views;
+use crate::record::lexical_mentions::{PlainName, plain_names};
 use crate::record::spelling::Speller;
-use crate::snapshot::affine::{names_in, variable_of};
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, names_in, variable_of, written};
 
-const CONTAINS_MACRO: &str = "the statement contains a macro";
+const CONTAINS_MACRO: &str = "a macro supplies a part of the text";
 
 /// One subscript of a repaired use, or the bounds of one dimension of a repaired declaration.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -29,11 +32,65 @@ pub(crate) struct NewSubscript {
     pub text: Option<String>,
 }
 
-/// The subscripts or bounds that a stale use or declaration needs, or the obstacle to replacing them.
-pub(crate) type UseRepair = Result<Vec<NewSubscript>, &'static str>;
+/// Stands for the array itself in the text of a [`NewSubscript`], as in `ubound(@,1)`. Only the source has the
+/// subscripts of its parents.
+pub(super) const THIS_ARRAY: &str = "@";
 
-/// The replacement for each stale use, or the obstacle to it.
-type Replacements = FxHashMap<Location, Result<Suggestion, &'static str>>;
+/// The new text that a stale use or declaration needs.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) enum Replacement {
+    /// The list of subscripts or bounds.
+    Subscripts(Vec<NewSubscript>),
+    /// The DIM argument of the intrinsic function around the use.
+    Dimension(usize),
+}
+
+impl Replacement {
+    /// Returns the replacement of old bounds by the new ones that a layout gives.
+    pub(super) fn of_bounds(layout: &LayoutChange, lists: [&[SymbolicSubscript]; 2]) -> Self {
+        Replacement::of_list(layout, lists, bounds_text)
+    }
+
+    /// Returns the replacement of old subscripts by the new ones that a layout gives.
+    pub(super) fn of_subscripts(layout: &LayoutChange, lists: [&[SymbolicSubscript]; 2]) -> Self {
+        Replacement::of_list(layout, lists, |[_, new]| new.to_string())
+    }
+
+    fn of_list(
+        layout: &LayoutChange,
+        [old, new]: [&[SymbolicSubscript]; 2],
+        text_of: fn([&SymbolicSubscript; 2]) -> String,
+    ) -> Self {
+        let items = layout.old_dimensions.iter().zip(new).map(|(&stale_position, new)| {
+            let text = match stale_position.and_then(|position| old.get(position)) {
+                Some(old) => (old != new).then(|| text_of([old, new])),
+                None => Some(new.to_string()),
+            };
+            NewSubscript { stale_position, text }
+        });
+        Replacement::Subscripts(items.collect())
+    }
+}
+
+/// Returns the text of new bounds, with the terms of the old ones first: `1-h:n+h`.
+pub(super) fn bounds_text([old, new]: [&SymbolicSubscript; 2]) -> String {
+    let Some((old_upper, upper)) = old.upper().zip(new.upper()) else { return new.to_string() };
+    let size = old_upper.clone().with_constant(0);
+    let margin = minus(upper, &size);
+    let only_adds_width = margin.as_constant().is_none() && margin.terms().all(|(_, factor)| factor > 0);
+    if is_zero(&size) || !only_adds_width {
+        return new.to_string();
+    }
+    let lower =
+        if let SymbolicSubscript::Index(_) = new { String::new() } else { format!("{}:", written(&new.lower())) };
+    format!("{lower}{}+{}", written(&size), written(&margin))
+}
+
+/// The replacement for a stale use or declaration, or the obstacle to it.
+pub(crate) type UseRepair = Result<Replacement, &'static str>;
+
+/// The suggestion for each stale use, or the obstacle to it.
+type Suggestions = FxHashMap<Location, Result<Suggestion, &'static str>>;
 
 /// Adds a replacement, or a remark that names the obstacle, to each finding whose use has known new subscripts.
 pub(crate) fn suggest_replacements<'f>(
@@ -43,113 +100,179 @@ pub(crate) fn suggest_replacements<'f>(
     speller: Speller<'_>,
     findings: impl Iterator<Item = &'f mut Finding>,
 ) {
-    let uses = arrays.iter().flat_map(|array| &array.uses);
-    let repairs: FxHashMap<_, _> = uses
+    let uses = || arrays.iter().flat_map(|array| &array.uses);
+    let repairs: FxHashMap<_, _> = uses()
         .filter_map(|array_use| array_use.repair.as_ref().map(|repair| (array_use.location.location(), repair)))
         .collect();
 
-    let stale_paths: FxHashSet<&PathBuf> = repairs.keys().map(|location| &location.path).collect();
-    let paths: Vec<&PathBuf> = project.paths().iter().filter(|path| stale_paths.contains(path)).collect();
-    let file_replacements =
-        |path: &&PathBuf| project.read(path).map(|view| replacements(&view, &repairs, speller)).unwrap_or_default();
-    let all_replacements: Replacements = driver.map(&paths, file_replacements).into_iter().flatten().collect();
+    // An included file is read on its own, which is enough to find its lists.
+    let paths = Vec::from_iter(BTreeSet::from_iter(repairs.keys().map(|location| &location.path)));
+    let file_suggestions =
+        |path: &&PathBuf| project.read(path).map(|view| suggestions(&view, &repairs, speller)).unwrap_or_default();
+    let suggestions: Suggestions = driver.map(&paths, file_suggestions).into_iter().flatten().collect();
+    let suggestion_at = |location: &Location| suggestions.get(location).cloned().unwrap_or(Err(CONTAINS_MACRO));
+
+    // Half a repair would leave a statement that is in neither layout.
+    let is_blocked =
+        |report: &&ComparedUse| report.has_stale_subscripts() && suggestion_at(&report.location.location()).is_err();
+    let blocked_statements =
+        FxHashSet::from_iter(uses().filter(is_blocked).map(|report| report.statement_location.location()));
+    let blocked_uses = uses().filter(|report| blocked_statements.contains(&report.statement_location.location()));
+    let blocked_uses = FxHashSet::from_iter(blocked_uses.map(|report| report.location.location()));
 
     for finding in findings.filter(|finding| repairs.contains_key(&finding.location)) {
-        match all_replacements.get(&finding.location).cloned().unwrap_or(Err("the use is in an included file")) {
+        match suggestion_at(&finding.location) {
+            Ok(_) if blocked_uses.contains(&finding.location) => {
+                finding.add_remark("No automatic fix: another use in the statement cannot be repaired");
+            }
             Ok(suggestion) => finding.suggestions.push(suggestion),
             Err(obstacle) => finding.add_remark(format!("No automatic fix: {obstacle}")),
         }
     }
 }
 
-fn replacements(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, speller: Speller<'_>) -> Replacements {
-    let mut suggestions = Replacements::default();
+fn suggestions(file: &FileView<'_>, repairs: &FxHashMap<Location, &UseRepair>, speller: Speller<'_>) -> Suggestions {
+    let mut suggestions = Suggestions::default();
     for view in configuration_views(file) {
-        let tree = view.tree();
-        let root_statements =
-            tree.statements.iter_enumerated().filter(|(_, statement)| view.texts().is_in_root(statement.span));
-        for (id, statement) in root_statements {
-            let writer = RepairWriter { view: &view, id, repairs, speller };
-            let mut add = |span: Span, replace: &dyn Fn(&[NewSubscript]) -> Result<Suggestion, &'static str>| {
-                let location = Location::from_span(view.texts(), span);
-                // An obstacle in any configuration prevails.
-                if let Some(&repair) = repairs.get(&location)
-                    && suggestions.get(&location).is_none_or(Result::is_ok)
-                {
-                    suggestions.insert(location, repair.as_deref().map_err(|obstacle| *obstacle).and_then(replace));
-                }
-            };
+        let (tree, texts) = (view.tree(), view.texts());
+        let writer = RepairWriter { view: &view, repairs, speller };
+        let mut add = |span: Span, write: &dyn Fn(&Replacement) -> Result<Suggestion, &'static str>| {
+            let location = Location::from_span(texts, span);
+            // An obstacle in any configuration prevails.
+            if let Some(&repair) = repairs.get(&location)
+                && suggestions.get(&location).is_none_or(Result::is_ok)
+            {
+                suggestions.insert(location, repair.as_ref().map_err(|obstacle| *obstacle).and_then(write));
+            }
+        };
 
+        for (id, statement) in
+            tree.statements.iter_enumerated().filter(|(_, statement)| texts.is_in_root(statement.span))
+        {
             walk_references(&tree.names, &statement.kind, &mut |reference, _| {
                 for part in &reference.parts {
-                    add(Span::new(reference.parts[0].name.span.start, part.end()), &|repair| {
-                        writer.subscripts(part, repair)
+                    let span = Span::new(reference.parts[0].name.span.start, part.end());
+                    add(span, &|replacement| match replacement {
+                        Replacement::Subscripts(new) => writer.subscripts(id, span, part, new),
+                        Replacement::Dimension(number) => writer.dimension(id, span, *number),
                     });
                 }
             });
             for (entity, shape) in statement.kind.shapes() {
-                add(entity.span, &|repair| writer.bounds(entity, shape, repair));
+                add(entity.span, &|replacement| writer.bounds(id, entity, shape, replacement));
+            }
+        }
+        for span in tree.source.directives.iter().map(|directive| directive.span).filter(|&span| texts.is_in_root(span))
+        {
+            for PlainName { name, list, .. } in plain_names(texts.bytes(span), span.start) {
+                add(name, &|replacement| match (replacement, list) {
+                    (Replacement::Subscripts(new), Some(list)) => {
+                        writer.list(name, &list_items(texts.bytes(list), list.start), new, None)
+                    }
+                    _ => Err(CONTAINS_MACRO),
+                });
             }
         }
     }
     suggestions
 }
 
-/// Writes the replacements in one statement.
+/// Writes the replacements in one configuration of a file.
 struct RepairWriter<'w, 'p> {
     view: &'w FileView<'p>,
-    id: StatementId,
     repairs: &'w FxHashMap<Location, &'w UseRepair>,
     speller: Speller<'w>,
 }
 
 impl RepairWriter<'_, '_> {
-    /// Returns the replacement for the subscripts of a part of a reference.
-    fn subscripts(&self, part: &Part, new: &[NewSubscript]) -> Result<Suggestion, &'static str> {
-        let kind = self.view.tree().statements[self.id].kind.executed_statement();
-        // The target of `p => a(:,j)` is contiguous, but that of `p => a(j,:)` is not.
-        if matches!(kind, StatementKind::PointerAssignment { .. })
-            && !new.iter().map(|subscript| subscript.stale_position.unwrap_or(usize::MAX)).is_sorted()
-        {
-            return Err("the pointer may need contiguous elements");
-        }
+    /// Returns the replacement for the subscripts of the last part of the reference in a span.
+    fn subscripts(
+        &self,
+        id: StatementId,
+        span: Span,
+        part: &Part,
+        new: &[NewSubscript],
+    ) -> Result<Suggestion, &'static str> {
+        self.check_written_out(id, span)?;
         let old = Vec::from_iter(part.lists.first().iter().flat_map(|list| &list.items).map(|item| item.span));
-        self.list(&old, new, old.is_empty().then_some(part.name.span.end))
+        let array = Span::new(span.start, part.name.span.end);
+        self.list(array, &old, new, old.is_empty().then_some(array.end))
+    }
+
+    /// Returns the replacement for the DIM argument of the innermost intrinsic function around a use.
+    fn dimension(&self, id: StatementId, array_use: Span, number: usize) -> Result<Suggestion, &'static str> {
+        let tree = self.view.tree();
+        let mut arguments = Vec::new();
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |call, _| {
+            if let [Part { name, lists, .. }] = &call.parts[..]
+                && let Some(function) = intrinsics::function(tree.names.text(name.name))
+                && let Some(list) = lists.first().filter(|list| list.span.encloses(array_use))
+                && function.shape != ResultShape::Elemental
+            {
+                arguments.push((list.span.start, function.argument("dim", list, &tree.names).map(|value| value.span)));
+            }
+        });
+        let span = arguments.into_iter().max().and_then(|(_, span)| span).ok_or("the function has no DIM argument")?;
+        self.check_written_out(id, span)?;
+        self.suggestion(span, number.to_string())
     }
 
     /// Returns the replacement for the bounds of an entity. A DIMENSION attribute is replaced only if all its entities
     /// need that. Otherwise the entity gets bounds of its own.
-    fn bounds(&self, entity: &Entity, shape: &ArraySpec, new: &[NewSubscript]) -> Result<Suggestion, &'static str> {
+    fn bounds(
+        &self,
+        id: StatementId,
+        entity: &Entity,
+        shape: &ArraySpec,
+        replacement: &Replacement,
+    ) -> Result<Suggestion, &'static str> {
         let texts = self.view.texts();
-        let statement = &self.view.tree().statements[self.id];
         let has_same_repair = |(other, other_shape): (&Entity, &ArraySpec)| {
             let other = self.repairs.get(&Location::from_span(texts, other.span));
-            other_shape.span != shape.span || other.is_some_and(|other| other.as_deref() == Ok(new))
+            other_shape.span != shape.span || other.is_some_and(|other| other.as_ref() == Ok(replacement))
         };
-        let is_in_place = statement.kind.shapes().into_iter().all(has_same_repair);
+        let is_in_place = self.view.tree().statements[id].kind.shapes().into_iter().all(has_same_repair);
 
         let old = list_items(texts.bytes(shape.span), shape.span.start);
-        if old.len() != shape.dimensions.len() {
+        let (Replacement::Subscripts(new), true) = (replacement, old.len() == shape.dimensions.len()) else {
             return Err(CONTAINS_MACRO);
+        };
+        // A bound from a macro may move, but a new text would have the value of only one configuration.
+        if new.iter().any(|bounds| bounds.text.is_some() && bounds.stale_position.is_some()) {
+            self.check_written_out(id, shape.span)?;
         }
-        self.check_new_names(shape, new)?;
-        let insertion_offset = if is_in_place { None } else { Some(entity.name.span.end) };
-        self.list(&old, new, insertion_offset)
+        self.check_new_names(id, shape, new)?;
+        self.list(entity.name.span, &old, new, (!is_in_place).then_some(entity.name.span.end))
+    }
+
+    /// Checks that no macro supplies a part of the text in a span.
+    fn check_written_out(&self, id: StatementId, span: Span) -> Result<(), &'static str> {
+        let source = &self.view.tree().source;
+        let Some(statement) = source.statements.get(id.index()).filter(|statement| statement.from_macro) else {
+            return Ok(());
+        };
+        let range = statement.start as usize..statement.end as usize;
+        let bytes = source.cooked[range.clone()].iter().zip(&source.origins[range]);
+        let mut bytes = bytes.filter(|&(_, origin)| (span.start..span.end).contains(origin)).peekable();
+        let is_written = |(byte, &origin): (&u8, &u32)| {
+            source.texts.bytes(Span::new(origin, origin + 1)).eq_ignore_ascii_case(&[*byte])
+        };
+        if bytes.peek().is_some() && bytes.all(is_written) { Ok(()) } else { Err(CONTAINS_MACRO) }
     }
 
     /// Checks that a declaration can use the names that its new bounds add, such as the width of a halo.
-    fn check_new_names(&self, shape: &ArraySpec, new: &[NewSubscript]) -> Result<(), &'static str> {
+    fn check_new_names(&self, id: StatementId, shape: &ArraySpec, new: &[NewSubscript]) -> Result<(), &'static str> {
         let old_text = String::from_utf8_lossy(self.view.texts().bytes(shape.span)).to_ascii_lowercase();
         let old_names = Vec::from_iter(names_in(&old_text).map(variable_of));
         let names = new.iter().filter_map(|bounds| bounds.text.as_deref()).flat_map(names_in).map(variable_of);
         for name in names.filter(|name| name.starts_with(char::is_alphabetic) && !old_names.contains(name)) {
             let mut table = self.view.tree().names.clone();
             let interned = table.intern(name);
-            if self.view.names().is_absent(self.id, interned, &table) {
+            if self.view.names().is_absent(id, interned, &table) {
                 return Err("the procedure has no access to the width of the halo");
             }
             // Some compilers accept that order, and a program may already rely on it.
-            if self.is_declared_later(name) && !old_names.iter().any(|name| self.is_declared_later(name)) {
+            if self.is_declared_later(id, name) && !old_names.iter().any(|name| self.is_declared_later(id, name)) {
                 return Err("the width of the halo is declared after the array");
             }
         }
@@ -157,18 +280,24 @@ impl RepairWriter<'_, '_> {
     }
 
     /// Returns whether a later statement of the unit gives a name its type.
-    fn is_declared_later(&self, name: &str) -> bool {
+    fn is_declared_later(&self, id: StatementId, name: &str) -> bool {
         let tree = self.view.tree();
-        let later = tree.statements.iter_enumerated().skip(self.id.index() + 1);
-        later.take_while(|&(id, _)| tree.unit_of[id] == tree.unit_of[self.id]).any(|(_, statement)| {
+        let later = tree.statements.iter_enumerated().skip(id.index() + 1);
+        later.take_while(|&(other, _)| tree.unit_of[other] == tree.unit_of[id]).any(|(_, statement)| {
             let StatementKind::TypeDeclaration(declaration) = &statement.kind else { return false };
             declaration.entities.iter().any(|entity| tree.names.text(entity.name.name) == name)
         })
     }
 
-    /// Returns the replacement for the items `old` of a list, and keeps the text between them. If there is an `offset`,
-    /// a new list is inserted there.
-    fn list(&self, old: &[Span], new: &[NewSubscript], offset: Option<u32>) -> Result<Suggestion, &'static str> {
+    /// Returns the replacement for the items `old` of the list after an `array`, and keeps the text between them. If
+    /// there is an `offset`, a new list is inserted there.
+    fn list(
+        &self,
+        array: Span,
+        old: &[Span],
+        new: &[NewSubscript],
+        offset: Option<u32>,
+    ) -> Result<Suggestion, &'static str> {
         let text =
             |span| std::str::from_utf8(self.view.texts().bytes(span)).map_err(|_| "the subscripts are not valid UTF-8");
         let span = match (offset, old.first().zip(old.last())) {
@@ -176,29 +305,34 @@ impl RepairWriter<'_, '_> {
             (None, Some((first, last))) => Span::new(first.start, last.end),
             (None, None) => return Err(CONTAINS_MACRO),
         };
-        if self.view.tree().is_from_macro(self.id) {
-            return Err(CONTAINS_MACRO);
-        }
         let location = Location::from_span(self.view.texts(), span);
 
         let separators =
             old.windows(2).map(|pair| text(Span::new(pair[0].end, pair[1].start))).collect::<Result<Vec<_>, _>>()?;
+        let on_one_line = separators.iter().copied().rfind(|separator| !separator.contains('\n')).unwrap_or(",");
         let mut replacement = String::new();
         for (position, subscript) in new.iter().enumerate() {
             if let Some(previous) = position.checked_sub(1) {
-                replacement += separators.get(previous).or(separators.last()).unwrap_or(&",");
+                replacement += separators.get(previous).copied().unwrap_or(on_one_line);
             }
-            match (&subscript.text, subscript.stale_position.and_then(|stale_position| old.get(stale_position))) {
-                (Some(index), _) => replacement += &self.speller.respell(index, &location),
-                (None, stale) => replacement += text(*stale.ok_or(CONTAINS_MACRO)?)?,
+            // In an included file, a macro may stand for several subscripts unnoticed.
+            let stale = subscript.stale_position.filter(|_| !old.is_empty()).map(|position| old.get(position));
+            match (&subscript.text, stale) {
+                (_, Some(None)) | (None, None) => return Err(CONTAINS_MACRO),
+                (Some(new), _) => {
+                    replacement += &self.speller.respell(new, &location).replace(THIS_ARRAY, text(array)?)
+                }
+                (None, Some(Some(stale))) => replacement += text(*stale)?,
             }
         }
+        self.suggestion(span, if offset.is_some() { format!("({replacement})") } else { replacement })
+    }
 
-        let replacement = if offset.is_some() { format!("({replacement})") } else { replacement };
-        let suggestion = Suggestion { location, replacement };
-        let line = edit::repaired_line(&self.view.tree().source, suggestion.location.start.line, &[&suggestion]);
-        if line.is_none() || suggestion.replacement.contains('\n') {
-            return Err("the subscripts do not fit on one line");
+    fn suggestion(&self, span: Span, replacement: String) -> Result<Suggestion, &'static str> {
+        let suggestion = Suggestion { location: Location::from_span(self.view.texts(), span), replacement };
+        let has_directive = suggestion.replacement.lines().skip(1).any(|line| line.trim_start().starts_with('#'));
+        if has_directive || edit::repaired_lines(&self.view.tree().source, &[&suggestion]).is_none() {
+            return Err("the lines of the subscripts cannot be rewritten");
         }
         Ok(suggestion)
     }

@@ -10,7 +10,7 @@ use super::subscripts::{UseMessage, UsePair, UseVerdict};
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, last_index, minus, plus_scaled};
 use crate::snapshot::footprints::{inquiry_atom, swept_range};
-use crate::snapshot::{ArrayUse, LoopBounds};
+use crate::snapshot::{ArrayUse, LoopBounds, UseKind};
 
 /// An old use in the form of its new version.
 pub(super) struct ConvertedUse {
@@ -150,6 +150,17 @@ fn as_loop(pair: UsePair<'_>, statement: &[UsePair<'_>]) -> Option<ConvertedUse>
             converted.is_uncertain = true;
             converted.range_verdict = Some(UseVerdict::not_compared(Doubt::Subscripts, message));
         }
+    }
+    // I/O transfers a section with its first dimension in the innermost loop.
+    let depth = |axis: &SectionAxis| {
+        let (_, indexing_loop) = loop_index(pair.new, axis.new_dimension, loops)?;
+        loops.iter().position(|around| around == indexing_loop)
+    };
+    if pair.new.role == UseKind::InputOutput
+        && !axes.iter().rev().map(|axis| depth(axis).unwrap_or(usize::MAX)).is_sorted()
+    {
+        let message = message!("I/O of ", quoted(&pair.new.text()), " now transfers the elements in another order");
+        converted.range_verdict = Some(UseVerdict::not_compared(Doubt::Elements, message));
     }
     (converted.old.spanned_dimensions != pair.old.spanned_dimensions).then_some(converted)
 }

@@ -6,10 +6,11 @@
 use camfort_syntax::intrinsics::{self, Intrinsic, IntrinsicClass, ResultShape};
 
 use super::array_report::{Doubt, UseClass};
-use super::subscripts::{UsePair, UseVerdict};
+use super::repair::Replacement;
+use super::subscripts::{LoopChange, UsePair, UseVerdict};
 use crate::align::dimensions::{BoundsChange, Growth, LayoutChange};
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SymbolicSum, is_zero};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_inquiry, is_zero};
 use crate::snapshot::{ArrayUse, UseKind};
 
 /// The change in one dimension of an array value.
@@ -26,7 +27,7 @@ pub(super) struct AxisChange {
 }
 
 impl AxisChange {
-    fn is_resized(&self) -> bool {
+    pub(super) fn is_resized(&self) -> bool {
         self.growth != Some(Growth::default())
     }
 
@@ -41,6 +42,8 @@ pub(super) struct ShapeChange {
     pub axes: Vec<AxisChange>,
     /// The number of dimensions that the old use spanned.
     pub old_rank: usize,
+    /// Whether it spanned a removed dimension that may have had several elements.
+    loses_slices: bool,
 }
 
 impl ShapeChange {
@@ -64,7 +67,18 @@ impl ShapeChange {
             }
         };
         let axes = (0..layout.rank()).filter(|&dimension| new.spans(dimension)).map(axis).collect();
-        ShapeChange { axes, old_rank: old_dimensions.len() }
+        let loses_slices = layout.loses_slices && layout.dropped_dimensions().iter().any(|&lost| old.spans(lost));
+        ShapeChange { axes, old_rank: old_dimensions.len(), loses_slices }
+    }
+
+    /// Returns the change that a stale use will have once its subscripts have moved, unless its array is resized.
+    pub(super) fn after_repair(old: &ArrayUse, layout: &LayoutChange) -> Option<Self> {
+        let values = old.subscripts.as_deref().and_then(|subscripts| layout.moved_subscripts(subscripts))?;
+        let spanned = layout.common_dimensions().into_iter().filter(|&(dimension, _)| old.spans(dimension));
+        let spanned_dimensions = spanned.map(|(_, dimension)| 1_u16.unbounded_shl(dimension as u32)).sum();
+        let new = &ArrayUse { subscripts: Some(values.into()), spanned_dimensions, ..old.clone() };
+        let pair = UsePair { old, new, layout, bounds: None, loop_change: &LoopChange::default(), may_resize: false };
+        (!layout.is_resized()).then(|| ShapeChange::new(pair))
     }
 
     /// Returns the change of a whole array with some layout.
@@ -75,17 +89,20 @@ impl ShapeChange {
             shift: change.shift.clone(),
             bounds: change.clone(),
         });
-        ShapeChange { axes: axes.collect(), old_rank: layout.old_rank }
+        ShapeChange { axes: axes.collect(), old_rank: layout.old_rank, loses_slices: layout.loses_slices }
     }
 
     /// Returns the layout of an array that takes the shape of this value, and gives each element its old indices.
     pub(super) fn layout(&self) -> Option<LayoutChange> {
-        let bounds =
-            self.axes.iter().map(|axis| Some(BoundsChange { growth: axis.growth.clone()?, ..BoundsChange::default() }));
+        let bounds = self.axes.iter().map(|axis| {
+            let only_index = axis.bounds.only_index.map(|_| 1);
+            Some(BoundsChange { growth: axis.growth.clone()?, only_index, ..BoundsChange::default() })
+        });
         Some(LayoutChange {
             old_dimensions: self.old_positions().collect(),
             bounds: bounds.collect::<Option<_>>()?,
             old_rank: self.old_rank,
+            loses_slices: self.loses_slices,
             is_known: true,
         })
     }
@@ -93,14 +110,10 @@ impl ShapeChange {
     /// Returns the layout of an array that takes the bounds of this whole array, as in `p => a`.
     pub(super) fn layout_with_bounds(&self) -> Option<LayoutChange> {
         let mut layout = self.layout()?;
-        layout.bounds.iter_mut().zip(&self.axes).for_each(|(change, axis)| change.shift = axis.shift.clone());
+        for (change, axis) in layout.bounds.iter_mut().zip(&self.axes) {
+            (change.shift, change.only_index) = (axis.shift.clone(), axis.bounds.only_index);
+        }
         Some(layout)
-    }
-
-    /// Returns the layout of an array that numbers the elements of this value from 1, as in `p => a(:)`. A new halo
-    /// would both shift and resize it, which is not a layout.
-    pub(super) fn layout_from_one(&self) -> Option<LayoutChange> {
-        self.layout().filter(|layout| layout.bounds.iter().all(|change| is_zero(&change.growth[0])))
     }
 
     /// Returns the old position of each dimension.
@@ -108,14 +121,19 @@ impl ShapeChange {
         self.axes.iter().map(|axis| axis.old_position)
     }
 
-    /// Returns whether the value has another number or order of elements.
+    /// Returns whether the value has another shape, or another order of elements.
     pub(super) fn is_changed(&self) -> bool {
         self.is_resized() || !self.old_positions().eq((0..self.old_rank).map(Some))
     }
 
-    /// Returns whether the dimensions that remain are as before, and in their old order.
-    pub(super) fn keeps_remaining_axes(&self) -> bool {
-        !self.is_resized() && self.old_positions().flatten().is_sorted()
+    /// Returns whether the value has its old elements in their old order. Only dimensions of one element came or went.
+    pub(super) fn keeps_sequence(&self) -> bool {
+        self.has_same_elements() && self.old_positions().flatten().is_sorted()
+    }
+
+    /// Returns whether the first index of a whole array is another in some dimension.
+    pub(super) fn has_other_start(&self) -> bool {
+        self.is_shifted() || self.axes.iter().any(|axis| !is_zero(&axis.bounds.growth[0]))
     }
 
     pub(super) fn is_shifted(&self) -> bool {
@@ -134,9 +152,8 @@ impl ShapeChange {
 
     /// Returns whether the value has the same elements, in any order.
     fn has_same_elements(&self) -> bool {
-        !self.is_resized()
-            && self.old_positions().flatten().count() == self.old_rank
-            && self.axes.len() == self.old_rank
+        let is_kept = |axis: &AxisChange| axis.old_position.is_some() || axis.bounds.only_index.is_some();
+        !self.is_resized() && !self.loses_slices && self.axes.iter().all(is_kept)
     }
 
     /// Checks a use against its consumer. Returns `None` for the argument of a procedure that is not intrinsic.
@@ -165,15 +182,30 @@ impl ShapeChange {
             }
             UseKind::Inquiry(name, dimension) => return Some(self.dimension_verdict(old, new, name, *dimension)),
             UseKind::Argument(name, _) => {
-                let is_accepted = intrinsics::procedure(name).is_some_and(|function| self.is_accepted_by(function));
+                // In `associated(p, a(:,2))`, the section must have the elements of the pointer.
+                let is_target = &**name == "associated" && new.subscripts.is_some() && self.is_resized();
+                let is_accepted =
+                    !is_target && intrinsics::procedure(name).is_some_and(|function| self.is_accepted_by(function));
                 return Some(intrinsic_verdict(is_accepted, new, name));
             }
+            UseKind::Write
+                if new.operands.is_association && new.operands.has_unknown_shape && self.has_other_start() =>
+            {
+                let message = message!(quoted(&text), " may take bounds that are not shifted");
+                return Some(UseVerdict::not_compared(Doubt::SharedBounds, message));
+            }
             _ if !self.is_changed() => return Some(UseVerdict::up_to_date()),
+            UseKind::InputOutput | UseKind::Equivalence if self.keeps_sequence() => {
+                return Some(UseVerdict::up_to_date());
+            }
             UseKind::InputOutput | UseKind::Namelist => {
                 message!("I/O of ", quoted(&text), " now transfers ", other_elements)
             }
             UseKind::Data => message!("The initialisation of ", quoted(&text), " now fills ", other_elements),
             UseKind::Sequence | UseKind::Equivalence => message!(quoted(&text), " now supplies ", other_elements),
+            UseKind::Read | UseKind::Write if self.has_moved_stride(new) => {
+                message!("The stride of ", quoted(&text), " may now select other elements")
+            }
             UseKind::Read | UseKind::Write | UseKind::Allocate | UseKind::Reshape => {
                 return Some(UseVerdict::up_to_date());
             }
@@ -181,11 +213,18 @@ impl ShapeChange {
         Some(UseVerdict::not_compared(Doubt::Elements, message))
     }
 
+    /// Returns whether a section with a stride, such as `a(::2)`, may start or end at another element.
+    fn has_moved_stride(&self, array_use: &ArrayUse) -> bool {
+        let mut subscripts = array_use.subscripts.as_deref().unwrap_or_default().iter();
+        subscripts.any(|subscript| matches!(subscript, SymbolicSubscript::Section(.., Some(_))))
+            && self.axes.iter().any(|axis| axis.growth.is_none())
+    }
+
     /// Returns whether an intrinsic procedure without DIM gives the same result, or one that fits the new array.
     fn is_accepted_by(&self, function: &Intrinsic) -> bool {
         match (function.name, function.shape) {
             ("lbound" | "ubound", _) => !self.is_changed() && !self.is_shifted(),
-            ("size", _) => self.axes.len() == self.old_rank && !self.is_resized(),
+            ("size", _) => self.has_same_elements(),
             ("allocated" | "associated" | "present", _) => true,
             (_, ResultShape::Reduction) => self.has_same_elements(),
             _ => function.class == IntrinsicClass::TypeInquiry || !self.is_changed(),
@@ -214,7 +253,10 @@ impl ShapeChange {
         let axis = match expected {
             Some(position) if position + 1 == dimension as usize => &self.axes[position],
             Some(position) if dimension == *old_dimension => {
-                return stale(format!("is now dimension {}", position + 1));
+                // The result of `sum(a, 2)` has another rank if `a` has.
+                let is_enough = is_inquiry(name) || self.axes.len() == self.old_rank;
+                let repair = is_enough.then_some(Replacement::Dimension(position + 1));
+                return UseVerdict { repair, ..stale(format!("is now dimension {}", position + 1)) };
             }
             None if dimension == *old_dimension && old_position < self.old_rank => {
                 return stale("was removed".to_owned());
@@ -239,7 +281,7 @@ impl ShapeChange {
         let is_accepted = match function.shape {
             ResultShape::Bounds => !axis.is_resized() && is_zero(&axis.shift),
             ResultShape::Scalar | ResultShape::Shifted => !axis.is_resized(),
-            _ => self.has_same_elements() && other_positions.is_sorted(),
+            _ => self.has_same_elements() && self.axes.len() == self.old_rank && other_positions.is_sorted(),
         };
         intrinsic_verdict(is_accepted, new, name)
     }

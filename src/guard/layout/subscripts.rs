@@ -8,14 +8,17 @@ use rustc_hash::FxHashMap;
 
 use super::BoundsPair;
 use super::array_report::{Cause, Doubt, UseClass};
-use super::repair::NewSubscript;
+use super::repair::{NewSubscript, Replacement};
 use crate::align::dimensions::{Growth, LayoutChange, has_same_extent};
 use crate::message::{Message, message, quoted};
 use crate::snapshot::affine::{
-    Atom, SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, plus_scaled, renamed_sum,
+    Atom, SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in_sum, plus_scaled, renamed_sum,
 };
 use crate::snapshot::nonlinear::{may_vanish, normal_form, with_values};
 use crate::snapshot::{ArrayUse, LoopBounds, Provenance, UseKind};
+
+/// The intrinsic functions that give the lower and the upper end of a dimension.
+pub(super) const BOUND_INQUIRIES: [&str; 2] = ["lbound", "ubound"];
 
 /// The explanation of a verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -48,8 +51,8 @@ pub(super) struct UseVerdict {
     pub message: UseMessage,
     /// The index of each wrong subscript, from 0, with a label that gives the expected subscript.
     pub wrong_subscripts: Vec<(usize, Message)>,
-    /// The subscripts that a stale use needs, if all of them are known.
-    pub repair: Option<Vec<NewSubscript>>,
+    /// The replacement that a stale use needs, if it is known.
+    pub repair: Option<Replacement>,
     pub cause: Option<Cause>,
     /// If the use no longer has the extents of an array that it meets, the bounds of both with their labels.
     pub disagreement: Option<Vec<(Provenance, Message)>>,
@@ -86,6 +89,8 @@ pub(super) struct LoopChange {
     pub shift: FxHashMap<String, SymbolicSum>,
     /// The variables of the loops that gained or lost a constant number of iterations.
     pub resized_loops: Vec<String>,
+    /// The variables of the loops whose first value is unrelated to the old one, as from `1, n` to `first, last`.
+    pub rebased_loops: Vec<String>,
     /// The new loops that match no old one.
     pub added_loops: Vec<LoopBounds>,
     /// The old loops that match no new one.
@@ -141,6 +146,7 @@ impl LoopChange {
                 Some(0) if !is_zero(&shift) => {
                     self.shift.insert(variable, shift);
                 }
+                None if shift.as_constant().is_none() => self.rebased_loops.push(variable),
                 Some(0) | None => {}
                 Some(_) => self.resized_loops.push(variable),
             }
@@ -287,6 +293,10 @@ impl<'s> UsePair<'s> {
             if old.is_none() && new.is_none() {
                 return Some(change.growth[end].clone());
             }
+            // `a(:ubound(a,1)-1)` has one element less than `a(:)`, whatever the bounds are.
+            if let (None, Some(margin)) = (old, new.as_ref().and_then(|new| self.margin(new, dimension, end))) {
+                return Some(minus(&change.growth[end], &margin));
+            }
             let old = old.clone().or_else(|| Some(plus_scaled(&old_ends.as_ref()?[end], 1, &change.shift)))?;
             let new = new.clone().or_else(|| Some(new_ends.as_ref()?[end].clone()))?;
             Some(if end == 0 { minus(&old, &new) } else { minus(&new, &old) })
@@ -294,6 +304,20 @@ impl<'s> UsePair<'s> {
         let growth = [gain(0, old_first, first)?, gain(1, old_last, last)?];
         // With a stride, as in `a(1:n:2)`, a distance between indices is not a number of elements.
         (old_stride == stride && (stride.is_none() || growth.iter().all(is_zero))).then_some(growth)
+    }
+
+    /// Returns the number of elements between an index and an end of a current dimension, if the index is written with
+    /// LBOUND or UBOUND of that dimension.
+    fn margin(self, index: &SymbolicSum, dimension: usize, end: usize) -> Option<SymbolicSum> {
+        let is_bound = |atom: &&Atom| {
+            let Some((function, [array, number])) = atom.as_intrinsic_call() else { return false };
+            function == BOUND_INQUIRIES[end]
+                && array.as_array_element().is_none()
+                && array.path() == &*self.new.name
+                && number.as_integer() == Some(dimension as i64 + 1)
+        };
+        let bound = SymbolicSum::atom(index.atoms().find(is_bound)?.clone());
+        Some(if end == 0 { minus(index, &bound) } else { minus(&bound, index) })
     }
 
     /// Returns whether the subscript in a current dimension differs from the expected one.
@@ -362,7 +386,10 @@ impl<'s> UsePair<'s> {
         let may_be_equal = |&dimension: &usize| match (&expected[dimension], &new_subscripts[dimension]) {
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Index(new)) => {
                 let is_shifted = self.layout.shifts_indices() || !self.loop_change.shift.is_empty();
-                is_shifted && may_vanish(&normal_form(&minus(expected, new))) || self.may_be_renamed([expected, new])
+                let is_rebased = |name: &str| self.loop_change.rebased_loops.iter().any(|variable| variable == name);
+                is_shifted && may_vanish(&normal_form(&minus(expected, new)))
+                    || self.may_be_renamed([expected, new])
+                    || expected.has_same_terms(new) && !is_old && names_in_sum(new).any(is_rebased)
             }
             // `w(2:2)` keeps the rank of `w(:,2)` after a dimension was removed.
             (Some(SymbolicSubscript::Index(expected)), SymbolicSubscript::Section(Some(first), Some(last), _)) => {
@@ -408,7 +435,7 @@ impl<'s> UsePair<'s> {
         new_subscripts: &[SymbolicSubscript],
         expected: &[Option<SymbolicSubscript>],
         is_in_old_order: bool,
-    ) -> Option<Vec<NewSubscript>> {
+    ) -> Option<Replacement> {
         let subscript = |(dimension, expected): (usize, &Option<SymbolicSubscript>)| {
             let position = if is_in_old_order { self.layout.old_dimensions[dimension]? } else { dimension };
             let current_subscript = new_subscripts.get(position)?;
@@ -421,7 +448,7 @@ impl<'s> UsePair<'s> {
             let is_valid = self.loop_change.renamings.is_empty() && !text.contains(['\'', '"']);
             is_valid.then_some(NewSubscript { stale_position: Some(position), text: Some(text) })
         };
-        expected.iter().enumerate().map(subscript).collect()
+        expected.iter().enumerate().map(subscript).collect::<Option<_>>().map(Replacement::Subscripts)
     }
 }
 

@@ -74,22 +74,57 @@ fn words(
     span: Span,
     kind: MentionKind,
 ) -> Vec<Mention> {
-    let text = recorder.tree.source.texts.bytes(span);
+    let texts = &recorder.tree.source.texts;
     let mut mentions = Vec::new();
+    for PlainName { name, previous, list } in plain_names(texts.bytes(span), span.start) {
+        let rest = texts.bytes(Span::new(name.end, span.end)).trim_ascii_start();
+        if kind == MentionKind::Directive && !rest.starts_with(b"(") {
+            continue;
+        }
+        // The name of a clause, as in `!$acc data copy(a)`, follows no punctuation.
+        let list = list.filter(|_| kind == MentionKind::Directive && b"(,:%&".contains(&previous));
+        let list = list.map(|list| recorder.texts.intern(String::from_utf8_lossy(texts.bytes(list)).into_owned()));
+        let provenance = recorder.provenance(name);
+        let prefix = if previous == b'%' { "%" } else { "" };
+        let name = format!("{prefix}{}", String::from_utf8_lossy(texts.bytes(name)).to_ascii_lowercase());
+        for name in [&*name].into_iter().chain(renamings.get(&*name).copied()) {
+            let name = recorder.texts.intern(name);
+            mentions.push(Mention { kind, name, list: list.clone(), provenance: provenance.clone() });
+        }
+    }
+    mentions
+}
+
+/// A name in text that is not parsed.
+pub(crate) struct PlainName {
+    pub name: Span,
+    /// The last character before the name that is not a blank, or 0.
+    previous: u8,
+    /// The list after the name with its parentheses, if it ends within the text.
+    pub list: Option<Span>,
+}
+
+/// Returns the names in a text that starts at an offset.
+pub(crate) fn plain_names(text: &[u8], offset: u32) -> Vec<PlainName> {
+    let span = |start: usize, end: usize| Span::new(offset + start as u32, offset + end as u32);
+    let mut names = Vec::new();
     let mut end = 0;
     for word in text.chunk_by(|&left, &right| is_name_byte(left) && is_name_byte(right)) {
         let start = end;
         end += word.len();
-        if word[0].is_ascii_alphabetic()
-            && (kind != MentionKind::Directive || text[end..].trim_ascii_start().starts_with(b"("))
-        {
-            let prefix = if text[..start].trim_ascii_end().ends_with(b"%") { "%" } else { "" };
-            let name = format!("{prefix}{}", String::from_utf8_lossy(word).to_ascii_lowercase());
-            let provenance = recorder.provenance(Span::new(span.start + start as u32, span.start + end as u32));
-            for name in [&*name].into_iter().chain(renamings.get(&*name).copied()) {
-                mentions.push(Mention { kind, name: recorder.texts.intern(name), provenance: provenance.clone() });
-            }
+        if !word[0].is_ascii_alphabetic() {
+            continue;
         }
+        let rest = text[end..].trim_ascii_start();
+        let list_start = text.len() - rest.len();
+        let mut depth = 0;
+        let last = rest.iter().position(|&byte| {
+            depth += i32::from(byte == b'(') - i32::from(byte == b')');
+            depth <= 0
+        });
+        let list = last.filter(|&last| last > 0).map(|last| span(list_start, list_start + last + 1));
+        let previous = text[..start].trim_ascii_end().last().copied().unwrap_or(0);
+        names.push(PlainName { name: span(start, end), previous, list });
     }
-    mentions
+    names
 }

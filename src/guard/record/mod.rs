@@ -8,7 +8,7 @@ pub(crate) mod changed_files;
 pub(crate) mod collect;
 mod definitions;
 mod footprints;
-mod lexical_mentions;
+pub(crate) mod lexical_mentions;
 pub(crate) mod outline;
 pub(crate) mod spelling;
 mod uncompiled;

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use camfort_diagnostics::{Finding, Location, Severity};
+use camfort_diagnostics::{Finding, Location};
 use camfort_project::workspace::{FileView, digest};
 use camfort_source::disabled_lines;
 use camfort_source::plain::PlainItem;
@@ -61,7 +61,7 @@ impl WrittenAssignments {
             let message =
                 "This statement has changed, but is not compared: no preprocessor configuration compiles this line";
             let mut finding = Finding::new(&USE_NOT_COMPARED, line.clone(), message);
-            finding.severity = Severity::Error;
+
             finding.set_help("select its branch with -D or -U, or raise `max-configurations` in camfort.toml");
             finding
         }))

@@ -15,13 +15,11 @@ use camfort_semantics::names::{
 use camfort_source::Span;
 use camfort_syntax::*;
 
-use super::collect::UseCollector;
+use super::collect::{IndexEvaluator, UseCollector};
 use super::definitions::integer_definitions;
 use super::footprints::{UnitValues, comparison_context, comparison_flow};
 use super::written::Branches;
-use crate::snapshot::affine::{
-    SumEvaluator, SymbolicSubscript, SymbolicSum, names_in_list, names_in_sum, sum_of, variable_of,
-};
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, names_in_list, names_in_sum, sum_of, variable_of};
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, Block, Blocks, DeclarationKind, IntegerDefinition, Interner, Provenance,
     StatementSnapshot, UnitSnapshot, collect_exact, plain_name,
@@ -218,6 +216,8 @@ impl<'t> FileRecorder<'t> {
         let bounds = self.subscripts.intern(shape.dimensions.iter().map(evaluate).collect::<Vec<_>>());
         let provenance = self.provenance(entity.span);
         let written_bounds = self.written_bounds(id, shape.span, &bounds);
+        let is_contiguous = matches!(&self.tree.statements[id].kind,
+            StatementKind::TypeDeclaration(declaration) if declaration.attributes.contains(&Attribute::Contiguous));
 
         if let Some(type_name) = self.defined_type(id) {
             let kind = match shape.dimensions.first() {
@@ -233,6 +233,9 @@ impl<'t> FileRecorder<'t> {
                 bounds,
                 constant_bounds: None,
                 written_bounds,
+                is_optional: false,
+                is_target: false,
+                is_contiguous,
                 provenance,
             });
         }
@@ -249,6 +252,9 @@ impl<'t> FileRecorder<'t> {
             bounds,
             constant_bounds,
             written_bounds,
+            is_optional: symbol.is_optional,
+            is_target: symbol.is_target,
+            is_contiguous,
             provenance,
         })
     }
@@ -294,8 +300,8 @@ impl<'t> FileRecorder<'t> {
         unit.constants.extend(self.integer_constant(id, name));
     }
 
-    /// Adds a statement to its unit. `evaluate` returns the value of an index in the statement.
-    fn record_statement(&self, id: StatementId, evaluate: SumEvaluator<'_>, unit: &mut UnitSnapshot) {
+    /// Adds a statement to its unit.
+    fn record_statement(&self, id: StatementId, evaluate: IndexEvaluator<'_>, unit: &mut UnitSnapshot) {
         let statement = &self.tree.statements[id];
         let UseCollector { uses, loops, mentions, masked_spans, .. } = UseCollector::collect(self, id, evaluate);
         unit.not_understood += usize::from(matches!(statement.kind, StatementKind::Unparsed(_)));

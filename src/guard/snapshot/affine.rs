@@ -82,6 +82,14 @@ pub(crate) fn is_negative(sum: &SymbolicSum) -> bool {
     !is_zero(sum) && sum.constant_term() <= 0 && sum.terms().all(|(_, coefficient)| coefficient < 0)
 }
 
+/// Returns whether a sum is at least 0 if each of its atoms is at least 1, as sizes and the widths of halos are.
+pub(crate) fn is_never_negative<A>(sum: &Affine<A>) -> bool {
+    let least = sum.terms().try_fold(sum.constant_term(), |least, (_, coefficient)| {
+        least.checked_add(coefficient).filter(|_| coefficient > 0)
+    });
+    least.is_some_and(|least| least >= 0)
+}
+
 /// Like [`written`], but in parentheses unless the sum is a number or an atom.
 pub(crate) fn written_operand(sum: &SymbolicSum) -> Atom {
     let is_atom = sum.constant_term() == 0 && matches!(sum.single_term(), Some((_, 1)));

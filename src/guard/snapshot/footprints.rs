@@ -45,8 +45,6 @@ pub(crate) struct CounterTerm {
     pub sum: SymbolicSum,
     /// The sum of the numbers.
     pub offset: f64,
-    /// Whether the term stands for a callee that can read the variable without getting it as an argument.
-    pub is_in_callee: bool,
     /// The header of the innermost loop around the term.
     pub header: Provenance,
     pub location: Provenance,

@@ -22,7 +22,7 @@ use camfort_syntax::UnitKind;
 use rustc_hash::FxHashSet;
 use thin_vec::ThinVec;
 
-use self::affine::{Atom, SymbolicSubscript, SymbolicSum, names_in_list};
+use self::affine::{Atom, SymbolicSubscript, SymbolicSum, is_inquiry, names_in_list};
 use self::footprints::{CounterTerm, UnitFootprints};
 use self::outline::UnitOutline;
 use self::written::{UnexpandedSource, WrittenBounds};
@@ -172,6 +172,10 @@ pub(crate) struct ArrayDeclaration {
     /// The values of the bounds, if they are all constant and some are named.
     pub constant_bounds: Option<Arc<[SymbolicSubscript]>>,
     pub written_bounds: WrittenBounds,
+    pub is_optional: bool,
+    pub is_target: bool,
+    /// Whether the statement that gives the bounds has the CONTIGUOUS attribute.
+    pub is_contiguous: bool,
     pub provenance: Provenance,
 }
 
@@ -225,11 +229,22 @@ pub(crate) struct StatementSnapshot {
     pub blocks: Blocks,
     /// The number of enclosing loops.
     pub depth: u32,
-    /// The loops that the statement opens. For a one-line FORALL, these loops enclose the statement itself.
+    /// The loops that the statement opens. For a one-line FORALL or an I/O list, they enclose the statement itself.
     pub loops: ThinVec<LoopBounds>,
     /// The array uses in the statement, from left to right.
     pub uses: ThinVec<ArrayUse>,
     pub provenance: Provenance,
+}
+
+impl StatementSnapshot {
+    /// Returns whether this is a DO or FORALL statement that opens a counted loop.
+    pub(crate) fn is_loop_header(&self) -> bool {
+        !self.loops.is_empty() && (&*self.head == "do" || self.head.contains("forall "))
+    }
+
+    pub(crate) fn is_pointer_assignment(&self) -> bool {
+        self.head.ends_with("=>")
+    }
 }
 
 /// The conditional blocks around a statement, outermost first.
@@ -284,6 +299,8 @@ pub(crate) struct ArrayUse {
     pub subscripts: Option<Arc<[SymbolicSubscript]>>,
     /// The subscripts with the values of index scalars in place of their names: `i-1` for `im1`.
     pub values: Option<Arc<[SymbolicSubscript]>>,
+    /// The same with the values that have array references too, if there are any: `map(i)` for `k`.
+    pub inlined_values: Option<Arc<[SymbolicSubscript]>>,
     /// The source text of the bounds, if the use is an allocation.
     pub written_bounds: Option<Box<WrittenBounds>>,
     /// The dimensions that a section or a vector subscript spans, with bit 0 for the first. A whole array spans all.
@@ -292,10 +309,18 @@ pub(crate) struct ArrayUse {
     pub nested_reference: Option<Atom>,
     pub operands: OperandSet,
     /// If the use is passed to a procedure, the arguments of that call which the bounds of a dummy array can name.
-    pub call_arguments: Option<Arc<[(ArgumentPosition, SymbolicSum)]>>,
+    pub call_arguments: Option<Arc<[CallArgument]>>,
     pub provenance: Provenance,
     /// The location of each subscript.
     pub places: ThinVec<Provenance>,
+}
+
+/// An actual argument that the bounds of a dummy array can name.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct CallArgument {
+    pub position: ArgumentPosition,
+    pub value: SymbolicSum,
+    pub may_be_integer: bool,
 }
 
 /// The arrays of a statement that are combined element by element, and so must conform.
@@ -309,6 +334,9 @@ pub(crate) struct OperandSet {
     pub shares_bounds: bool,
     /// Whether the operands are a pointer and its target.
     pub is_association: bool,
+    /// Whether the set is an argument of a procedure that may have an explicit interface, and so may get its rank and
+    /// its bounds.
+    pub may_pass_descriptor: bool,
 }
 
 /// An interner that stores each value once.
@@ -409,6 +437,8 @@ pub(crate) struct Mention {
     pub(crate) kind: MentionKind,
     /// The name in lower case. A component starts with `%`.
     pub(crate) name: Arc<str>,
+    /// The subscripts of a name in a directive, as they are written and with their parentheses.
+    pub(crate) list: Option<Arc<str>>,
     pub(crate) provenance: Provenance,
 }
 
@@ -490,6 +520,11 @@ impl ArrayUse {
         matches!(self.role, UseKind::Allocate | UseKind::Reshape)
     }
 
+    /// Returns whether the use only asks for the size or the bounds of its array.
+    pub(crate) fn is_inquiry(&self) -> bool {
+        matches!(&self.role, UseKind::Inquiry(name, _) | UseKind::Argument(name, None) if is_inquiry(name))
+    }
+
     /// Returns whether the use may give its array the shape of a value, as in `p => a` or `allocate(p, mold=a)`.
     pub(crate) fn may_take_shape(&self) -> bool {
         matches!(self.role, UseKind::Write | UseKind::Allocate) && self.subscripts.is_none()
@@ -503,8 +538,15 @@ impl ArrayUse {
     /// Returns the actual argument for a dummy argument of the procedure to which the use is passed.
     pub(crate) fn actual_argument(&self, callee: &UnitSnapshot, dummy: &str) -> Option<&SymbolicSum> {
         let mut arguments = self.call_arguments.as_deref()?.iter();
-        let (_, value) = arguments.find(|(position, _)| callee.dummy_at(position).is_some_and(|name| name == dummy))?;
-        Some(value)
+        let argument =
+            arguments.find(|argument| callee.dummy_at(&argument.position).is_some_and(|name| name == dummy))?;
+        Some(&argument.value)
+    }
+
+    /// Returns the integer arguments of the call to which the use is passed.
+    pub(crate) fn integer_arguments(&self) -> impl Iterator<Item = &SymbolicSum> {
+        let arguments = self.call_arguments.as_deref().unwrap_or_default().iter();
+        arguments.filter(|argument| argument.may_be_integer).map(|argument| &argument.value)
     }
 
     /// Returns whether the value of a subscript depends on a variable.

@@ -39,7 +39,9 @@ pub fn withhold_unsafe(view: &FileView<'_>, findings: &mut [Finding]) {
     let mut batches: Vec<BTreeMap<StatementId, StatementEdit>> = Vec::new();
     for (index, finding) in findings.iter_mut().enumerate() {
         let Some(suggestion) = finding.replacement() else { continue };
-        let Some(line) = edit::repaired_line(&tree.source, suggestion.location.start.line, &[suggestion]) else {
+        let Some(line) = edit::repaired_lines(&tree.source, &[suggestion])
+            .filter(|change| change.line_count == 1 && change.lines.len() == 1)
+        else {
             finding.withhold_replacement("it does not fit on one line of this file");
             continue;
         };

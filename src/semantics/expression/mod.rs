@@ -262,6 +262,11 @@ impl ResolvedExpression {
         (self.0.class == PartClass::Intrinsic).then(|| (self.path(), &self.parts()[1..]))
     }
 
+    /// Returns the [path](Self::path) of the array, if the expression is an element or a section of one.
+    pub fn as_array_element(&self) -> Option<&str> {
+        matches!(self.0.class, PartClass::Array { .. }).then(|| self.path())
+    }
+
     /// Returns the value of an integer literal.
     pub fn as_integer(&self) -> Option<i64> {
         if let Form::Integer(value, _) = *self.form() { Some(value) } else { None }

@@ -7,7 +7,7 @@ use libtest_mimic::Trial;
 
 use crate::common::Folder;
 use crate::common::fixtures::{fixture, folders_in, read_files};
-use crate::common::guarded::{OPENING, compiled_output, guard, output_of_build, program_versions};
+use crate::common::guarded::{OPENING, checked_output, compiled_output, guard, output_of_build, program_versions};
 use crate::{trial, trial_for_each};
 
 const COMMAND: [&str; 6] = ["guard", "--base", "old", "new", "--format", "concise"];
@@ -20,6 +20,7 @@ pub fn trials() -> Vec<Trial> {
         table("dimensions.txt", |case| assert_lines(case, &[], is_layout_fault)),
         table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
         table("moves.txt", agrees_with_the_compiled_programs),
+        table("finished.txt", passes_only_if_finished),
         table("overruns.txt", has_the_expected_errors),
         table("declarations.txt", passes_only_the_right_version),
     ];
@@ -88,19 +89,43 @@ fn has_the_expected_errors(case: &str) {
     assert_eq!(outcome.status, i32::from(!errors.is_empty()), "{report}");
 }
 
-/// The gate must pass exactly if both versions print the same, and `--fix-code` must restore the old output if it
-/// leaves no error.
+/// Apart from reviews, the gate must pass exactly if both versions print the same. `--fix-code` must restore the old
+/// output if it leaves no error.
 fn agrees_with_the_compiled_programs(case: &str) {
     let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
     let expected = compiled_output(&folder, "old");
     let is_same = compiled_output(&folder, "new") == expected;
-    let gate = guard(&folder, &["--same-results"]);
+    let gate = guard(&folder, &["--same-results", "--ignore", "G004"]);
     assert_eq!(gate.status, i32::from(!is_same), "{case}\n{}{}", gate.output, gate.notes);
 
     let is_repaired = guard(&folder, &[]).status == 1 && guard(&folder, &["--fix", "--fix-code"]).status == 0;
     assert_eq!(is_repaired, lines_with(case, &['>']).trim() == "repaired", "{case}");
     if is_repaired {
         assert_eq!(compiled_output(&folder, "new"), expected, "{case}");
+    }
+}
+
+/// Plain `guard` must pass only a program that prints the old output, before and after `--fix-code`.
+fn passes_only_if_finished(case: &str) {
+    let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
+    let expected = checked_output(&folder, "old", "f*.f90").expect("the old version must run");
+    let is_right = || checked_output(&folder, "new", "f*.f90").as_ref() == Some(&expected);
+    let before = guard(&folder, &["--format", "concise"]);
+    let report = format!("{}{}", before.output, before.notes);
+
+    match lines_with(case, &['>']).trim() {
+        "finished" => assert!(before.status == 0 && is_right(), "{report}"),
+        "review" => {
+            let mut errors = before.output.lines().filter(|line| line.contains(" error: "));
+            assert!(before.status == 1 && errors.all(|line| line.contains(" G004 ")) && is_right(), "{report}");
+        }
+        verdict => {
+            assert!(before.status == 1 && (verdict == "repaired" || !is_right()), "{report}");
+            let repair = guard(&folder, &["--fix", "--fix-code"]);
+            let report = format!("{}{}", repair.output, repair.notes);
+            assert_eq!(guard(&folder, &[]).status, repair.status, "{report}");
+            assert!(if repair.status == 0 { is_right() } else { verdict == "unfinished" }, "{report}");
+        }
     }
 }
 

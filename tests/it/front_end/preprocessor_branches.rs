@@ -263,7 +263,8 @@ fn guard_finds_a_stale_use_in_a_branch() {
     let folder = Folder::with(&[("old/s.F90", &text("n,m", "i,j")), ("new/s.F90", &text("m,n", "j,i"))]);
     let outcome = folder.run(&["guard", "--base", "old", "new", "--format", "concise"]);
     assert!(outcome.status == 1 && outcome.output.contains("s.F90:7:"), "{}{}", outcome.output, outcome.notes);
-    assert_eq!(folder.run(&["guard", "--base", "old", "new", "--primary-only"]).status, 0);
+    let primary = folder.run(&["guard", "--base", "old", "new", "--primary-only"]).output;
+    assert!(primary.contains("G004") && !primary.contains("G002"), "{primary}");
 }
 
 #[test]

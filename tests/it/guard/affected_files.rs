@@ -28,7 +28,7 @@ fn the_cause_of_a_new_layout_may_be_outside_the_declaration() {
     let allocatable =
         "real, allocatable :: a(:)\ninteger :: k\ncontains\nsubroutine make\nallocate(a(k:4))\nend subroutine";
     for (declaration, name, old, code) in [
-        ("use sizes\nreal :: a(k:4)", "sizes.f90", "module sizes\ninteger, parameter :: k = 1\nend\n", "G004"),
+        ("use sizes\nreal :: a(k:4)", "sizes.f90", "module sizes\ninteger, parameter :: k = 1\nend\n", "A004"),
         (allocatable, "start.f90", "subroutine start\nuse state\nk = 1\ncall make\nend\n", "G004"),
         ("include 'my-array.h'", "my-array.h", "real :: a(1:4)\n", "G002"),
         ("real, allocatable :: a(:)", "make.f90", "subroutine make\nuse state\nallocate(a(1:4))\nend\n", "G002"),

@@ -200,3 +200,14 @@ fn no_link_redirects_the_baseline_or_the_attributes() {
     guard(&folder, &[STENCILS, "--write-baseline"], 2);
     assert_eq!([outside.text("attributes"), outside.text("baseline")], ["", ""]);
 }
+
+#[test]
+fn a_use_that_is_not_compared_fails_until_it_is_accepted() {
+    let folder = repository(&[("a.f90", "real :: snow(4,3)\nsnow(1,3) = 0\ncall archive(snow)\nend\n")]);
+    edit(&folder, "a.f90", ("snow(4,3)\nsnow(1,3)", "snow(3,4)\nsnow(3,1)"));
+    assert!(guard(&folder, &[], 1).notes.contains("accept them with --write-baseline"));
+    guard(&folder, &["--write-baseline"], 0);
+    guard(&folder, &[], 0);
+    edit(&folder, "a.f90", ("snow(3,1)", "snow(1,3)"));
+    guard(&folder, &[], 1);
+}

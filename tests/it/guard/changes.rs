@@ -67,13 +67,9 @@ fn an_unchanged_file_is_repaired_within_its_columns() {
     }
     fs::write(folder.path("m.f90"), "module m\nreal :: q(9)\nend module\n").unwrap();
     let outcome = folder.run(&["guard", "--base", "HEAD", "--fix", "--fix-code"]);
-    assert!(
-        outcome.status == 1 && outcome.notes.contains("1 is stale, 1 is up to date"),
-        "{}{}",
-        outcome.output,
-        outcome.notes
-    );
-    assert_eq!(folder.text("s.f"), user.replacen("Q(I)", "Q(I+1)", 1));
+    assert_eq!(outcome.status, 0, "{}{}", outcome.output, outcome.notes);
+
+    assert_eq!(folder.text("s.f"), user.replace(&long, "      Y =\n     &    Q(I)").replace("Q(I)", "Q(I+1)"));
 }
 
 #[cfg(feature = "long-tests")]

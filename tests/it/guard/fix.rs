@@ -490,3 +490,62 @@ fn two_arrays_of_one_statement_are_rewritten_at_once() {
     ));
     assert_eq!(fixed.matches("+!= stencil").count(), 1, "{fixed}");
 }
+
+/// Replaces the bounds in a file, and returns its text after `--fix-code`, which must finish the change.
+fn repaired(name: &str, text: &str, [old, new]: [&str; 2]) -> String {
+    let refactoring = Refactoring::of(&[(name, text, &text.replacen(old, new, 1))]);
+    let outcome = refactoring.guard(&["--fix", "--fix-code"]);
+    assert_eq!(outcome.status, 0, "{}{}", outcome.output, outcome.notes);
+    refactoring.0.text(&format!("now/{name}"))
+}
+
+#[test]
+fn a_repair_continues_a_line_in_fixed_form_and_keeps_its_sequence_number() {
+    let statement = "      curve = height(i-1,m) - 2.0*height(i,m) + 1.00000000*height(i+1,m)";
+    let program = |line: &str| format!("      real height(7,3)\n{line}\n      end\n");
+    let expected = |number: &str| {
+        let first = "      curve = height(i-1,m-1) - 2.0*height(i,m-1) +";
+        let first = if number.is_empty() { first.to_owned() } else { format!("{first:72}{number}") };
+        program(&format!("{first}\n     &    1.00000000*height(i+1,m-1)")).replace("7,3", "7,0:2")
+    };
+    for number in ["", "RIDG0020"] {
+        assert_eq!(repaired("a.f", &program(&format!("{statement}{number}")), ["7,3", "7,0:2"]), expected(number));
+    }
+}
+
+#[test]
+fn a_repair_continues_a_line_in_free_form_outside_character_constants() {
+    let label = "a, b ".repeat(21);
+    let text = format!("real :: t(7)\n!$ print *, t(k), t(l), '{label}' ! t(k)\nend\n");
+    let expected = format!("real :: t(0:6)\n!$ print *, t(k-1), t(l-1), &\n!$ &   '{label}' ! t(k)\nend\n");
+    assert_eq!(repaired("a.f90", &text, ["t(7)", "t(0:6)"]), expected);
+}
+
+#[test]
+fn the_subscripts_in_a_directive_follow() {
+    let text = "real :: t(7,3)\nt = 0\n!$acc update host(t(1:7, j)) device(t)\nend\n";
+    let expected = "real :: t(3,7)\nt = 0\n!$acc update host(t(j, 1:7)) device(t)\nend\n";
+    assert_eq!(repaired("a.f90", text, ["t(7,3)", "t(3,7)"]), expected);
+}
+
+#[test]
+fn an_operator_follows_an_array_that_is_transposed_against_the_left_side() {
+    let program = |bounds: &str, operator: &str, difference: &str| {
+        format!(
+            "subroutine tilt(n, m, s, g)\nreal :: s({bounds}), g(n,m)\ndo j = 1, m - 1\ndo i = 1, n\n\
+             != stencil {operator} :: s\ng(i,j) = {difference}\nend do\nend do\nend\n"
+        )
+    };
+    let plain = program("n,m", "diff(dim=2, at=1/2)", "s(i,j+1) - s(i,j)");
+    let transposed = program("m,n", "diff(dim=1, along=2, at=1/2)*value(dim=2, along=1)", "s(j+1,i) - s(j,i)");
+    assert_eq!(repaired("a.f90", &plain, ["s(n,m)", "s(m,n)"]), transposed);
+    assert_eq!(repaired("a.f90", &transposed, ["s(m,n)", "s(n,m)"]), plain);
+}
+
+#[test]
+fn a_note_lists_the_arrays_that_followed() {
+    let text = "real :: a(4,2), b(4,2)\nb = a\ncall show(a)\nend\nsubroutine show(x)\nreal :: x(4,2)\nend\n";
+    let refactoring = Refactoring::of(&[("a.f90", text, &text.replace("a(4,2)", "a(2,4)"))]);
+    let notes = refactoring.guard(&["--fix", "--fix-code"]).notes;
+    assert!(notes.contains("note: 2 arrays followed the new layout: main program::b, show::x\n"), "{notes}");
+}

@@ -12,7 +12,7 @@ use crate::snapshot::affine::{
     SymbolicSubscript, SymbolicSum, is_inquiry, is_zero, minus, names_in, names_in_list, names_in_sum, plus_scaled,
 };
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{Provenance, Target, subscripts_text};
+use crate::snapshot::{ArrayUse, Provenance, Target, subscripts_text};
 
 /// The result for one origin of each array, the worst last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,7 +43,7 @@ impl<'s> Case<'_, 's> {
 
     fn outcome_in(&self, dimension: usize, axes: [&AxisChange; 2]) -> Outcome {
         let old_dimension = axes[0].old_position;
-        let dummy_bounds = self.meeting.parties[1].dummy.and_then(|dummy| dummy.bounds.get(dimension));
+        let dummy_bounds = self.meeting.parties[1].dummy.and_then(|(_, dummy)| dummy.bounds.get(dimension));
         let start = old_dimension.map_or(Relation::Equal, |old| self.movement_of_start([old, dimension], axes));
         // If the bounds cannot be compared, it is enough that both arrays have gained or lost the same elements.
         let by_growth = if axes[0].grows_like(axes[1]) { Outcome::AsBefore } else { Outcome::Unknown };
@@ -55,7 +55,13 @@ impl<'s> Case<'_, 's> {
         let broken = Outcome::Broken { dimension };
 
         let Some(new) = self.extent_difference(New, dimension) else {
-            return if start.is_different() && self.expects_old_start(dummy_bounds) { broken } else { by_start };
+            // Two lower bounds that have become equal may be a correction.
+            let has_same_start = self.start_difference(New, dimension).as_ref().is_some_and(is_zero);
+            return if start.is_different() && !has_same_start && self.expects_old_start(dimension) {
+                broken
+            } else {
+                by_start
+            };
         };
         // Arrays that agreed must agree in a new dimension too.
         let Some(old) = old_dimension.map_or(Some(SymbolicSum::default()), |old| self.extent_difference(Old, old))
@@ -64,6 +70,16 @@ impl<'s> Case<'_, 's> {
             return if self.relation(New, &new) == Relation::Equal { by_start } else { by_growth };
         };
         let is_last_of_dummy = dummy_bounds.is_some() && dimension + 1 == self.meeting.parties[1].axes.len();
+        // A dummy array with other extents takes the elements as a sequence, so only a last dimension that keeps its
+        // size may differ.
+        let stays_last = is_last_of_dummy && old_dimension == self.shapes(Old)[1].dimensions.len().checked_sub(1);
+        if dummy_bounds.is_some()
+            && (!stays_last || axes[1].is_resized())
+            && self.moves_storage()
+            && self.still_differs([&old, &new])
+        {
+            return Outcome::Unknown;
+        }
         match self.new_extents([&old, &new]) {
             // The arrays differed, and one has caught up with the other.
             Relation::Equal if self.relation(Old, &old).is_different() => Outcome::Kept,
@@ -82,6 +98,19 @@ impl<'s> Case<'_, 's> {
         }
     }
 
+    /// Returns whether either array has another order or number of elements.
+    fn moves_storage(&self) -> bool {
+        let mut axes = self.meeting.parties.iter().flat_map(|party| party.axes.iter().enumerate());
+        axes.any(|(position, axis)| axis.old_position != Some(position) || axis.is_resized())
+    }
+
+    /// Returns whether two extents are not paired by their names or their values in either version.
+    fn still_differs(&self, [old, new]: [&SymbolicSum; 2]) -> bool {
+        let old_relation = self.relation(Old, old);
+        let differed = old_relation.is_different() || old_relation == Relation::Unknown && !pairs_names(old);
+        differed && self.relation(New, new) != Relation::Equal
+    }
+
     /// Compares the new extents, given their difference in each version. They count as different only if they agreed.
     fn new_extents(&self, differences @ [old, new]: [&SymbolicSum; 2]) -> Relation {
         let relation = self.relation(New, new);
@@ -92,10 +121,9 @@ impl<'s> Case<'_, 's> {
 
         // `allocate(a(n))` in one procedure and `x(m)` in another agreed if the old program was right. Each bound then
         // has a counterpart, and the equation still holds unless one of them was edited.
-        let pairs_names =
-            old.constant_term() == 0 && old.terms().map(|(_, factor)| i128::from(factor)).sum::<i128>() == 0;
+
         match self.change_of(differences) {
-            Some(change) if pairs_names && !old_relation.is_different() && !self.is_edited(old) => {
+            Some(change) if pairs_names(old) && !old_relation.is_different() && !self.is_edited(old) => {
                 // A name that replaces another may be the new counterpart.
                 let relation = self.relation(New, &change);
                 if relation == Relation::Unrelated { Relation::Unknown } else { relation }
@@ -134,14 +162,22 @@ impl<'s> Case<'_, 's> {
     }
 
     /// Returns whether a dummy array without an upper bound still expects the first element that it used to get.
-    fn expects_old_start(&self, bounds: Option<&SymbolicSubscript>) -> bool {
-        let [old, new] = self.meeting.sites.map(|site| &site.array_use.call_arguments);
-        match bounds {
+    fn expects_old_start(&self, dimension: usize) -> bool {
+        let Some((callee, dummy)) = self.meeting.parties[1].dummy else { return false };
+        let [old, new] = self.meeting.sites.map(|site| site.array_use);
+        // `call clear(a, n+2)` may be meant to include the new halo.
+        let has_same_sizes = old.integer_arguments().eq(new.integer_arguments());
+        let uses = || callee.uses().filter(|array_use| *array_use.array == *dummy.array);
+        match dummy.bounds.get(dimension) {
             Some(SymbolicSubscript::Section(Some(_), ..) | SymbolicSubscript::Star(Some(_))) => true,
-            // `call clear(a, n+2)` may be meant to include the new halo.
-            Some(SymbolicSubscript::Star(None)) => old == new,
-            // `x(:)` may be meant for any number of elements.
-            _ => false,
+            Some(SymbolicSubscript::Star(None)) => has_same_sizes,
+            // `x(:)` may be meant for any number of elements, unless the callee selects some and never counts them.
+            Some(SymbolicSubscript::Section(None, ..)) => {
+                has_same_sizes
+                    && uses().any(|array_use| !array_use.spans(dimension))
+                    && !uses().any(ArrayUse::is_inquiry)
+            }
+            Some(SymbolicSubscript::Index(_)) | None => false,
         }
     }
 
@@ -176,6 +212,13 @@ impl<'s> Case<'_, 's> {
     /// Returns whether a name in the bounds of an array may have had another value there than it has in the statement.
     fn has_unreliable_name(&self, difference: &SymbolicSum) -> bool {
         let unit = self.meeting.sites[New].unit;
+        // A halo that only one of the arrays has is a difference, whichever value its width had.
+        let width =
+            difference.single_term().filter(|&(atom, factor)| factor.abs() == 2 && self.context(New).is_width(atom));
+        let is_reassigned = |name: &str, unit| {
+            width.and_then(|(atom, _)| atom.as_variable()) != Some(name)
+                && self.comparer.sizes(New).is_reassigned(name, &[unit])
+        };
         let arrays = self.meeting.parties.iter().zip(self.shapes(New)).filter(|(party, _)| party.dummy.is_none());
         for origin in arrays.flat_map(|(_, shape)| &shape.origin) {
             for name in names_in_list(&origin.bounds) {
@@ -184,13 +227,13 @@ impl<'s> Case<'_, 's> {
                     && origin.unit.has_dummy(name)
                     && names_in_sum(difference).all(|other| other != name);
                 if is_namesake && self.comparer.edits.may_change(origin.unit, &[name])
-                    || self.comparer.sizes(New).is_reassigned(name, &[origin.unit])
+                    || is_reassigned(name, origin.unit)
                 {
                     return true;
                 }
             }
         }
-        names_in_sum(difference).any(|name| self.comparer.sizes(New).is_reassigned(name, &[unit]))
+        names_in_sum(difference).any(|name| is_reassigned(name, unit))
     }
 
     /// Returns whether this case matters although the arrays agree in another.
@@ -260,6 +303,11 @@ impl<'s> Case<'_, 's> {
         }
         context
     }
+}
+
+/// Returns whether each name in the difference of two extents has a counterpart, as in `n-m`.
+fn pairs_names(difference: &SymbolicSum) -> bool {
+    difference.constant_term() == 0 && difference.terms().map(|(_, factor)| i128::from(factor)).sum::<i128>() == 0
 }
 
 /// Returns whether an allocation keeps its bounds, although most of those with the same bounds in its procedure have

@@ -27,7 +27,7 @@ use super::shape::{AxisChange, ShapeChange};
 use super::subscripts::LoopChange;
 use crate::message::Message;
 use crate::snapshot::footprints::substituted;
-use crate::snapshot::{ArrayDeclaration, Provenance, Snapshot, unqualified_name};
+use crate::snapshot::{Provenance, Snapshot, unqualified_name};
 
 /// The result of comparing two arrays that meet.
 pub(super) enum Agreement {
@@ -48,8 +48,8 @@ pub(super) struct Party<'s> {
     /// The shapes that it may have in each version.
     shapes: [Vec<Shape<'s>>; 2],
     axes: Vec<AxisChange>,
-    /// The new declaration, if this is a dummy array.
-    dummy: Option<&'s ArrayDeclaration>,
+    /// The new procedure and declaration, if this is a dummy array.
+    dummy: Option<Dummy<'s>>,
 }
 
 impl<'s> Party<'s> {
@@ -66,7 +66,7 @@ impl<'s> Party<'s> {
         for AxisChange { bounds, .. } in &mut axes {
             bounds.shift = substituted(&bounds.shift, &|name| in_terms_of_caller(name, callee, calls[New]));
         }
-        Party { name: unqualified_name(&dummy.array).to_owned(), shapes, axes, dummy: Some(dummy) }
+        Party { name: unqualified_name(&dummy.array).to_owned(), shapes, axes, dummy: Some(dummies[New]) }
     }
 
     /// Returns the old and the new shape for each origin. If origins came or went, any two may belong together.

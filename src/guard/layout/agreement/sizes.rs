@@ -10,7 +10,7 @@ use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::layout::calls::{find_callee, procedures_by_name};
-use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, component_name, is_zero};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, component_name, is_never_negative, is_zero};
 use crate::snapshot::{IntegerDefinition, Snapshot, Target, UnitSnapshot, host_name};
 
 /// The maximum number of definitions and calls through which a value is followed.
@@ -55,7 +55,7 @@ pub(crate) struct SizeContext<'s> {
 
 impl SizeContext<'_> {
     /// Returns whether an atom is the width of a halo, as `h` is in `a(1-h:n)` and in `a(n+2*h)`.
-    fn is_width(&self, atom: &Atom) -> bool {
+    pub(super) fn is_width(&self, atom: &Atom) -> bool {
         let pads = |upper: &SymbolicSum| upper.coefficient(atom) == 2 && upper.terms().any(|(_, factor)| factor == 1);
         self.bounds
             .iter()
@@ -117,8 +117,8 @@ pub(crate) struct Sizes<'s> {
     /// The definitions of each variable, each with the unit that contains it.
     definitions: FxHashMap<Variable<'s>, Vec<(&'s UnitSnapshot, &'s IntegerDefinition)>>,
     dummies: FxHashSet<Variable<'s>>,
-    /// The variables that are actual arguments.
-    passed: FxHashSet<Variable<'s>>,
+    /// The variables that are actual arguments, each with its dummy arguments. `None` is that of an unknown procedure.
+    passed_to: FxHashMap<Variable<'s>, Vec<Option<Variable<'s>>>>,
     /// Those of them that a callee is likely to define, as in `call get_option('nx', nx)`.
     outputs: FxHashSet<Variable<'s>>,
     values: RefCell<FxHashMap<Variable<'s>, Value<'s>>>,
@@ -130,7 +130,7 @@ impl<'s> Sizes<'s> {
             modules: program.modules().map(|module| module.name.as_str()).collect(),
             definitions: FxHashMap::default(),
             dummies: FxHashSet::default(),
-            passed: FxHashSet::default(),
+            passed_to: FxHashMap::default(),
             outputs: FxHashSet::default(),
             values: RefCell::default(),
         };
@@ -147,8 +147,10 @@ impl<'s> Sizes<'s> {
                     if dummy.is_none_or(|(callee, dummy)| callee.defines(dummy)) {
                         sizes.outputs.extend(actual.clone());
                     }
-                    sizes.passed.extend(actual);
                     variable = dummy.map(|(callee, dummy)| sizes.variable(&callee.name, dummy));
+                    if let Some(actual) = actual {
+                        sizes.passed_to.entry(actual).or_default().push(variable.clone());
+                    }
                 }
                 if let Some(variable) = variable {
                     sizes.definitions.entry(variable).or_default().push((unit, definition));
@@ -207,12 +209,34 @@ impl<'s> Sizes<'s> {
         sum.as_constant() == Some(0) || sum.atoms().any(|(source, _)| *source == Source::Unknown)
     }
 
+    /// Returns whether a sum of sizes and widths is known to be at least 0.
+    pub(crate) fn is_never_negative(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> bool {
+        let value = self.evaluate(sum, &context.units, 0).filter(|value| !value.is_default);
+        match value.as_ref().and_then(|value| value.sum.as_constant()) {
+            Some(number) => number >= 0,
+            None => is_never_negative(sum) || value.is_some_and(|value| is_never_negative(&value.sum)),
+        }
+    }
+
+    /// Returns the value of a sum, if the recorded code gives each of its names one number.
+    pub(crate) fn recorded_value(&self, sum: &SymbolicSum, context: &SizeContext<'s>) -> Option<i64> {
+        self.evaluate(sum, &context.units, 0)?.sum.as_constant()
+    }
+
     /// Returns whether a name is a dummy argument of a unit that keeps its value throughout a call.
     pub(crate) fn is_fixed_argument(&self, unit: &'s UnitSnapshot, name: &str) -> bool {
-        let variable = self.variable(&unit.name, name);
-        self.dummies.contains(&variable)
-            && !self.passed.contains(&variable)
-            && self.assignments(&variable).next().is_none()
+        let mut pending = vec![self.variable(&unit.name, name)];
+        let mut seen = FxHashSet::default();
+        while let Some(variable) = pending.pop() {
+            if !self.dummies.contains(&variable) || self.assignments(&variable).next().is_some() {
+                return false;
+            }
+            for dummy in self.passed_to.get(&variable).into_iter().flatten() {
+                let Some(dummy) = dummy else { return false };
+                pending.extend(seen.insert(dummy).then(|| dummy.clone()));
+            }
+        }
+        true
     }
 
     /// Returns whether a size may change after an array has been allocated with it, as in `n = n + 1`.
@@ -296,9 +320,11 @@ impl<'s> Sizes<'s> {
             return Value::variable(Source::Computed, self.variable("", text));
         }
 
-        // `halo(1)` and `grid%halo` may vary although no definition of them was recorded.
-        let variable = atom.leading_name().unwrap_or_default();
-        let is_variable = units.iter().any(|unit| unit.has_dummy(variable) || unit.variables.contains(variable));
+        // `halo(1)`, `grid%halo` and `max(halo, 1)` may vary although no definition of them was recorded.
+        let operands = atom.as_intrinsic_call().map_or(std::slice::from_ref(atom), |(_, arguments)| arguments);
+        let mut variables = operands.iter().filter_map(Atom::leading_name);
+        let is_variable =
+            variables.any(|name| units.iter().any(|unit| unit.has_dummy(name) || unit.variables.contains(name)));
         Value::variable(if is_variable { Source::Computed } else { Source::Unknown }, self.variable("", text))
     }
 

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use camfort_project::workspace::Side;
+use camfort_project::workspace::Side::{self, New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::written::SourceVersions;
 use crate::align::dimensions::{self, LayoutChange};
-use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, Doubt, UseClass};
+use crate::layout::array_report::{ArrayReport, ChangedAllocation, ComparedUse, UseClass};
+use crate::layout::repair::Replacement;
 use crate::layout::{BoundsPair, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{
@@ -26,9 +27,19 @@ pub(super) struct ProgramDeclarations<'s> {
     pub declarations: Vec<&'s ArrayDeclaration>,
     pub allocations: BTreeMap<&'s [SymbolicSubscript], &'s Provenance>,
     /// The units that declare or allocate the array.
-    units: Vec<&'s UnitSnapshot>,
+    pub units: Vec<&'s UnitSnapshot>,
     /// The source text of each allocation, or `None` if a callee allocates the array.
     pub written_allocations: Vec<Option<&'s WrittenBounds>>,
+}
+
+/// A declaration or an allocation.
+pub(super) struct BoundsPlace<'s> {
+    pub bounds: &'s [SymbolicSubscript],
+    pub location: &'s Provenance,
+    /// Whether this is the `(:,:)` of an allocatable array or a pointer.
+    pub is_deferred: bool,
+    /// Whether the bounds are written there, and are not the arguments of a callee that allocates the array.
+    pub is_written: bool,
 }
 
 /// The old and new declarations of an array.
@@ -102,6 +113,26 @@ impl<'s> DeclarationPair<'s> {
         })
     }
 
+    /// Returns the current declarations and allocations of the array with this name.
+    pub(super) fn places(&self, array: &str) -> Vec<BoundsPlace<'s>> {
+        let declared = self.new.declarations.iter().map(|declaration| BoundsPlace {
+            bounds: &declaration.bounds,
+            location: &declaration.provenance,
+            is_deferred: declaration.has_deferred_shape(),
+            is_written: true,
+        });
+        let mut units = self.new.units.clone();
+        units.dedup_by(|left, right| std::ptr::eq(*left, *right));
+        let allocations = units.into_iter().flat_map(allocations).filter(|(allocation, _)| *allocation.array == *array);
+        let allocated = allocations.map(|(allocation, bounds)| BoundsPlace {
+            bounds,
+            location: &allocation.provenance,
+            is_deferred: false,
+            is_written: allocation.written_bounds.is_some(),
+        });
+        declared.chain(allocated).collect()
+    }
+
     /// Returns the place of the new bounds: an allocation, or else the declaration.
     pub(super) fn location_of_bounds(&self) -> Option<&'s Provenance> {
         let [_, bounds] = self.bounds()?;
@@ -109,7 +140,7 @@ impl<'s> DeclarationPair<'s> {
     }
 
     /// Returns the index of the only element in a dimension of one version, if that is a known constant.
-    pub(super) fn only_index(&self, side: Side, dimension: usize) -> Option<i64> {
+    fn only_index(&self, side: Side, dimension: usize) -> Option<i64> {
         let version = [&self.old, &self.new][side];
         let declared = version.declarations.iter().map(|declaration| &declaration.written_bounds);
         let written = declared.chain(version.written_allocations.iter().flatten().copied());
@@ -122,6 +153,14 @@ impl<'s> DeclarationPair<'s> {
             return None;
         }
         bounds.lower().as_constant()
+    }
+
+    /// Records in a layout which of its new and removed dimensions have one element.
+    pub(super) fn account_for_single_elements(&self, layout: &mut LayoutChange) {
+        for new in layout.added_dimensions() {
+            layout.bounds[new].only_index = self.only_index(New, new);
+        }
+        layout.loses_slices = layout.dropped_dimensions().into_iter().any(|old| self.only_index(Old, old).is_none());
     }
 
     /// Corrects the layout of `x(1-nh:)` after an edit of `nh`. Its bounds suggest a shift, but the halo has changed.
@@ -171,7 +210,7 @@ impl<'s> DeclarationPair<'s> {
         self.new.declarations.iter().copied().filter(move |declaration| Some(&declaration.bounds) == old_bounds)
     }
 
-    /// Reports the stale declarations of a changed array, and bounds that do not show how it changed.
+    /// Reports the stale declarations of a changed array.
     pub(super) fn declaration_reports(&self, array: &ArrayReport) -> Vec<ComparedUse> {
         if !array.is_changed() {
             return Vec::new();
@@ -190,23 +229,17 @@ impl<'s> DeclarationPair<'s> {
                 quoted(&elsewhere),
                 " elsewhere"
             );
+            // Another preprocessor branch may be meant to keep the old layout, but another unit with a COMMON block is
+            // not.
+            let must_follow = declaration.written_bounds.branch == changed.written_bounds.branch;
+            let repair = Replacement::of_bounds(&array.layout, [&declaration.bounds, &changed.bounds]);
             ComparedUse {
                 branch: Some(declaration.written_bounds.branch),
+                repair: must_follow.then_some(Ok(repair)),
                 ..ComparedUse::new(class, &declaration.provenance, "", message)
             }
         };
-        let mut reports: Vec<_> = self.stale_declarations().map(report).collect();
-
-        if array.layout.bounds.iter().any(|change| change.is_ambiguous) {
-            let location = array.allocation.as_ref().map_or(&changed.provenance, |allocation| &allocation.location);
-            let message = message!(
-                "The new bounds of ",
-                quoted(&name),
-                " do not show whether its indices shift; none is assumed to"
-            );
-            reports.push(ComparedUse::not_compared(Doubt::Layout, location, "", message));
-        }
-        reports
+        self.stale_declarations().map(report).collect()
     }
 }
 

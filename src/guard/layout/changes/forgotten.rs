@@ -1,7 +1,7 @@
 //! Finds the arrays whose uses have moved to a new layout, while their bounds were left as they were.
 //!
-//! Uses may also move together because they were all wrong. So the bounds are blamed only with further evidence: the
-//! subscripts fit them less well than before, or another array of the procedure has changed in the same way.
+//! If most subscripts have moved and the bounds have not, the bounds are stale. But uses may also move together because
+//! they were all wrong, or to other elements. So a swap must not fit the bounds better, and a shift must leave them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,9 +14,8 @@ use crate::align::dimensions::{LayoutChange, candidate_mappings, extent};
 use crate::layout::array_report::{Cause, ComparedUse, UseClass};
 use crate::layout::loops::UnitLoops;
 use crate::layout::ranges::{clearances, range_in_loops};
-use crate::layout::repair::NewSubscript;
 use crate::message::{message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, minus, names_in_list, plus_scaled};
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, minus, names_in_list};
 use crate::snapshot::footprints::range_ends;
 use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, subscripts_text, unqualified_name};
 
@@ -42,8 +41,8 @@ impl Witness<'_> {
     /// Returns whether the use selects its old elements if the array has a given layout.
     fn follows(&self, layout: &LayoutChange) -> bool {
         let [old, new] = self.uses.map(|array_use| array_use.subscripts.as_deref().unwrap_or_default());
-        let follows_by_text = self.is_edited() && moved(old, layout) == new;
-        follows_by_text || moved(&self.ranges[Old], layout) == self.ranges[New]
+        let moves_to = |old, new: &[SymbolicSubscript]| layout.moved_subscripts(old).is_some_and(|moved| moved == new);
+        self.is_edited() && moves_to(old, new) || moves_to(&self.ranges[Old], &self.ranges[New])
     }
 
     /// Returns the shift of the first index in each dimension, as a layout.
@@ -113,7 +112,7 @@ fn witnesses<'s>(
     witnesses
 }
 
-/// Returns the layout that nearly all uses of an array follow, if its bounds should have followed too.
+/// Returns the layout that most uses of an array follow, if its bounds should have followed too.
 fn layout_of_uses(changes: &ChangedArrays<'_>, array: &str, witnesses: &[Witness<'_>]) -> Option<LayoutChange> {
     let (moved_uses, other_uses): (Vec<_>, Vec<_>) =
         witnesses.iter().partition(|witness| witness.ranges[Old] != witness.ranges[New]);
@@ -129,17 +128,14 @@ fn layout_of_uses(changes: &ChangedArrays<'_>, array: &str, witnesses: &[Witness
     let followers =
         |layout: &LayoutChange| Vec::from_iter(moved_uses.iter().copied().filter(|witness| witness.follows(layout)));
     let layout = candidates
-        .filter(|layout| required_bounds(bounds, layout) != bounds)
+        .filter(|layout| layout.moved_bounds(bounds, false).is_some_and(|required| required != bounds))
         .max_by_key(|layout| followers(layout).len())?;
     let followers = followers(&layout);
 
     // A few further edits may have been forgotten too. But one use that moves is more likely the slip itself.
-    let contrary_count =
-        moved_uses.len() - followers.len() + other_uses.iter().filter(|witness| !witness.follows(&layout)).count();
-    if followers.len() < 2 || followers.len() < 4 * contrary_count {
-        return None;
-    }
-    is_confirmed(changes, bounds, &layout, &followers).then_some(layout)
+    let contrary_count = other_uses.iter().filter(|witness| !witness.follows(&layout)).count();
+
+    (followers.len() > contrary_count.max(1) && is_confirmed(changes, bounds, &layout, &followers)).then_some(layout)
 }
 
 /// Returns whether the bounds are more likely wrong than the uses that follow a new layout.
@@ -160,15 +156,10 @@ fn is_confirmed(
 
     let Witness { unit, index, .. } = *followers[0];
     let is_one_formula = followers.iter().all(|witness| std::ptr::eq(witness.unit, unit) && witness.index == index);
-    let has_same_change = |array: &str| changes.layouts.get(array) == Some(layout);
-    let has_companion = unit.arrays.iter().any(|other| has_same_change(&other.array))
-        || unit.uses().any(|other| has_same_change(&other.array));
-
     if layout.is_permuted() {
-        // In `do i = 1, n`, the use `a(j,i)` no longer runs up to a bound of `a(n,m)`.
-        let fits_worse = has_left_bounds || unrelated_count(&new) > unrelated_count(&old);
-        return fits_worse && !is_one_formula || has_companion && !fits_better;
+        return !fits_better && !is_one_formula;
     }
+
     // Where only the header of a loop has moved, that header or the subscripts are as likely to be wrong.
     let has_edited_use = followers.iter().any(|witness| witness.is_edited());
     let is_part_of_shift = changes.changed_arrays().any(|(_, other)| other.shifts_indices());
@@ -176,39 +167,25 @@ fn is_confirmed(
     let has_moved_write =
         followers.iter().any(|witness| witness.uses[New].role == UseKind::Write && !witness.has_tested_index());
     let has_true_bounds = bounds.last().and_then(extent).is_none_or(|extent| !is_zero(&extent));
-    let is_outside = has_left_bounds && has_true_bounds && (is_part_of_shift || has_moved_write && !is_one_formula);
-    has_edited_use && (is_outside || has_companion && !fits_better && !is_one_formula)
+    has_edited_use && has_left_bounds && has_true_bounds && (is_part_of_shift || has_moved_write && !is_one_formula)
 }
 
 /// Returns the distances of a range from its bounds, with `None` for an end of a loop that is unrelated to them.
 /// A single index, as in `a(2,j)`, is not expected to be near a bound.
 fn telling_clearances(range: &SymbolicSubscript, bounds: &SymbolicSubscript) -> impl Iterator<Item = Option<i64>> {
     let is_range = matches!(range, SymbolicSubscript::Section(..));
-    clearances(range, bounds, &[]).into_iter().filter(move |distance| is_range || distance.is_some())
+    clearances(range, bounds, &[])
+        .into_iter()
+        .map(|distance| distance?.as_constant())
+        .filter(move |distance| is_range || distance.is_some())
 }
 
-/// Returns old subscripts in a layout that has the same rank.
-fn moved(subscripts: &[SymbolicSubscript], layout: &LayoutChange) -> Vec<SymbolicSubscript> {
-    let shift = |index: &SymbolicSum, dimension: usize| plus_scaled(index, 1, &layout.bounds[dimension].shift);
-    layout.common_dimensions().into_iter().map(|(old, new)| subscripts[old].map(&|index| shift(index, new))).collect()
-}
-
-/// Returns old bounds after a swap or a shift.
-fn required_bounds(bounds: &[SymbolicSubscript], layout: &LayoutChange) -> Vec<SymbolicSubscript> {
-    let with_lower_bounds = bounds.iter().zip(&layout.bounds).map(|(bounds, change)| match bounds {
-        _ if is_zero(&change.shift) => bounds.clone(),
-        SymbolicSubscript::Star(_) => SymbolicSubscript::Star(Some(bounds.lower())),
-        _ => bounds.with_lower_bound(),
-    });
-    moved(&Vec::from_iter(with_lower_bounds), layout)
-}
-
-/// Reports the forgotten bounds of an array. They get a repair only if the actual arguments require the same swap.
+/// Reports the forgotten bounds of an array. Only a follower gets a repair.
 pub(super) fn report(changes: &ChangedArrays<'_>, array: &str) -> Option<ComparedUse> {
     let layout = changes.layouts.get(array)?;
     let [_, bounds] = changes.bounds(array)?;
     let name = unqualified_name(array);
-    let [old, new] = [bounds, &required_bounds(bounds, layout)].map(subscripts_text);
+    let [old, new] = [bounds, &layout.moved_bounds(bounds, false)?].map(subscripts_text);
     let message = message!(
         "The bounds ",
         quoted(&format!("{name}{old}")),
@@ -216,12 +193,7 @@ pub(super) fn report(changes: &ChangedArrays<'_>, array: &str) -> Option<Compare
         quoted(&format!("{name}{new}"))
     );
 
-    let is_required = layout.is_permuted()
-        && changes.follows_arguments(array)
-        && bounds.iter().all(|bounds| bounds.upper().is_some());
-    let dimensions = layout.old_dimensions.iter().map(|&stale_position| NewSubscript { stale_position, text: None });
     Some(ComparedUse {
-        repair: is_required.then(|| Ok(dimensions.collect())),
         cause: Some(Cause::Bounds(array.to_owned())),
         ..ComparedUse::new(UseClass::Stale, changes.declarations[array].location_of_bounds()?, "", message)
     })

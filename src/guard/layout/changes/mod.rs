@@ -1,16 +1,18 @@
 //! Deduces the change of each array's layout.
 //!
 //! The evidence is weighed in this order: the array's bounds ([`declarations`], [`written`]), its subscripts
-//! ([`votes`]), and the arrays that are connected with it by calls ([`dummies`]), by its bounds ([`inquiries`]) or as
-//! operands ([`connections`]). If the subscripts contradict the bounds, the declaration may be the
-//! [`forgotten`] edit.
+//! ([`votes`]), and the arrays that it meets ([`links`], [`groups`]) or that its bounds name ([`inquiries`]). An array
+//! that must follow another with new bounds is one of the [`followers`]. If the subscripts contradict the bounds, the
+//! declaration may be the [`forgotten`] edit.
 
-mod connections;
 mod declarations;
-mod dummies;
+mod followers;
 mod forgotten;
+mod groups;
 mod inquiries;
+mod links;
 mod votes;
+mod wanted;
 mod written;
 
 use std::collections::BTreeMap;
@@ -19,27 +21,31 @@ use camfort_project::workspace::Side::{New, Old};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::declarations::{BoundNames, DeclarationPair, add_declarations};
-use self::dummies::Demand;
+use self::followers::Follower;
+pub(super) use self::groups::Helper;
+use self::links::Links;
 use self::votes::{count_votes, withdraw_lone_swaps};
 use self::written::SourceVersions;
 use super::BoundsPair;
-use super::array_report::{ArrayReport, UseClass};
-use super::shape::ShapeChange;
-use super::subscripts::{LoopChange, UsePair};
+use super::array_report::ArrayReport;
 use crate::align::dimensions::{self, LayoutChange};
 use crate::align::{AlignedVersions, Renamings};
 use crate::snapshot::affine::{is_zero, names_in_list};
-use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, unqualified_name};
+use crate::snapshot::{ArrayDeclaration, ArrayUse, Provenance, Snapshot, UnitSnapshot, unqualified_name};
 
-/// The maximum number of connections through which an array inherits a layout without an edit.
-const MAX_DEPTH: usize = 16;
+/// The maximum number of times that layouts are passed on through all links and bounds.
+const MAX_PASSES: usize = 16;
 
 /// The arrays whose declarations or allocations differ between the two program versions.
 pub(crate) struct ChangedArrays<'s> {
     declarations: FxHashMap<String, DeclarationPair<'s>>,
     layouts: FxHashMap<String, LayoutChange>,
-    /// The dummy arrays whose actual arguments have all changed alike.
-    demands: BTreeMap<&'s str, Demand<'s>>,
+    /// The arrays that need new bounds to follow an array that they meet.
+    followers: BTreeMap<&'s str, Follower<'s>>,
+    /// The dummy arrays of general helpers, which do not follow their actual arguments.
+    helpers: FxHashMap<&'s str, Helper>,
+    /// The dummy arrays that have changed as all their actual arguments have.
+    confirmed_dummies: FxHashSet<&'s str>,
     /// The arrays that take their layout from others: from actual arguments, targets or the arrays in their bounds.
     inherited: FxHashSet<&'s str>,
     /// The inquiries in bounds such as `w(size(q,1),size(q,2))`, through which an array follows a swap.
@@ -66,7 +72,9 @@ impl<'s> ChangedArrays<'s> {
         let mut changes = ChangedArrays {
             layouts: deduce_layouts(versions, &declarations),
             declarations,
-            demands: BTreeMap::new(),
+            followers: BTreeMap::new(),
+            helpers: FxHashMap::default(),
+            confirmed_dummies: FxHashSet::default(),
             inherited: FxHashSet::default(),
             following_inquiries: Vec::new(),
             forgotten: FxHashSet::default(),
@@ -89,25 +97,15 @@ impl<'s> ChangedArrays<'s> {
         if self.changed_arrays().next().is_none() {
             return;
         }
-        for _ in 0..MAX_DEPTH {
+        let links = &Links::new(versions);
+        for _ in 0..MAX_PASSES {
             let previous_layouts = self.layouts.clone();
-            self.follow_calls(versions);
+            self.follow_links(links, versions);
             self.follow_inquiries(versions);
-            self.follow_values(versions);
             if self.layouts == previous_layouts {
                 return;
             }
         }
-    }
-
-    /// Returns the change in the shape of a whole array or a section, if it is known and its subscripts are up to date.
-    fn change_of_value(&self, [old, new]: [&ArrayUse; 2]) -> Option<ShapeChange> {
-        let layout = &self.layout_of_use(new);
-        let loop_change = &LoopChange::default();
-        let pair = UsePair { old, new, layout, bounds: self.bounds(&new.array), loop_change, may_resize: true };
-        let is_stale = layout.moves_indices() && pair.verdict().class != UseClass::UpToDate;
-        let shape = ShapeChange::new(pair);
-        (layout.is_known && !is_stale && shape.old_rank > 0).then_some(shape)
     }
 
     /// Returns whether the bounds of an array were forgotten when its uses got a new layout.
@@ -172,29 +170,14 @@ impl<'s> ChangedArrays<'s> {
         self.declarations.get(array)?.bounds()
     }
 
-    /// Returns the bounds of an array's declaration in both versions, if each has only one.
-    fn declared_bounds(&self, array: &str) -> Option<BoundsPair<'s>> {
-        let DeclarationPair { old, new, .. } = self.declarations.get(array)?;
-        let ([old], [new]) = (&old.declarations[..], &new.declarations[..]) else { return None };
-        Some([&old.bounds, &new.bounds])
+    /// Returns the current units that declare or allocate an array.
+    pub(super) fn units_with_bounds(&self, array: &str) -> impl Iterator<Item = &'s UnitSnapshot> {
+        self.declarations.get(array).into_iter().flat_map(|pair| pair.new.units.iter().copied())
     }
 
-    /// Returns the index of the only element in a current dimension of an array, if that is a known constant.
-    pub(crate) fn only_index(&self, array: &str, dimension: usize) -> Option<i64> {
-        self.declarations.get(array)?.only_index(New, dimension)
-    }
-
-    /// Returns whether each dimension that an array has gained or lost has only one element.
-    pub(crate) fn has_trivial_rank_change(&self, array: &str) -> bool {
-        let Some((layout, pair)) = self.layouts.get(array).zip(self.declarations.get(array)) else { return false };
-        // A dummy array `x(:,:)` has no extents, but follows only actual arguments that have lost no element.
-        let follows_arguments = self.inherited.contains(array) && self.demands.contains_key(array);
-        layout.rank() != layout.old_rank
-            && layout.added_dimensions().into_iter().all(|new| pair.only_index(New, new).is_some())
-            && layout
-                .dropped_dimensions()
-                .into_iter()
-                .all(|old| follows_arguments || pair.only_index(Old, old).is_some())
+    /// Returns the current declaration of an array, preferably one that the old version lacks.
+    pub(super) fn declaration(&self, array: &str) -> Option<&'s ArrayDeclaration> {
+        self.declarations.get(array)?.changed_declaration()
     }
 
     /// Returns the layout of the array in a use.
@@ -206,8 +189,7 @@ impl<'s> ChangedArrays<'s> {
 
     /// Returns whether an array is allocatable or a pointer, so that its bounds are passed with it.
     pub(crate) fn has_deferred_shape(&self, array: &str) -> bool {
-        let declaration = self.declarations.get(array).and_then(DeclarationPair::changed_declaration);
-        declaration.is_some_and(ArrayDeclaration::has_deferred_shape)
+        self.declaration(array).is_some_and(ArrayDeclaration::has_deferred_shape)
     }
 
     /// Returns the preprocessor branch of each declaration of a changed array that still has the old bounds.
@@ -241,8 +223,9 @@ impl<'s> ChangedArrays<'s> {
         let Some([old_bounds, new_bounds]) = self.bounds(array) else { return false };
 
         // No use gets a vote here. A dimension that moves or shifts must be recognisable by its extent.
-        let layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
-        let keeps_order = self.has_trivial_rank_change(array) && layout.common_dimensions().is_sorted();
+        let mut layout = dimensions::deduce_layout(old_bounds, new_bounds, &|_| 0);
+        self.declarations[array].account_for_single_elements(&mut layout);
+        let keeps_order = layout.keeps_order();
         let keeps_extent = |&(old, new): &(usize, usize)| {
             (old == new || keeps_order) && is_zero(&layout.bounds[new].shift)
                 || dimensions::has_same_extent(&old_bounds[old], &new_bounds[new])
@@ -274,12 +257,14 @@ impl<'s> ChangedArrays<'s> {
                     && !layout.is_identity()
                     && !self.has_forgotten_bounds(name)
                     && (!dummies.contains(name)
-                        || self.follows_arguments(name)
+                        || self.confirmed_dummies.contains(name.as_str())
                         || !layout.is_resized() && self.is_implied_by_bounds(name)),
+                is_inherited: self.inherited.contains(name.as_str())
+                    && declarations.bounds().is_some_and(|[old, new]| old == new),
                 has_one_slice: layout
                     .added_dimensions()
                     .into_iter()
-                    .all(|dimension| self.only_index(name, dimension).is_some()),
+                    .all(|dimension| layout.bounds[dimension].only_index.is_some()),
                 has_table: false,
                 layout,
             };
@@ -320,6 +305,7 @@ fn deduce_layouts(
         let mut layout = dimensions::deduce_layout(old, new, &|layout| count_votes(layout, uses));
         declarations[array].account_for_edited_width(&mut layout);
         layout.is_known &= !layout.moves_indices() || declarations[array].has_one_layout(&layout);
+        declarations[array].account_for_single_elements(&mut layout);
         layouts.insert(array.to_owned(), layout);
     }
     withdraw_lone_swaps(&mut layouts, &uses, &|array| bounds[array][Old] == bounds[array][New]);

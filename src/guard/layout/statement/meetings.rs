@@ -6,13 +6,16 @@ use camfort_project::workspace::Side::New;
 use rustc_hash::FxHashMap;
 
 use super::{ComparedStatement, UseContext};
+use crate::align::dimensions::extent;
 use crate::layout::agreement::{Agreement, Meeting, Party, Site};
 use crate::layout::array_report::{Cause, Doubt, UseClass};
 use crate::layout::calls::Dummy;
+use crate::layout::changes::Helper;
 use crate::layout::shape::ShapeChange;
 use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::SymbolicSubscript;
+use crate::snapshot::affine::{Atom, SymbolicSubscript, is_zero};
+use crate::snapshot::footprints::substituted_subscript;
 use crate::snapshot::{
     ArrayDeclaration, ArrayUse, DeclarationKind, UseKind, plain_name, subscripts_text, unqualified_name,
 };
@@ -78,7 +81,10 @@ impl<'s> ComparedStatement<'_, 's> {
         let may_reallocate = uses[0].may_take_shape() && self.changes.has_deferred_shape(arrays[0]);
         let moves_elements = !first.shape.keeps_positions() || !second.shape.keeps_positions();
         let loses_bounds = meeting.has_changed_layout && moves_elements && self.changes.is_allocated(arrays[0]);
-        let takes_shape = shares_bounds || may_reallocate && !loses_bounds;
+        let takes_shape = uses[0].operands.is_association || (shares_bounds || may_reallocate) && !loses_bounds;
+        // The bounds that an array takes from a section or an expression start at 1.
+        let takes_section = shares_bounds && uses[0].may_take_shape() && uses[1].subscripts.is_some();
+        let takes_expression = !shares_bounds && may_reallocate && !self.changes.is_allocated(arrays[0]);
         let agreement = if takes_shape {
             agreement_by_growth(&first.shape, &second.shape)
         } else {
@@ -90,12 +96,22 @@ impl<'s> ComparedStatement<'_, 's> {
             }
             Agreement::Unknown if takes_shape && self.has_caught_up(meeting) => return None,
             Agreement::Unknown => UseVerdict::not_compared(Doubt::Shapes, message("were not resized in the same way")),
+            Agreement::Kept if (takes_section || takes_expression) && first.shape.has_other_start() => {
+                UseVerdict::not_compared(
+                    Doubt::SharedBounds,
+                    message!("This may give ", quoted(&uses[0].text()), " its old lower bounds"),
+                )
+            }
+            Agreement::Kept if may_reallocate && loses_bounds && self.has_caught_up(meeting) => {
+                UseVerdict::not_compared(Doubt::SharedBounds, message("may have had other extents"))
+            }
             Agreement::Kept if shares_bounds && !have_same_shifts(&first.shape, &second.shape) => {
                 UseVerdict::not_compared(
                     Doubt::SharedBounds,
                     message!(pair, " may share their bounds, but only one of them is shifted"),
                 )
             }
+
             Agreement::Kept => return None,
         })
     }
@@ -110,22 +126,37 @@ impl<'s> ComparedStatement<'_, 's> {
         let UseKind::Argument(procedure, _) = &new.role else { return UseVerdict::up_to_date() };
         let new_dummy = self.calls.dummy(self.unit, new);
         let declaration = new_dummy.map(|(_, dummy)| dummy);
-        if declaration.is_some_and(|dummy| self.passes_same_storage(new, shape, dummy)) {
+        let is_indifferent = |dummy: &ArrayDeclaration| {
+            self.changes.helper(&dummy.array) == Some(Helper::Indifferent) && shape.axes.len() == dummy.bounds.len()
+        };
+        // A generic name selects another procedure for another rank.
+        let is_same_callee = matches!(&old.role, UseKind::Argument(old_procedure, _) if old_procedure == procedure);
+        let selects_other_callee = !is_same_callee && shape.axes.len() != shape.old_rank && !self.is_edited(context);
+        let has_same_storage =
+            is_same_callee && new_dummy.is_some_and(|dummy| self.passes_same_storage(new, shape, dummy));
+        if declaration.is_some_and(is_indifferent) || has_same_storage {
             return UseVerdict::up_to_date();
         }
 
         // With sequence association, the shapes never had to match.
         let old_dummy = declaration.and_then(|dummy| self.calls.old_dummy(old, dummy));
-        if let Some(dummies) = old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
-            return self.dummy_verdict(uses, dummies.into(), shape, context);
-        }
-        if !self.may_affect_callee(new, shape, declaration) {
-            return UseVerdict::up_to_date();
-        }
-        let procedure = procedure.trim_start_matches('%');
-        let message =
-            message!(quoted(&new.text()), " is passed to ", quoted(&procedure), ", which may depend on the old layout");
-        UseVerdict::not_compared(Doubt::Callee, message)
+        let verdict = match old_dummy.filter(|(_, dummy)| dummy.bounds.len() == shape.old_rank).zip(new_dummy) {
+            Some(dummies) => self.dummy_verdict(uses, dummies.into(), shape, context),
+            None if selects_other_callee || self.may_affect_callee(new, shape, declaration) => {
+                let procedure = quoted(procedure.trim_start_matches('%'));
+                let message =
+                    message!(quoted(&new.text()), " is passed to ", procedure, ", which may depend on the old layout");
+                UseVerdict::not_compared(Doubt::Callee, message)
+            }
+            None => UseVerdict::up_to_date(),
+        };
+
+        // If no bounds say what a callee expects, only its integer arguments can. Editing them is the review.
+        let has_no_bounds =
+            declaration.is_none_or(|dummy| dummy.bounds.last().is_none_or(|last| last.upper().is_none()));
+        let is_reviewed =
+            has_no_bounds && self.is_edited(context) && old.integer_arguments().ne(new.integer_arguments());
+        if verdict.class == UseClass::NotCompared && is_reviewed { UseVerdict::up_to_date() } else { verdict }
     }
 
     /// Checks an actual argument that used to have the rank of its dummy array.
@@ -159,7 +190,8 @@ impl<'s> ComparedStatement<'_, 's> {
             // `x(m,n)` needs no edit if the caller now passes the two sizes in the other order.
             let has_other_extents = self.shapes.change_of_fit(meeting).is_lt();
             let may_fit = (gets_other_bounds || is_unmatched) && !has_other_extents;
-            return argument.other_order(may_fit || self.is_general_helper(dummies[New]));
+            let may_adapt = dummy.kind == DeclarationKind::AssumedShape && self.changes.helper(&dummy.array).is_some();
+            return argument.other_order(may_fit || may_adapt);
         }
 
         let shares_bounds = dummy.has_deferred_shape();
@@ -216,26 +248,21 @@ impl<'s> ComparedStatement<'_, 's> {
         Some(Cause::Bounds(array.to_owned()))
     }
 
-    /// Returns whether a dummy array `x(:,:)` gets arrays of several layouts, and may suit them all: the procedure asks
-    /// for its extents, or never selects an element.
-    fn is_general_helper(&self, (callee, dummy): Dummy<'_>) -> bool {
-        let uses = || callee.uses().filter(|array_use| *array_use.array == *dummy.array);
-        let is_whole = |array_use: &ArrayUse| (0..dummy.bounds.len()).all(|dimension| array_use.spans(dimension));
-        dummy.kind == DeclarationKind::AssumedShape
-            && !self.changes.is_changed(&dummy.array)
-            && !self.changes.has_uniform_arguments(&dummy.array)
-            && (uses().all(is_whole) || uses().any(|array_use| matches!(array_use.role, UseKind::Inquiry(..))))
-    }
-
-    /// Returns whether a whole array has only gained or lost dimensions with one element, and is passed to an unchanged
-    /// dummy array that takes its elements in their order.
-    fn passes_same_storage(&self, array_use: &ArrayUse, shape: &ShapeChange, dummy: &ArrayDeclaration) -> bool {
-        let takes_sequence = !matches!(dummy.bounds.last(), Some(SymbolicSubscript::Section(_, None, _)));
-        array_use.subscripts.is_none()
-            && self.changes.has_trivial_rank_change(&array_use.array)
-            && shape.keeps_remaining_axes()
-            && takes_sequence
-            && !self.changes.is_changed(&dummy.array)
+    /// Returns whether a dummy array that takes a sequence of elements gets the same ones at the same places, although
+    /// its rank or that of its actual argument has changed. That is so if only dimensions of one element came or went.
+    fn passes_same_storage(&self, argument: &ArrayUse, shape: &ShapeChange, (callee, dummy): Dummy<'_>) -> bool {
+        let mut layout = self.changes.layout(&dummy.array, dummy.bounds.len());
+        for dimension in layout.added_dimensions() {
+            // `x(nc,nz)` is `x(1,nz)` in a call that passes 1 for `nc`.
+            let value = |name: &Atom| argument.actual_argument(callee, name.as_variable()?).cloned();
+            let bounds = dummy.bounds.get(dimension).map(|bounds| substituted_subscript(bounds, &value));
+            if let Some(bounds) = bounds.filter(|bounds| extent(bounds).as_ref().is_some_and(is_zero)) {
+                layout.bounds[dimension].only_index = bounds.lower().as_constant();
+            }
+        }
+        let takes_sequence = !matches!(dummy.bounds.last(), None | Some(SymbolicSubscript::Section(_, None, _)));
+        let has_other_rank = shape.axes.len() != shape.old_rank || layout.rank() != layout.old_rank;
+        takes_sequence && has_other_rank && shape.old_rank > 0 && shape.keeps_sequence() && !layout.changes_elements()
     }
 
     /// Returns whether a callee may notice a new layout of an argument that cannot be compared with its `dummy` array.
@@ -246,12 +273,18 @@ impl<'s> ComparedStatement<'_, 's> {
 
         // `call f(a)` and `call f(a(1,j))` give access to the storage, but `call f(a(:,j))` only to the section.
         let passes_storage = argument.subscripts.is_none() || self.calls.may_start_sequence(self.unit, argument);
-        let passes_other_elements =
-            if passes_storage { self.changes.layout(&argument.array, 0).moves_storage() } else { shape.is_changed() };
-        // An unknown or assumed-rank dummy argument may be allocatable or a pointer, and then gets the bounds too.
-        let may_pass_bounds =
-            dummy.is_none_or(|dummy| dummy.bounds.is_empty()) && self.changes.has_deferred_shape(&argument.array);
-        passes_other_elements || may_pass_bounds && shape.is_shifted()
+        let passes_other_elements = if passes_storage {
+            self.changes.layout(&argument.array, 0).moves_storage()
+        } else {
+            !shape.keeps_sequence()
+        };
+        // An explicit interface may ask for a rank, or for the bounds of an array that only its callee allocates.
+        let may_pass_descriptor =
+            argument.operands.may_pass_descriptor && dummy.is_none_or(|dummy| dummy.bounds.is_empty());
+        let passes_other_bounds = shape.is_shifted()
+            && self.changes.has_deferred_shape(&argument.array)
+            && (dummy.is_some() || !self.changes.is_allocated(&argument.array));
+        passes_other_elements || may_pass_descriptor && (passes_other_bounds || shape.axes.len() != shape.old_rank)
     }
 }
 

@@ -2,6 +2,8 @@
 //! first, then the shapes that the uses have for their consumers, and finally the operands with each other.
 
 mod meetings;
+mod merged_sections;
+mod old_sections;
 mod reach;
 mod repairs;
 
@@ -20,14 +22,15 @@ use super::calls::ProceduresByName;
 use super::edited_values::EditedValues;
 use super::loops::UnitLoops;
 use super::new_dimensions::NewDimensions;
+use super::removed_uses::RemovedUses;
 use super::sections::ConvertedUse;
 use super::shape::ShapeChange;
 use super::subscripts::{LoopChange, UsePair, UseVerdict, rank_mismatch_message};
 use crate::align::dimensions::LayoutChange;
 use crate::align::matching;
 use crate::message::{Message, message, quoted};
-use crate::snapshot::affine::{SymbolicSubscript, is_zero, renamed_sum, replace_references};
-use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind};
+use crate::snapshot::affine::{SymbolicSubscript, is_zero, names_in_list, renamed_sum, replace_references};
+use crate::snapshot::{ArrayUse, LoopBounds, StatementSnapshot, UnitSnapshot, UseKind, unqualified_name};
 
 /// The maximum number of uses inside subscripts for which other pairs than those in source order are tried.
 const MAX_NESTED_USES: usize = 32;
@@ -41,6 +44,7 @@ pub(crate) struct ComparedStatement<'a, 's> {
     pub unit: &'s UnitSnapshot,
     pub loops: &'a UnitLoops<'a, 's>,
     pub new_dimensions: &'a NewDimensions<'s>,
+    pub removed_uses: &'a RemovedUses<'s>,
     /// The index of the statement in its unit.
     pub index: usize,
 }
@@ -90,7 +94,7 @@ impl<'s> ComparedStatement<'_, 's> {
         let statement = self.statement();
         let context = self.context();
         let verdicts = match &context {
-            Some(context) => self.verdicts(context),
+            Some(context) => self.with_whole_expressions(self.verdicts(context), context),
             None => statement.uses.iter().map(|array_use| self.new_use_verdict(array_use)).collect(),
         };
 
@@ -286,6 +290,8 @@ impl<'s> ComparedStatement<'_, 's> {
         let shape = ShapeChange::new(pair);
         if self.changes.passes_swap_on(new) {
             return (UseVerdict::up_to_date(), shape);
+        } else if let Some(verdict) = self.merged_section_verdict(pair, context) {
+            return (verdict, shape);
         }
         // Forgotten bounds have a report of their own.
         if context.moves_indices && !(new.has_bounds() && self.changes.has_forgotten_bounds(&new.array)) {
@@ -299,15 +305,24 @@ impl<'s> ComparedStatement<'_, 's> {
             return (UseVerdict::not_compared(Doubt::Elements, message), shape);
         }
 
-        let opens_loop = !self.statement().loops.is_empty();
-        let verdict = shape
-            .consumer_verdict(old, new, opens_loop)
-            .unwrap_or_else(|| self.argument_verdict([old, new], &shape, context));
-        let doubt = self
-            .lost_halo_verdict(pair)
-            .or_else(|| self.range_verdict(new, layout))
-            .or_else(|| resized_loop_verdict(pair));
+        let opens_loop = self.statement().is_loop_header();
+        let verdict = match shape.consumer_verdict(old, new, opens_loop) {
+            // An edited test of the size is new code, and has no old version to be compared with.
+            Some(verdict) if verdict.class == UseClass::NotCompared && new.is_inquiry() && self.is_edited(context) => {
+                UseVerdict::up_to_date()
+            }
+            // Unlike an initial value, a DATA statement has no rank.
+            Some(_) if &*self.statement().head == "data" && shape.keeps_sequence() => UseVerdict::up_to_date(),
+            Some(verdict) => verdict,
+            None => self.argument_verdict([old, new], &shape, context),
+        };
+        let doubt = self.range_verdict(new, layout).or_else(|| resized_loop_verdict(pair));
         (doubt.filter(|doubt| doubt.class <= verdict.class).unwrap_or(verdict), shape)
+    }
+
+    /// Returns whether the statement was edited outside its subscripts and loop bounds.
+    fn is_edited(&self, context: &UseContext<'_>) -> bool {
+        context.old.hash != self.statement().hash
     }
 
     /// Classifies the subscripts of a use by their values. The text supplies the message and the repair if it agrees.
@@ -318,6 +333,8 @@ impl<'s> ComparedStatement<'_, 's> {
         let by_value = UsePair { old, new, ..pair }.verdict();
         if pair.is_bounds() && by_text.class == UseClass::UpToDate {
             return by_text;
+        } else if by_value.class != UseClass::UpToDate && self.has_inlined_index(pair) {
+            return UseVerdict::up_to_date();
         }
 
         let has_same_names = || {
@@ -339,7 +356,7 @@ impl<'s> ComparedStatement<'_, 's> {
         } else if by_text.class == UseClass::UnexplainedChange
             && by_value.class != UseClass::UpToDate
             && !self.changes.is_changed(&new.array)
-            && (context.old.hash != self.statement().hash || self.may_replace_sibling(pair.new, context))
+            && (self.is_edited(context) || self.may_replace_sibling(pair.new, context))
         {
             // The old statement may be a sibling of the one that was rewritten.
             UseVerdict::not_compared(
@@ -359,6 +376,21 @@ impl<'s> ComparedStatement<'_, 's> {
         } else {
             by_text
         }
+    }
+
+    /// Returns whether a use is up to date with the values that its index scalars get from unchanged arrays.
+    fn has_inlined_index(&self, pair: UsePair<'_>) -> bool {
+        let [old, new] = &[pair.old, pair.new].map(|array_use| ArrayUse {
+            subscripts: array_use.inlined_values.clone().or_else(|| array_use.values.clone()),
+            ..array_use.clone()
+        });
+        let names = || names_in_list(new.subscripts.as_deref().unwrap_or_default());
+        let is_changed = |name: &str| {
+            self.changes.changed_arrays().any(|(array, _)| unqualified_name(array) == unqualified_name(name))
+        };
+        old.inlined_values.as_ref().or(new.inlined_values.as_ref()).is_some()
+            && UsePair { old, new, ..pair }.verdict().class == UseClass::UpToDate
+            && !names().any(is_changed)
     }
 
     /// Returns whether an index may be right although it has not followed a shift by a variable. The shift may be 0,
@@ -404,18 +436,6 @@ impl<'s> ComparedStatement<'_, 's> {
             if let Some(value) = self.edits.changed_value(self.unit, &names, new_loops, loop_change) {
                 return Some(value);
             }
-
-            // After `read *, k`, the input may supply the shift that `a(k)` lacks.
-            let written_index = pair.new.subscripts.as_ref().and_then(|subscripts| subscripts.get(dimension));
-            if is_shifted
-                && is_wrong
-                && let Some(written_index) = written_index
-            {
-                let names = Vec::from_iter(written_index.names().chain(names));
-                if let Some(value) = self.edits.opaque_value(self.unit, &names, new_loops) {
-                    return Some(value);
-                }
-            }
         }
         None
     }
@@ -433,15 +453,19 @@ impl<'s> ComparedStatement<'_, 's> {
     /// Classifies a use that has no old counterpart.
     fn new_use_verdict(&self, array_use: &ArrayUse) -> UseVerdict {
         let layout = self.changes.layout(&array_use.array, 0);
-        let is_whole = array_use.spanned_dimensions != 0 && array_use.role != UseKind::Allocate;
+
         match &array_use.subscripts {
             Some(subscripts) if layout.moves_indices() && subscripts.len() != layout.rank() => {
                 UseVerdict::new(UseClass::Stale, rank_mismatch_message(array_use, subscripts.len(), &layout))
             }
-            _ if layout.moves_indices() || is_whole && layout.moves_storage() => UseVerdict::not_compared(
-                Doubt::NewUse,
-                message!(quoted(&array_use.text()), " is a new use, so it cannot be compared"),
+            _ if self.removed_uses.has_stale_copy(array_use, &layout) => UseVerdict::not_compared(
+                Doubt::MovedUse,
+                message!(
+                    quoted(&array_use.text()),
+                    " is written as it was in the old layout, but in another statement"
+                ),
             ),
+
             _ => self.range_verdict(array_use, &layout).unwrap_or_else(UseVerdict::up_to_date),
         }
     }

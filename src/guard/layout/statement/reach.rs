@@ -1,65 +1,122 @@
 //! Checks that the subscripts of a use stay within new bounds.
 
-use camfort_project::workspace::Side::New;
+use camfort_project::workspace::Side::{New, Old};
 
 use super::ComparedStatement;
 use crate::align::dimensions::LayoutChange;
 use crate::layout::agreement::SizeContext;
 use crate::layout::array_report::{Cause, Doubt, UseClass};
 use crate::layout::ranges::{clearances, range_in_loops};
-use crate::layout::subscripts::{UsePair, UseVerdict};
+use crate::layout::subscripts::UseVerdict;
 use crate::message::{Message, fortran, message, quoted};
 use crate::snapshot::ArrayUse;
-use crate::snapshot::affine::{SymbolicSubscript, is_negative, is_zero, names_in_sum};
-use crate::snapshot::footprints::range_ends;
+use crate::snapshot::affine::{SymbolicSubscript, SymbolicSum, is_zero, names_in_sum};
+
+/// The ways in which a subscript may leave new bounds, the most certain first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Overrun {
+    /// The subscript still runs up to an old bound, with a name that the new bound has lost.
+    OldBound,
+    /// The subscript is outside by a number, but a condition may exclude these values.
+    Constant,
+    Possible,
+}
 
 impl ComparedStatement<'_, '_> {
-    /// Reports a loop or a section that still runs to the end of a halo which its array has lost: `a(1-h:n+h)` after
-    /// the bounds have become `1:n`. The A rules cannot prove that fault, because `h` may be 0.
-    pub(super) fn lost_halo_verdict(&self, UsePair { new, layout, bounds, .. }: UsePair<'_>) -> Option<UseVerdict> {
-        if !layout.is_resized()
-            || layout.moves_indices()
-            || new.has_bounds()
-            || !self.changes.has_unique_bounds(&new.array)
-        {
+    /// Reports a use that is not known to avoid the elements that its array may have lost, or that lies outside a new
+    /// dimension.
+    pub(super) fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
+        if array_use.has_bounds() || !layout.is_resized() && layout.added_dimensions().is_empty() {
             return None;
         }
-        let [old_bounds, new_bounds] = bounds?;
-        let loops = self.loops.around(self.index);
-        let context = SizeContext { units: vec![self.unit], ..SizeContext::default() };
-        for (dimension, (subscript, change)) in new.subscripts.as_deref()?.iter().zip(&layout.bounds).enumerate() {
-            let range = range_in_loops(subscript, &loops);
-            let old = old_bounds.get(dimension)?;
-            let covers_old_bounds = matches!(range, SymbolicSubscript::Section(..))
-                && range_ends(&range).is_some_and(|(first, last)| *first == old.lower() && Some(last) == old.upper());
-            let Some(loss) = change.growth.iter().find(|gain| is_negative(gain)) else { continue };
+        let [_, bounds] = self.changes.bounds(&array_use.array)?;
+        let subscripts =
+            array_use.subscripts.as_deref().filter(|list| list.len() == bounds.len() && list.len() == layout.rank())?;
+        let ends = (0..subscripts.len()).flat_map(|dimension| [(dimension, 0), (dimension, 1)]);
+        let (overrun, dimension) = ends
+            .filter_map(|(dimension, end)| Some((self.overrun(array_use, layout, dimension, end)?, dimension)))
+            .min()?;
 
-            // `if (i < 1) cycle` or `if (h == 0)` may keep the use inside.
-            let is_guarded = subscript.names().chain(names_in_sum(loss)).any(|name| self.unit.tests(name));
-            if covers_old_bounds
-                && !change.is_ambiguous
-                && !is_guarded
-                && !self.shapes.sizes(New).may_always_be_zero(loss, &context)
-            {
-                let message = message!(
-                    quoted(&new.text()),
-                    " still runs through the elements that dimension ",
-                    dimension + 1,
-                    " has lost"
-                );
-                let label = message!("the bounds are now ", quoted(new_bounds.get(dimension)?));
-                let verdict = UseVerdict::new(UseClass::Stale, message);
-                return Some(UseVerdict {
-                    wrong_subscripts: vec![(dimension, label)],
-                    cause: self.header_of(subscript),
-                    ..verdict
-                });
-            }
+        let text = quoted(&array_use.text());
+        if overrun == Overrun::OldBound {
+            let message = message!(text, " still runs to the old bounds of dimension ", dimension + 1);
+            let label = message!("the bounds are now ", quoted(&bounds[dimension]));
+            return Some(UseVerdict {
+                wrong_subscripts: vec![(dimension, label)],
+                cause: self.header_of(&subscripts[dimension]),
+                ..UseVerdict::new(UseClass::Stale, message)
+            });
         }
-        None
+        let verb = if overrun == Overrun::Constant { " reaches" } else { " may reach" };
+        let message = message!(
+            text,
+            verb,
+            " beyond the new bounds (",
+            fortran(&bounds[dimension]),
+            ") of dimension ",
+            dimension + 1
+        );
+        Some(UseVerdict {
+            wrong_subscripts: vec![(dimension, Message::default())],
+            ..UseVerdict::not_compared(Doubt::Reach, message)
+        })
     }
 
-    /// Blames the header of the loop that takes a subscript into a lost halo.
+    /// Checks one end of a dimension: 0 is the lower end, and 1 the upper.
+    fn overrun(&self, array_use: &ArrayUse, layout: &LayoutChange, dimension: usize, end: usize) -> Option<Overrun> {
+        let all_bounds = self.changes.bounds(&array_use.array)?;
+        let bounds = &all_bounds[New][dimension];
+        let old_bounds = layout.old_dimensions[dimension].and_then(|old| all_bounds[Old].get(old));
+        let growth = &layout.bounds[dimension].growth[end];
+        if old_bounds.map_or(bounds.upper().is_none(), |_| is_zero(growth)) {
+            return None;
+        }
+        let sizes = self.shapes.sizes(New);
+        let units = [self.unit].into_iter().chain(self.changes.units_with_bounds(&array_use.array)).collect();
+        let context = SizeContext { units, ..SizeContext::default() };
+        if old_bounds.is_some() && sizes.is_never_negative(growth, &context) {
+            return None;
+        }
+
+        // A subscript is measured as it is written, and with the values of its index scalars.
+        let loops = self.loops.around(self.index);
+        let indices = [&array_use.subscripts, &array_use.values].map(|list| list.as_deref()?.get(dimension));
+        let distances = |bounds: &SymbolicSubscript| {
+            Vec::from_iter(indices.iter().flatten().filter_map(|index| clearances(index, bounds, &loops)[end].clone()))
+        };
+        let new_distances = distances(bounds);
+        if let Some(number) = new_distances.iter().find_map(SymbolicSum::as_constant) {
+            return (number < 0).then_some(Overrun::Constant);
+        }
+
+        let old_bounds = old_bounds?;
+        let is_size = |name: &str| old_bounds.names().chain(bounds.names()).any(|other| other == name);
+        let is_inside =
+            |distance: &SymbolicSum| names_in_sum(distance).all(is_size) && sizes.is_never_negative(distance, &context);
+        // `a(3)` is inside `a(n)` if the program sets `n` to 4.
+        let is_fixed_inside = indices[0]?.names().next().is_none()
+            && new_distances.iter().any(|distance| sizes.recorded_value(distance, &context) >= Some(0));
+        if new_distances.iter().any(is_inside) || is_fixed_inside {
+            return None;
+        }
+
+        // `if (i < 1) cycle` or `if (h == 0)` may keep the use inside.
+        let is_guarded = indices[0]?.names().chain(names_in_sum(growth)).any(|name| self.unit.tests(name));
+        let has_lost_name = names_in_sum(growth).any(|name| bounds.names().all(|other| other != name));
+        // From `a(is:ie)` to `a(isd:ied)`, nothing says which range is the wider one.
+        let has_named_start = |bounds: &SymbolicSubscript| bounds.lower().terms().any(|(_, factor)| factor > 0);
+        let is_stale = has_lost_name
+            && !(has_named_start(old_bounds) && has_named_start(bounds))
+            && bounds.upper().is_some()
+            && self.changes.has_unique_bounds(&array_use.array)
+            && distances(old_bounds).iter().any(|distance| sizes.recorded_value(distance, &context).is_some())
+            && matches!(range_in_loops(indices[0]?, &loops), SymbolicSubscript::Section(..))
+            && !is_guarded
+            && !sizes.may_always_be_zero(growth, &context);
+        Some(if is_stale { Overrun::OldBound } else { Overrun::Possible })
+    }
+
+    /// Blames the header of the loop that takes a subscript to an old bound.
     fn header_of(&self, subscript: &SymbolicSubscript) -> Option<Cause> {
         let mut loops = self.loops.with_headers(self.index);
         let (header, around) = loops.find(|(_, around)| subscript.names().any(|name| *name == *around.variable))?;
@@ -68,50 +125,8 @@ impl ComparedStatement<'_, '_> {
             message: message!(
                 "The loop over ",
                 quoted(&around.variable),
-                " still runs through a halo that was removed"
+                " still runs to the old bounds of its arrays"
             ),
         })
-    }
-
-    /// Reports a use that may lie in the elements that its array has lost, or that lies outside a new dimension.
-    pub(super) fn range_verdict(&self, array_use: &ArrayUse, layout: &LayoutChange) -> Option<UseVerdict> {
-        let added_dimensions = layout.added_dimensions();
-        let has_new_bounds = layout.is_resized() || !added_dimensions.is_empty();
-        if array_use.has_bounds() || !has_new_bounds {
-            return None;
-        }
-
-        let [_, bounds] = self.changes.bounds(&array_use.array)?;
-        let loops = self.loops.around(self.index);
-        let indices = array_use.subscripts.as_deref()?.iter().zip(array_use.values.as_deref()?);
-        for (dimension, ((index, value), (bounds, change))) in
-            indices.zip(bounds.iter().zip(&layout.bounds)).enumerate()
-        {
-            let by_text = clearances(index, bounds, &loops);
-            let by_value = clearances(value, bounds, &loops);
-            let is_added = added_dimensions.contains(&dimension) && bounds.upper().is_some();
-            for (end, growth) in change.growth.iter().enumerate().filter(|(_, growth)| is_added || !is_zero(growth)) {
-                // A condition may still exclude the indices that are outside.
-                let verb = match by_text[end].or(by_value[end]) {
-                    Some(..0) => "reaches",
-                    None if is_negative(growth) => "may reach",
-                    _ => continue,
-                };
-                let message = message!(
-                    quoted(&array_use.text()),
-                    " ",
-                    verb,
-                    " beyond the new bounds (",
-                    fortran(&bounds),
-                    ") of dimension ",
-                    dimension + 1
-                );
-                return Some(UseVerdict {
-                    wrong_subscripts: vec![(dimension, Message::default())],
-                    ..UseVerdict::not_compared(Doubt::Reach, message)
-                });
-            }
-        }
-        None
     }
 }

@@ -3,8 +3,7 @@
 use camfort_project::workspace::Side::New;
 
 use super::{ComparedStatement, UseContext};
-use crate::layout::array_report::UseClass;
-use crate::layout::repair::{NewSubscript, UseRepair};
+use crate::layout::repair::UseRepair;
 use crate::layout::subscripts::UseVerdict;
 use crate::snapshot::affine::names_in_sum;
 use crate::snapshot::{ArrayUse, StatementSnapshot, UseKind};
@@ -17,51 +16,22 @@ impl ComparedStatement<'_, '_> {
         verdict: &UseVerdict,
         context: &UseContext<'_>,
     ) -> Option<UseRepair> {
-        let is_stale = matches!(verdict.class, UseClass::Stale | UseClass::ArgumentMismatch)
-            || verdict.class == UseClass::NotCompared && array_use.operands.has_unknown_shape;
-        let subscripts = match &verdict.repair {
-            Some(subscripts) => subscripts.clone(),
-            None if is_stale => self.only_slice(array_use)?,
-            None => return None,
+        let replacement = match &verdict.repair {
+            Some(replacement) => replacement.clone(),
+            None => self.old_section(array_use, verdict, context)?,
         };
-        Some(self.repair_obstacle(array_use, context).map_or(Ok(subscripts), Err))
+        Some(self.repair_obstacle(array_use, context).map_or(Ok(replacement), Err))
     }
 
-    /// Returns whether a name in the bounds of an array still has the value that it had there, as an argument of the
-    /// declaring procedure does unless it is assigned or passed on.
-    fn keeps_value_of_bound(&self, array: &str, name: &str) -> bool {
-        let is_fixed_argument = self.shapes.sizes(New).is_fixed_argument(self.unit, name);
-        self.unit.declares(array) && (is_fixed_argument || self.unit.constants.contains_key(name))
-    }
-
-    /// Returns the subscripts with which an old use selects its elements, if its array has gained or lost dimensions of
-    /// one element.
-    fn only_slice(&self, array_use: &ArrayUse) -> Option<Vec<NewSubscript>> {
-        let layout = self.changes.layout(&array_use.array, 0);
-        let is_value = matches!(array_use.role, UseKind::Read | UseKind::Write) && !array_use.operands.shares_bounds;
-        let has_gained = layout.rank() > layout.old_rank;
-        let has_old_rank = match &array_use.subscripts {
-            Some(subscripts) => {
-                subscripts.len() == layout.old_rank && !(has_gained && array_use.role == UseKind::Allocate)
-            }
-            None => has_gained && (is_value || self.calls.passes_elements(self.unit, array_use)),
-        };
-        let is_simple =
-            layout.is_known && self.changes.has_trivial_rank_change(&array_use.array) && !layout.shifts_indices();
-        if !has_old_rank || !is_simple {
-            return None;
+    /// Returns whether a name in the bounds of an array still has the value that it had there. That holds for a
+    /// constant, and for an argument of the declaring procedure that nothing assigns.
+    pub(super) fn keeps_value_of_bound(&self, array: &str, name: &str) -> bool {
+        if self.unit.declares(array) {
+            return self.unit.constants.contains_key(name) || self.shapes.sizes(New).is_fixed_argument(self.unit, name);
         }
-
-        // After `a(n)` has become `a(n,1)`, `a(i)` becomes `a(i,1)` and `a` becomes `a(:,1)`.
-        let mut subscripts = Vec::new();
-        for (dimension, &old) in layout.old_dimensions.iter().enumerate() {
-            let text = match old {
-                Some(_) => array_use.subscripts.is_none().then(|| ":".to_owned()),
-                None => Some(self.changes.only_index(&array_use.array, dimension)?.to_string()),
-            };
-            subscripts.push(NewSubscript { stale_position: old, text });
-        }
-        Some(subscripts)
+        let declared_value =
+            self.changes.declaration(array).and_then(|declaration| declaration.written_bounds.value(name));
+        declared_value.is_some() && declared_value == self.unit.constants.get(name).copied()
     }
 
     /// Returns whether a section spans a dimension that was removed, and its consumer may mind: `sum(w(:,2))`.
@@ -95,7 +65,11 @@ impl ComparedStatement<'_, '_> {
             Vec::from_iter(operands.map(|operand| self.new_axis_order(operand)).filter(|order| order.len() > 1));
         let is_free = match array_use.role {
             UseKind::Read | UseKind::Write => !array_use.operands.has_unknown_shape,
-            UseKind::Allocate => true,
+            UseKind::Allocate | UseKind::Inquiry(..) => true,
+            // A sum would be rounded in another way.
+            UseKind::Argument(ref name, None) => {
+                matches!(&**name, "size" | "maxval" | "minval" | "any" | "all" | "count")
+            }
             // The dummy argument is compared once this use is up to date.
             _ => self.calls.passes_elements(self.unit, array_use),
         };
@@ -104,13 +78,23 @@ impl ComparedStatement<'_, '_> {
             || is_free && orders.iter().all(|order| *order == orders[0])
     }
 
+    /// Returns whether a use is a target that must be contiguous, as `a(:,j)` is, but not `a(j,:)`. That is so if the
+    /// pointer is CONTIGUOUS, or gets another rank.
+    fn is_contiguous_target(&self, array_use: &ArrayUse) -> bool {
+        let pointers = self.statement().uses.iter().filter(|other| array_use.is_combined_with(other));
+        let mut declarations = pointers.filter_map(|pointer| self.changes.declaration(&pointer.array));
+        self.statement().is_pointer_assignment()
+            && array_use.spanned_dimensions != 0
+            && (array_use.role == UseKind::Sequence || declarations.any(|declaration| declaration.is_contiguous))
+    }
+
     /// Returns the reason why new subscripts may not restore the meaning of a stale use.
     fn repair_obstacle(&self, array_use: &ArrayUse, context: &UseContext<'_>) -> Option<&'static str> {
         let layout = self.changes.layout(&array_use.array, 0);
         let is_by_storage = matches!(array_use.role, UseKind::Equivalence | UseKind::Reshape)
             || self.calls.may_start_sequence(self.unit, array_use);
         let UseContext { old, old_loops, new_loops, loop_change, .. } = context;
-        let is_edited = old.hash != self.statement().hash
+        let is_edited = self.is_edited(context)
             || !loop_change.renamings.is_empty()
             || !loop_change.shift.is_empty()
             || layout.shifts_indices() && new_loops.iter().any(|new_loop| !old_loops.contains(new_loop));
@@ -127,8 +111,8 @@ impl ComparedStatement<'_, '_> {
             Some("the bounds are arguments of a call")
         } else if layout.shifts_indices() && !new_loops.is_empty() && self.loops.has_edited_terms() {
             Some("another use of a loop variable was edited, so the loop may be meant to shift")
-        } else if layout.shifts_indices() && self.loops.shares_counter(self.index) {
-            Some("a callee can read a loop variable, so the loop may be meant to shift")
+        } else if (layout.moves_dimensions() || layout.is_resized()) && self.is_contiguous_target(array_use) {
+            Some("the pointer needs contiguous elements")
         } else if shift_names.any(|name| !self.keeps_value_of_bound(&array_use.array, name)) {
             Some("the variable by which the indices shift may have another value here")
         } else if self.may_need_old_rank(array_use) {
@@ -137,9 +121,11 @@ impl ComparedStatement<'_, '_> {
             Some("the statement or a loop around it was edited too")
         } else if !self.keeps_meaning_if_transposed(array_use, old) {
             Some("the section would be transposed, and what it is used with would not")
-        } else if subscripts.any(|index| {
-            self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
-        }) {
+        } else if (layout.shifts_indices() || !layout.keeps_order())
+            && subscripts.any(|index| {
+                self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
+            })
+        {
             Some("a variable in the subscripts was edited too")
         } else {
             None

@@ -11,7 +11,7 @@ use camfort_syntax::{Argument, Part, Reference, StatementId};
 use super::{UseCollector, last_list};
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{Atom, SymbolicSum, sum_of};
-use crate::snapshot::{ArgumentPosition, MentionKind, UseKind};
+use crate::snapshot::{ArgumentPosition, CallArgument, MentionKind, UseKind};
 
 impl<'t> UseCollector<'_, 't> {
     /// Visits the arguments of a procedure that is not intrinsic.
@@ -36,7 +36,16 @@ impl<'t> UseCollector<'_, 't> {
         // A function without an explicit interface returns a scalar.
         let is_external =
             matches!(kind, Some(SymbolKind::Function { interface: None } | SymbolKind::ExternalProcedure));
-        self.operands().has_unknown_shape |= array_result.is_some() || interface.is_none() && !is_external;
+        let is_impure_elemental =
+            interface.is_some_and(|interface| interface.is_elemental && interface.result.is_some());
+        self.operands().has_unknown_shape |=
+            array_result.is_some() || is_impure_elemental || interface.is_none() && !is_external;
+
+        let is_indirect = call.parts.len() > 1 || matches!(kind, Some(SymbolKind::Generic { .. }));
+        let is_imported = symbol
+            .map(|symbol| recorder.resolved.symbol(symbol))
+            .is_some_and(|symbol| symbol.is_doubtful || symbol.use_associated && !is_external);
+        let may_pass_descriptor = is_indirect || is_imported || interface.is_some();
 
         let first_use = self.uses.len();
         for (index, argument) in arguments.enumerate() {
@@ -48,6 +57,7 @@ impl<'t> UseCollector<'_, 't> {
                 UseKind::Argument(Arc::clone(procedure), Some(argument_position(recorder, index, argument)))
             };
             self.consume(kind, |collector| {
+                collector.operands().may_pass_descriptor = may_pass_descriptor;
                 walk_argument(collector, argument, Access::Read);
                 if collector.operands().has_unknown_shape && !is_scalar {
                     collector.mention(MentionKind::Procedure, procedure, argument.span);
@@ -55,7 +65,6 @@ impl<'t> UseCollector<'_, 't> {
             });
         }
 
-        let is_indirect = call.parts.len() > 1 || matches!(kind, Some(SymbolKind::Generic { .. }));
         self.describe_call(call, is_indirect, first_use);
     }
 
@@ -77,10 +86,13 @@ impl<'t> UseCollector<'_, 't> {
         let mut arguments = size_arguments(file, self.id, last);
         let specific = if is_indirect { only_specific(file, self.id, call) } else { None };
         if let Some(specific) = &specific {
-            arguments.iter_mut().for_each(|(position, _)| specific.use_keyword(position));
+            arguments.iter_mut().for_each(|argument| specific.use_keyword(&mut argument.position));
             if let Some(dummy) = &specific.object {
-                let object = SymbolicSum::atom(Atom::variable(&file.path(parents)));
-                arguments.push((ArgumentPosition::Keyword(Arc::clone(dummy)), object));
+                arguments.push(CallArgument {
+                    position: ArgumentPosition::Keyword(Arc::clone(dummy)),
+                    value: SymbolicSum::atom(Atom::variable(&file.path(parents))),
+                    may_be_integer: false,
+                });
             }
         }
 
@@ -122,7 +134,10 @@ impl<'t> UseCollector<'_, 't> {
         let recorder = self.recorder;
         let name = self.recorder.texts.intern(function.name);
         let Some(list) = last_list(call) else { return };
-        if matches!(function.shape, ResultShape::Elemental | ResultShape::Sequence) {
+        if function.name == "random_number" {
+            let arrays = list.items.iter().filter_map(Argument::expression);
+            return arrays.for_each(|array| self.consume_value(UseKind::Sequence, array));
+        } else if matches!(function.shape, ResultShape::Elemental | ResultShape::Sequence) {
             self.operands().shares_bounds |= function.name == "move_alloc";
             return self.collect_operands(list.items.iter(), intrinsics::function(function.name).is_none());
         }
@@ -156,7 +171,7 @@ impl<'t> UseCollector<'_, 't> {
             ResultShape::Bounds => dimension.is_some(),
             shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
         };
-        self.operands().has_unknown_shape |= !is_scalar && !is_operand;
+        self.operands().has_unknown_shape |= !is_scalar && !is_operand && function.name != "null";
 
         let first_use = self.uses.len();
         let outer_operands = self.consumer.operands;
@@ -185,7 +200,7 @@ impl<'t> UseCollector<'_, 't> {
 
 /// Returns the arguments of a call from which a dummy array can take its bounds: the integers, and the variables that
 /// it can name as in `grid%nx` or `size(a)`.
-fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<(ArgumentPosition, SymbolicSum)> {
+fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<CallArgument> {
     let is_integer =
         |value| file.context(id).type_of(value).is_none_or(|type_| type_.category == TypeCategory::Integer);
     let mut values = Vec::new();
@@ -193,7 +208,11 @@ fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<
         if let Some(value) = argument.expression()
             && (argument.reference().is_some() || is_integer(value))
         {
-            values.push((argument_position(file, index, argument), sum_of(value, file.context(id))));
+            values.push(CallArgument {
+                position: argument_position(file, index, argument),
+                value: sum_of(value, file.context(id)),
+                may_be_integer: is_integer(value),
+            });
         }
     }
     values

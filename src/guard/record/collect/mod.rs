@@ -8,6 +8,8 @@ mod statements;
 
 pub(super) use arguments::{argument_position, callee_name};
 
+use std::cell::Cell;
+
 use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
 use camfort_semantics::names::{PartClass, SymbolId, SymbolType};
 use camfort_source::Span;
@@ -15,6 +17,7 @@ use camfort_syntax::intrinsics;
 use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_expression, walk_list};
 use camfort_syntax::*;
 
+use super::footprints::IndexValue;
 use super::outline::is_procedure;
 use super::units::FileRecorder;
 use crate::snapshot::affine::{SumEvaluator, SymbolicSubscript, sum_of};
@@ -22,12 +25,14 @@ use crate::snapshot::{
     ArrayUse, LoopBounds, Mention, MentionKind, OperandSet, UseKind, collect_exact, unqualified_name,
 };
 
+/// A function that returns the value of an index.
+pub(super) type IndexEvaluator<'e> = &'e dyn Fn(&Expression) -> IndexValue;
+
 /// Collects the array uses of a statement, in source order.
 pub(super) struct UseCollector<'r, 't> {
     recorder: &'r FileRecorder<'t>,
     id: StatementId,
-    /// Returns the value of an index.
-    evaluate: SumEvaluator<'r>,
+    evaluate: IndexEvaluator<'r>,
     pub uses: Vec<ArrayUse>,
     pub loops: Vec<LoopBounds>,
     pub mentions: Vec<Mention>,
@@ -111,9 +116,22 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
         let walk = |collector: &mut Self| walk_expression(collector, expression, access);
         self.consumer.is_operand |=
             !matches!(expression.kind, ExpressionKind::Reference(_) | ExpressionKind::ImpliedDo(_));
-        self.consumer.is_in_implied_do |= matches!(expression.kind, ExpressionKind::ImpliedDo(_));
+        if let ExpressionKind::ImpliedDo(implied_do) = &expression.kind {
+            self.consumer.is_in_implied_do = true;
+            if matches!(access, Access::Input | Access::Output) {
+                self.collect_implied_loop(implied_do);
+            }
+        }
         match (&expression.kind, access) {
             (ExpressionKind::Reference(_), _) => walk(self),
+            // The procedure of a defined operator gets its operands as arguments.
+            (kind, _) if has_defined_operator(kind) => {
+                self.operands().has_unknown_shape = true;
+                self.consume(UseKind::Sequence, |collector| {
+                    collector.consumer.is_operand = true;
+                    walk(collector);
+                });
+            }
             (ExpressionKind::ArrayConstructor { values, .. }, _) => {
                 self.operands().has_unknown_shape = true;
                 values.iter().for_each(|value| self.consume_value(UseKind::Sequence, value));
@@ -127,8 +145,8 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
 }
 
 impl<'r, 't> UseCollector<'r, 't> {
-    /// Collects the uses of a statement. `evaluate` returns the value of an index.
-    pub(super) fn collect(recorder: &'r FileRecorder<'t>, id: StatementId, evaluate: SumEvaluator<'r>) -> Self {
+    /// Collects the uses of a statement.
+    pub(super) fn collect(recorder: &'r FileRecorder<'t>, id: StatementId, evaluate: IndexEvaluator<'r>) -> Self {
         let (uses, loops, mentions, masked_spans) = Default::default();
         let consumer = Consumer {
             kind: UseKind::Read,
@@ -142,6 +160,14 @@ impl<'r, 't> UseCollector<'r, 't> {
             UseCollector { recorder, id, evaluate, uses, loops, mentions, masked_spans, operand_sets, consumer };
         let tree = recorder.tree;
         collector.collect_statement(&tree.statements[id].kind);
+
+        // The loops of a statement enclose all its uses, so two ranges for one variable cannot be distinguished.
+        let loops = &mut collector.loops;
+        loops.dedup();
+        if (1..loops.len()).any(|count| loops[..count].iter().any(|earlier| earlier.variable == loops[count].variable))
+        {
+            loops.clear();
+        }
 
         // The mask of a WHERE construct is an operand of each statement in it.
         let mut where_constructs =
@@ -183,6 +209,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         self.mentions.push(Mention {
             kind,
             name: self.recorder.texts.intern(name),
+            list: None,
             provenance: self.recorder.provenance(span),
         });
     }
@@ -355,6 +382,19 @@ impl<'r, 't> UseCollector<'r, 't> {
             Some(recorder.subscripts.intern(subscripts.collect::<Vec<_>>()))
         };
         let subscripts = convert(&|index| sum_of(index, recorder.context(self.id)));
+        let has_inlined_value = Cell::new(false);
+        let plain_value = |index: &Expression| {
+            let IndexValue { plain, inlined } = (self.evaluate)(index);
+            has_inlined_value.set(has_inlined_value.get() || inlined.is_some());
+            plain
+        };
+        let inlined_value = |index: &Expression| {
+            let IndexValue { plain, inlined } = (self.evaluate)(index);
+            inlined.unwrap_or(plain)
+        };
+        let values = if self.consumer.is_in_implied_do { subscripts.clone() } else { convert(&plain_value) };
+        let inlined_values = if has_inlined_value.get() { convert(&inlined_value) } else { None };
+
         let arguments = list.map(|list| list.items.as_slice()).unwrap_or_default();
         let nested_reference = self.consumer.is_in_subscript.then(|| recorder.context(self.id).resolve_span(span));
         self.masked_spans.extend(list.map(|list| list.span));
@@ -370,7 +410,8 @@ impl<'r, 't> UseCollector<'r, 't> {
             role,
             array: recorder.texts.intern(array),
             name: recorder.texts.intern(path),
-            values: if self.consumer.is_in_implied_do { subscripts.clone() } else { convert(self.evaluate) },
+            values,
+            inlined_values,
             subscripts,
             spanned_dimensions,
             nested_reference,
@@ -380,6 +421,13 @@ impl<'r, 't> UseCollector<'r, 't> {
             places: collect_exact(arguments.iter().map(|argument| recorder.provenance(argument.span))),
         });
     }
+}
+
+fn has_defined_operator(kind: &ExpressionKind) -> bool {
+    if let ExpressionKind::Binary(chain) = kind {
+        return chain.rest.iter().any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_)));
+    }
+    matches!(kind, ExpressionKind::Unary(UnaryOperator::Defined(_), _))
 }
 
 /// Returns whether a use of a structure depends on the order of the elements of its components.

@@ -144,7 +144,7 @@ impl<'t> UseCollector<'_, 't> {
 
     fn collect_loop_bounds(&mut self, kind: &'t StatementKind) {
         for (variable, lower, upper, step) in kind.loop_controls() {
-            let value = |bound: &Expression| Some((self.evaluate)(bound));
+            let value = |bound: &Expression| Some((self.evaluate)(bound).plain);
             let bounds = SymbolicSubscript::Section(value(lower), value(upper), step.and_then(value));
             let variable = self.recorder.texts.intern(self.recorder.text(variable.name));
             self.loops.push(LoopBounds { variable, bounds: self.recorder.bounds.intern(bounds) });
@@ -153,6 +153,15 @@ impl<'t> UseCollector<'_, 't> {
                 self.expression(bound, Access::Read);
             }
         }
+    }
+
+    /// Records an implied DO in the list of an I/O statement as a loop that the statement opens.
+    pub(super) fn collect_implied_loop(&mut self, implied_do: &ImpliedDo) {
+        let value = |bound: &Expression| sum_of(bound, self.recorder.context(self.id));
+        let [lower, upper] = [&implied_do.lower, &implied_do.upper].map(|bound| Some(value(bound)));
+        let bounds = SymbolicSubscript::Section(lower, upper, implied_do.step.as_ref().map(value));
+        let variable = self.recorder.texts.intern(self.recorder.text(implied_do.variable.name));
+        self.loops.push(LoopBounds { variable, bounds: self.recorder.bounds.intern(bounds) });
     }
 
     /// Records the shape that RESHAPE gives to the array that is assigned.
@@ -164,6 +173,7 @@ impl<'t> UseCollector<'_, 't> {
         self.uses.push(ArrayUse {
             role: UseKind::Reshape,
             values: subscripts.clone(),
+            inlined_values: None,
             subscripts,
             places: ThinVec::new(),
             ..array_use

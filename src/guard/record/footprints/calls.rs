@@ -24,7 +24,7 @@ pub(super) fn resolved_call(values: &UnitValues<'_>, position: FlowPosition, cal
         if (dummy.attributes.allocatable || dummy.attributes.pointer) && dummy.shape.is_some() && is_whole {
             arrays.push((dummy.name.clone(), file.provenance(value.span)));
         } else if dummy.type_.is_some_and(|type_| type_.is_integer()) {
-            integers.push((dummy.name.clone(), values.evaluate_in_names(position, value)));
+            integers.push((dummy.name.clone(), values.evaluate_in_names(position, value).plain));
         }
     }
     let location = file.provenance(call.span());

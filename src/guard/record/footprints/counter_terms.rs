@@ -120,7 +120,7 @@ impl TermFinder<'_, '_> {
                 callee.scope == variable.scope && callee.kind.interface().is_some() && !callee.use_associated;
             if is_call && (is_global || is_contained) {
                 let term = self.term(reference.span(), SymbolicSum::atom(Atom::variable(file.text(counter))));
-                self.terms.push(CounterTerm { is_in_callee: true, ..term });
+                self.terms.push(term);
             }
         });
     }
@@ -155,7 +155,7 @@ impl TermFinder<'_, '_> {
         let head = statement_head(&self.values.statement(self.position).kind, file);
         let header = file.provenance(self.header);
         let location = file.provenance(span);
-        CounterTerm { head, comparison: None, sum, offset: 0.0, is_in_callee: false, header, location }
+        CounterTerm { head, comparison: None, sum, offset: 0.0, header, location }
     }
 
     /// Evaluates an expression as a sum. A conversion to a real number does not change the value.
@@ -174,7 +174,7 @@ impl TermFinder<'_, '_> {
             if !as_name(operand).is_some_and(|name| self.is_integer(name)) {
                 return SymbolicSum::atom(file.context(id).resolve(operand));
             }
-            let value = self.values.evaluate_in_names(self.position, operand);
+            let value = self.values.evaluate_in_names(self.position, operand).plain;
             if value.atoms().any(|atom| atom.as_variable().is_some_and(|name| self.counters.contains(&name))) {
                 self.seen_names.borrow_mut().insert(operand.span.start);
             }

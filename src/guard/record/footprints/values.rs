@@ -1,5 +1,6 @@
 //! Writes the indices of a unit as sums over names, since two versions share no symbols.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -23,6 +24,14 @@ use rustc_hash::FxHashMap;
 use crate::record::units::FileRecorder;
 use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, map_atoms, sum_with, written};
 use crate::snapshot::footprints::{inquiry_atom, substituted, triplet};
+
+/// An index with the values of its scalars.
+pub(crate) struct IndexValue {
+    /// The index without the values that have array references, whose text a new layout could change.
+    pub plain: SymbolicSum,
+    /// The index with these values too, if it has any: `map(i)+1` for `k+1` after `k = map(i)`.
+    pub inlined: Option<SymbolicSum>,
+}
 
 /// The variable of one counted loop.
 pub(super) struct Counter {
@@ -163,21 +172,27 @@ impl<'t> UnitValues<'t> {
         SymbolicSubscript::from_argument(argument, &|expression| self.evaluate(position, expression))
     }
 
-    /// Evaluates an index in terms of the program's own names. A scalar is replaced only by a single value without
-    /// array references, whose text a new layout could change.
-    pub(crate) fn evaluate_in_names(&self, position: FlowPosition, index: &Expression) -> SymbolicSum {
+    /// Evaluates an index in terms of the program's own names. A scalar is replaced only by a single value.
+    pub(crate) fn evaluate_in_names(&self, position: FlowPosition, index: &Expression) -> IndexValue {
         let context = self.scalars.expression_context(position);
-        sum_with(index, context, &|operand| {
-            if as_name(operand).is_some() {
-                let value = self.evaluate(position, operand);
-                let has_reference_or_choice =
-                    value.atoms().any(|atom| atom.contains(|kind| kind.has_parentheses() || *kind == Form::Choice));
-                if !has_reference_or_choice {
-                    return substituted(&value, &|atom| self.counter_name(atom));
+        let has_skipped_reference = Cell::new(false);
+        let evaluate = |may_have_references: bool| {
+            sum_with(index, context, &|operand| {
+                if as_name(operand).is_some() {
+                    let value = self.evaluate(position, operand);
+                    let has = |is_wanted: fn(&Form) -> bool| value.atoms().any(|atom| atom.contains(is_wanted));
+                    if !has(|form| *form == Form::Choice) {
+                        if may_have_references || !has(Form::has_parentheses) {
+                            return substituted(&value, &|atom| self.counter_name(atom));
+                        }
+                        has_skipped_reference.set(true);
+                    }
                 }
-            }
-            SymbolicSum::atom(context.resolve(operand))
-        })
+                SymbolicSum::atom(context.resolve(operand))
+            })
+        };
+        let plain = evaluate(false);
+        IndexValue { plain, inlined: has_skipped_reference.get().then(|| evaluate(true)) }
     }
 
     /// Returns an index that has one of several values. `exact` is the index as it is written. It is preferred, unless

@@ -57,7 +57,8 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     }
 
     /// Returns the extents of the array operands of an expression that is assigned to `target`. Each operand has the
-    /// shape of the expression. Returns `None` if the expression is certainly a scalar.
+    /// shape of the expression. Returns `None` if the assignment cannot give `target` another shape: the expression is
+    /// a scalar, or has `target` itself as an operand.
     pub(super) fn operand_extents(
         &mut self,
         id: StatementId,
@@ -67,6 +68,10 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         let mut all_extents = Vec::new();
         for operand in self.array_operands(id, value)? {
             let ExpressionKind::Reference(reference) = &operand.kind else { continue };
+            let context = self.sums.scan.context(id);
+            if context.resolve_reference(reference) == context.resolve_reference(target) {
+                return None;
+            }
             let extents = self.extents(id, operand).filter(|extents| !extents.is_empty());
             let extents = extents.or_else(|| self.sibling_extents(id, target, reference));
             all_extents.extend(extents.or_else(|| self.copy_extents(id, target, reference)));

@@ -1,7 +1,7 @@
 //! Plain `guard` against random changes of dimensions in which one edit may be forgotten. gfortran is the judge.
 //!
-//! - A finished change has no error.
-//! - A change with other results has an error. A warning is not enough.
+//! - A finished change has no error, apart from uses to review (G004).
+//! - A change with other results has an error. A use to review is not enough.
 //! - If `--fix-code` removes the errors, the results are the old ones.
 //!
 //! `CAMFORT_SEED=N` tries other programs.
@@ -95,9 +95,10 @@ fn random_change(random: &mut Random, number: usize) -> Change {
     }
 }
 
-/// Returns whether `guard` reports an error in each module.
-fn errors(folder: &Folder, count: usize) -> Vec<bool> {
-    let output = folder.run(&["guard", "--base", "old", "new", "--format", "json", "--verbose"]).output;
+/// Returns whether `guard` reports an error in each module, given further options.
+fn errors(folder: &Folder, count: usize, options: &[&str]) -> Vec<bool> {
+    let output =
+        folder.run(&[&["guard", "--base", "old", "new", "--format", "json", "--verbose"], options].concat()).output;
     let report: Value = serde_json::from_str(&output).unwrap();
     let errors =
         Vec::from_iter(report["findings"].as_array().unwrap().iter().filter(|finding| finding["severity"] == "error"));
@@ -117,10 +118,10 @@ fn a_forgotten_edit_that_changes_the_results_is_an_error() {
 
     let expected = results(&folder, "old", count);
     let unfixed = results(&folder, "new", count);
-    let has_error = errors(&folder, count);
+    let has_error = errors(&folder, count, &["--ignore", "G004"]);
     folder.run(&["guard", "--base", "old", "new", "--fix", "--fix-code", "--quiet"]);
     let fixed = results(&folder, "new", count);
-    let still_has_error = errors(&folder, count);
+    let still_has_error = errors(&folder, count, &[]);
 
     let mut failures = String::new();
     let mut repaired_count = 0;

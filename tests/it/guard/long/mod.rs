@@ -6,6 +6,7 @@ mod interpreter_oracle;
 mod layout_oracle;
 mod normal_form_oracle;
 mod refactorings;
+mod relayout;
 mod same_results_mutants;
 mod same_results_oracle;
 mod self_comparison;

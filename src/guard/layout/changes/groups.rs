@@ -1,0 +1,414 @@
+//! Spreads a changed layout along the [links](super::links) between arrays, in both directions.
+//!
+//! A link passes on only what a section cannot hide. That is always the order of the dimensions. A shift, a halo and a
+//! new dimension pass only where an array takes the bounds of another, and a halo also where a dummy array needs it.
+//!
+//! An array whose bounds already fit, such as `x(:,:)` or `x(n,n)` after a swap, *inherits* the layout and passes it
+//! on. Any other array is a [follower](super::followers), and passes it on once its bounds have been repaired.
+
+use std::collections::VecDeque;
+
+use camfort_project::workspace::Side::{New, Old};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::ChangedArrays;
+use super::followers::Follower;
+use super::links::{End, Link, Links};
+use super::votes::count_votes;
+use crate::align::AlignedVersions;
+use crate::align::dimensions::{Growth, LayoutChange, extent};
+use crate::layout::array_report::UseClass;
+use crate::layout::calls::Dummy;
+use crate::layout::shape::ShapeChange;
+use crate::layout::subscripts::{LoopChange, UsePair};
+use crate::snapshot::affine::{Atom, SymbolicSubscript, SymbolicSum, is_zero, names_in_sum, renamed_sum, variable_of};
+use crate::snapshot::footprints::substituted;
+use crate::snapshot::{ArrayUse, DeclarationKind, UnitSnapshot, UseKind, host_name, is_within};
+
+/// The kinds of dummy arrays that serve actual arguments of several layouts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Helper {
+    /// The procedure treats all elements alike, as `x = 0` does, so any layout suits it.
+    Indifferent,
+    /// The procedure may suit another layout.
+    General,
+}
+
+impl<'s> ChangedArrays<'s> {
+    /// Passes the layouts on until no further array inherits one, and finds the followers.
+    pub(super) fn follow_links(&mut self, links: &Links<'s>, versions: &AlignedVersions<'s>) {
+        self.followers.clear();
+        self.helpers.clear();
+        // The arrays whose layout is certain go first, because they may correct the guesses about the others.
+        let mut sources = Vec::from_iter(links.arrays().filter(|array| self.is_changed(array)));
+        sources.sort_by_cached_key(|array| !self.has_certain_layout(array));
+
+        let mut visited = FxHashSet::default();
+        for source in sources {
+            let mut leaders = VecDeque::from_iter(visited.insert(source).then_some(source));
+            while let Some(leader) = leaders.pop_front() {
+                for link in links.of(leader) {
+                    let ends @ [_, other] = link.ends_from(leader);
+                    let array = other.array();
+                    let is_decided = visited.contains(array) || self.has_certain_layout(array);
+                    if !is_decided
+                        && let Some(layout) = self.required_layout(links, versions, link, ends)
+                        && self.follow(versions, link, ends, layout)
+                    {
+                        visited.insert(array);
+                        leaders.push_back(array);
+                    }
+                }
+            }
+        }
+        self.confirmed_dummies =
+            visited.into_iter().filter(|array| self.has_changed_as_its_arguments(links, array)).collect();
+    }
+
+    /// Returns whether an array has a new layout that its extents or another array determine.
+    fn has_certain_layout(&self, array: &str) -> bool {
+        let has_extents = self.bounds(array).is_some_and(|[_, new]| new.iter().any(|bounds| bounds.upper().is_some()));
+        self.inherited.contains(array) || has_extents && self.is_changed(array) && self.is_implied_by_bounds(array)
+    }
+
+    /// Returns the kind of helper that a dummy array belongs to, if it gets a changed array and does not follow it.
+    pub(crate) fn helper(&self, dummy: &str) -> Option<Helper> {
+        self.helpers.get(dummy).copied()
+    }
+
+    /// Gives the array at the second end a layout if its bounds fit that, and else records it as a follower. Returns
+    /// whether it has got the layout.
+    fn follow(
+        &mut self,
+        versions: &AlignedVersions<'s>,
+        link: Link<'s>,
+        [leader, end]: [End<'s>; 2],
+        layout: LayoutChange,
+    ) -> bool {
+        let array = end.array();
+        let Some([old, new]) = self.bounds(array) else { return false };
+        let is_deferred = self.has_deferred_shape(array) && !self.is_allocated(array);
+        let Some(required) = layout.moved_bounds(old, is_deferred) else { return false };
+        let is_certain = self.has_certain_layout(leader.array());
+        // `x(1:2,0:1)` can keep its bounds in a swap, if its indices shift.
+        let is_square =
+            required.iter().map(extent).eq(new.iter().map(extent)) && new.iter().all(|bounds| bounds.upper().is_some());
+        let (layout, required) = match old == new && is_square && layout.is_permuted() && !link.shares_bounds() {
+            true => (LayoutChange::between([old, new], layout.old_dimensions), new.to_vec()),
+            false => (layout, required),
+        };
+
+        if !required
+            .iter()
+            .map(SymbolicSubscript::with_lower_bound)
+            .eq(new.iter().map(SymbolicSubscript::with_lower_bound))
+        {
+            if old == new
+                && !layout.loses_slices
+                && self.layouts.get(array).is_none_or(|own| own.is_identity() || *own == layout)
+            {
+                let follower =
+                    Follower { layout: layout.clone(), leader: leader.array(), links: Vec::new(), is_certain };
+                let follower = self.followers.entry(array).or_insert(follower);
+                follower.links.extend((follower.layout == layout).then_some(link));
+            }
+            return false;
+        }
+
+        // A section does not show all dimensions, and the subscripts of an array may tell more than its link.
+        if let Some(own) = self.layouts.get(array).filter(|own| !own.is_identity() && **own != layout) {
+            let uses = versions.matched_uses(&|name| name == array).remove(array).unwrap_or_default();
+            if !end.is_whole() || count_votes(own, &uses) > count_votes(&layout, &uses) {
+                return false;
+            }
+        }
+        if is_certain {
+            self.inherited.insert(array);
+        }
+        self.layouts.insert(array.to_owned(), layout);
+        true
+    }
+
+    /// Returns the change that the array at the first end of a link requires of the array at the second.
+    fn required_layout(
+        &mut self,
+        links: &Links<'s>,
+        versions: &AlignedVersions<'s>,
+        link: Link<'s>,
+        ends @ [leader, follower]: [End<'s>; 2],
+    ) -> Option<LayoutChange> {
+        let value = self.change_at(leader)?;
+        let mut layout = if link.shares_bounds() { value.layout_with_bounds() } else { value.layout() }?;
+        if layout.is_identity() {
+            return None;
+        }
+
+        let is_edited = self.bounds(follower.array()).is_some_and(|[old, new]| old != new);
+        let mut takes_extents = link.shares_bounds() || is_edited;
+        let mut takes_rank = takes_extents;
+        match ends {
+            [_, End::Dummy(dummy)] if links.has_unknown_callers(dummy) => return None,
+            // If all actual arguments have one halo, new bounds are a smaller edit than a section in each call.
+            [_, End::Dummy(dummy)] if self.change_of_arguments(links, dummy).is_some() => {
+                takes_extents |= !needs_old_extents(links, dummy, &layout);
+                takes_rank |= layout.added_dimensions().is_empty();
+            }
+            [_, End::Dummy(dummy)] => {
+                if let Some(helper) = self.helper_kind(links, versions, dummy).filter(|_| !takes_extents) {
+                    self.helpers.insert(follower.array(), helper);
+                    return None;
+                }
+            }
+            [End::Dummy(_), End::Use(_)] => takes_extents = true,
+            [End::Use(_), End::Use([_, new])] => {
+                // A halo below would shift and resize an array that numbers its elements from 1, which is no layout.
+                let keeps_start = layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
+                takes_extents = link.shares_bounds() || self.takes_shape(new) && keeps_start;
+            }
+        }
+
+        if !takes_extents {
+            layout.bounds.iter_mut().for_each(|change| change.growth = Growth::default());
+        }
+        let has_same_dimensions = layout.rank() == layout.old_rank && layout.added_dimensions().is_empty();
+        if layout.is_identity() || !has_same_dimensions && !takes_rank {
+            return None;
+        }
+        match ends {
+            [_, End::Dummy((callee, _))] => in_terms_of_callee(layout, link, callee),
+            [End::Dummy((callee, _)), End::Use(uses)] => whole_layout(in_terms_of_caller(layout, link, callee)?, uses),
+            [End::Use(_), End::Use(uses)] => whole_layout(layout, uses),
+        }
+    }
+
+    /// Returns the change of the value at an end of a link, if it is known. Stale subscripts count as repaired.
+    fn change_at(&self, end: End<'_>) -> Option<ShapeChange> {
+        let [old, new] = match end {
+            End::Dummy((_, dummy)) => {
+                let layout = self.layout(&dummy.array, dummy.bounds.len());
+                return layout.is_known.then(|| ShapeChange::of_array(&layout));
+            }
+            End::Use(uses) => uses,
+        };
+        let layout = &self.layout_of_use(new);
+        let loop_change = &LoopChange::default();
+        let pair = UsePair { old, new, layout, bounds: self.bounds(&new.array), loop_change, may_resize: true };
+        if !layout.is_known {
+            None
+        } else if !layout.moves_indices() || pair.verdict().class == UseClass::UpToDate {
+            Some(ShapeChange::new(pair))
+        } else {
+            ShapeChange::after_repair(old, layout)
+        }
+    }
+
+    /// Returns whether a use gives its array the extents of a value, because no ALLOCATE statement gives it others.
+    fn takes_shape(&self, array_use: &ArrayUse) -> bool {
+        let is_allocatable = self
+            .declaration(&array_use.array)
+            .is_some_and(|declaration| declaration.kind == DeclarationKind::Allocatable);
+        array_use.may_take_shape()
+            && (is_allocatable || array_use.operands.shares_bounds)
+            && !self.is_allocated(&array_use.array)
+    }
+
+    /// Returns the change of the actual arguments of a dummy array, if all are known and have changed alike.
+    fn change_of_arguments(&self, links: &Links<'s>, dummy @ (callee, declaration): Dummy<'_>) -> Option<LayoutChange> {
+        let change = |link: Link<'_>| in_terms_of_callee(self.change_at(End::Use(link.first))?.layout()?, link, callee);
+        let mut changes = links.calls(&declaration.array).map(change);
+        let first = changes.next()?.filter(|first| !first.is_identity() && !first.loses_slices)?;
+        (links.has_all_calls(dummy) && changes.all(|other| other.as_ref() == Some(&first))).then_some(first)
+    }
+
+    fn has_changed_as_its_arguments(&self, links: &Links<'s>, array: &str) -> bool {
+        let Some(End::Dummy(dummy)) = links.calls(array).next().map(|link| link.second) else { return false };
+        let growth = |layout: &LayoutChange| Vec::from_iter(layout.bounds.iter().map(|change| change.growth.clone()));
+        self.change_of_arguments(links, dummy).zip(self.layouts.get(array)).is_some_and(|(arguments, layout)| {
+            arguments.old_dimensions == layout.old_dimensions && growth(&arguments) == growth(layout)
+        })
+    }
+
+    /// Decides whether a dummy array belongs to a general helper, given that its actual arguments differ in their
+    /// change.
+    fn helper_kind(
+        &self,
+        links: &Links<'s>,
+        versions: &AlignedVersions<'_>,
+        (callee, dummy): Dummy<'_>,
+    ) -> Option<Helper> {
+        if let Some(helper) = self.helper(&dummy.array) {
+            return Some(helper);
+        }
+        if dummy.kind == DeclarationKind::AssumedShape {
+            let units = versions.new.units.iter().filter(|unit| is_within(&unit.name, &callee.name));
+            let uses = Vec::from_iter(units.flat_map(UnitSnapshot::uses).filter(|used| *used.array == *dummy.array));
+            let is_whole = |array_use: &&ArrayUse| {
+                array_use
+                    .subscripts
+                    .as_deref()
+                    .unwrap_or_default()
+                    .iter()
+                    .all(|index| *index == SymbolicSubscript::WHOLE)
+            };
+            let is_elementwise = |array_use: &&ArrayUse| {
+                matches!(array_use.role, UseKind::Read | UseKind::Write) && !array_use.operands.has_unknown_shape
+            };
+            let meets_only_arguments = links.of(&dummy.array).count() == links.calls(&dummy.array).count();
+            if uses.iter().all(is_whole) && uses.iter().all(is_elementwise) && meets_only_arguments {
+                return Some(Helper::Indifferent);
+            } else if uses.iter().any(|array_use| matches!(array_use.role, UseKind::Inquiry(..))) {
+                return Some(Helper::General);
+            }
+        }
+        self.had_several_shapes(links, &dummy.array).then_some(Helper::General)
+    }
+
+    /// Returns whether one caller passed arrays with unlike extents to a dummy array, such as `a(n,m)` and `b(m,n)`.
+    /// The names in the bounds of different callers cannot be compared.
+    fn had_several_shapes(&self, links: &Links<'s>, dummy: &str) -> bool {
+        let mut first_extents: FxHashMap<(&str, usize), SymbolicSum> = FxHashMap::default();
+        for Link { unit, first: [old, new], .. } in links.calls(dummy) {
+            let Some([bounds, _]) = self.bounds(&new.array) else { continue };
+            for (position, dimension) in (0..bounds.len()).filter(|&dimension| old.spans(dimension)).enumerate() {
+                let Some(extent) = extent(&bounds[dimension]).filter(|_| is_open(old, dimension)) else { continue };
+                if !first_extents
+                    .entry((&unit.name, position))
+                    .or_insert_with(|| extent.clone())
+                    .has_same_terms(&extent)
+                {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+}
+
+/// Returns whether a use has all elements of a dimension.
+fn is_open(array_use: &ArrayUse, dimension: usize) -> bool {
+    array_use
+        .subscripts
+        .as_deref()
+        .is_none_or(|subscripts| subscripts.get(dimension) == Some(&SymbolicSubscript::WHOLE))
+}
+
+/// Returns whether a dummy array should keep its extents: it adapts to the new ones by itself, its callers choose
+/// them, or a use would notice.
+fn needs_old_extents(links: &Links<'_>, (procedure, dummy): Dummy<'_>, layout: &LayoutChange) -> bool {
+    let resized = layout.common_dimensions().into_iter().filter(|&(_, new)| layout.bounds[new].is_resized());
+    let resized = Vec::from_iter(resized.map(|(old, _)| old));
+    let only_grows_above = layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
+    if only_grows_above
+        && resized.iter().all(|&old| dummy.bounds.get(old).is_some_and(|bounds| bounds.upper().is_none()))
+    {
+        return true;
+    }
+
+    // The callers choose the bounds of `x(first:last)`.
+    let is_argument = |bound: SymbolicSum| {
+        let name = bound.single_term().and_then(|(atom, _)| atom.as_variable());
+        bound.constant_term() == 0 && name.is_some_and(|name| procedure.has_dummy(name))
+    };
+    if resized.iter().filter_map(|&old| dummy.bounds.get(old)).any(|bounds| is_argument(bounds.lower())) {
+        return true;
+    }
+
+    procedure.uses().filter(|array_use| *array_use.array == *dummy.array).any(|array_use| {
+        // `x(2:)` has other elements after a change of size, but `x(2:n)` does not.
+        let has_open_end = |&dimension: &usize| {
+            let subscript = array_use.subscripts.as_deref().and_then(|subscripts| subscripts.get(dimension));
+            matches!(
+                subscript,
+                None | Some(SymbolicSubscript::Section(None, ..) | SymbolicSubscript::Section(_, None, _))
+            )
+        };
+        // A callee that gets no other array can follow too.
+        let is_passed_on = |link: Link<'_>| {
+            matches!(link.second, End::Dummy(_))
+                && std::ptr::eq(link.first[New], array_use)
+                && links.calls(link.second.array()).all(|call| call.first[New].array == array_use.array)
+        };
+        resized.iter().any(has_open_end) && !links.of(&dummy.array).any(is_passed_on)
+    })
+}
+
+/// Returns the change of a whole array, given that of a use. A swap of `x(:,j,:)` is one of dimensions 1 and 3 of `x`.
+fn whole_layout(value: LayoutChange, uses: [&ArrayUse; 2]) -> Option<LayoutChange> {
+    if End::Use(uses).is_whole() {
+        return Some(value);
+    }
+    let rank = uses[Old].subscripts.as_deref()?.len();
+    let spanned = Vec::from_iter((0..rank).filter(|&dimension| uses[Old].spans(dimension)));
+    if spanned.len() != value.rank() {
+        return None;
+    }
+
+    let mut layout = LayoutChange::identity(rank);
+    for ((&dimension, position), change) in spanned.iter().zip(value.old_dimensions).zip(value.bounds) {
+        let old_dimension = *spanned.get(position?)?;
+        if change.is_resized() && !uses.iter().all(|array_use| is_open(array_use, old_dimension)) {
+            return None;
+        }
+        layout.old_dimensions[dimension] = Some(old_dimension);
+        layout.bounds[dimension] = change;
+    }
+    Some(layout)
+}
+
+/// Returns the shifts and the widths in a layout.
+fn amounts(layout: &mut LayoutChange) -> impl Iterator<Item = &mut SymbolicSum> {
+    layout.bounds.iter_mut().flat_map(|change| change.growth.iter_mut().chain([&mut change.shift]))
+}
+
+fn variables_in(sum: &SymbolicSum) -> impl Iterator<Item = &str> {
+    names_in_sum(sum).map(variable_of).filter(|name| name.starts_with(char::is_alphabetic))
+}
+
+fn is_local(unit: &UnitSnapshot, name: &str) -> bool {
+    unit.has_dummy(name) || unit.defines(name)
+}
+
+/// Writes the change of an actual argument with the callee's names. Returns `None` if it has no name for a width.
+fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSnapshot) -> Option<LayoutChange> {
+    for amount in amounts(&mut layout) {
+        let mut names = FxHashMap::default();
+        for name in variables_in(amount) {
+            let value = SymbolicSum::atom(Atom::variable(name));
+            let dummy =
+                callee.dummies.iter().find(|dummy| call.first[New].actual_argument(callee, dummy) == Some(&value));
+            // An internal procedure sees the variables of its host.
+            let is_hidden =
+                is_local(callee, name) || is_local(call.unit, name) && host_name(&callee.name) != call.unit.name;
+            match dummy {
+                Some(dummy) => _ = names.insert(name.to_owned(), dummy.clone()),
+                None if is_hidden => return None,
+                None => {}
+            }
+        }
+        *amount = renamed_sum(amount, &names);
+    }
+    Some(layout)
+}
+
+/// Writes the change of a dummy array with the names that the bounds of its actual argument can use. Returns `None` if
+/// there is no such name for a width.
+fn in_terms_of_caller(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSnapshot) -> Option<LayoutChange> {
+    let argument = call.first[New];
+    for amount in amounts(&mut layout) {
+        if variables_in(amount).any(|name| is_local(callee, name) && argument.actual_argument(callee, name).is_none()) {
+            return None;
+        }
+        *amount = substituted(amount, &|name| argument.actual_argument(callee, name.as_variable()?).cloned());
+        let is_usable = |name: &str| match is_local(call.unit, name) {
+            true => {
+                call.unit.declares(&argument.array)
+                    && (call.unit.has_dummy(name) || call.unit.constants.contains_key(name))
+            }
+            false => call.unit.constants.contains_key(name) || callee.constants.contains_key(name),
+        };
+        if !variables_in(amount).all(is_usable) {
+            return None;
+        }
+    }
+    Some(layout)
+}

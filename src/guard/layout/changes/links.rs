@@ -1,0 +1,183 @@
+//! Finds the places where two arrays meet in both versions: as an actual and a dummy argument, as a pointer and its
+//! target, or as operands.
+
+use std::collections::BTreeMap;
+
+use camfort_project::workspace::Side::{New, Old};
+use camfort_syntax::UnitKind;
+use rustc_hash::FxHashSet;
+
+use crate::align::AlignedVersions;
+use crate::layout::calls::{Dummy, Procedures, dummy_declaration, procedures_by_name};
+use crate::snapshot::{ArrayUse, UnitSnapshot, UseKind, plain_name};
+
+/// One of two arrays that meet.
+#[derive(Clone, Copy)]
+pub(super) enum End<'s> {
+    /// The old and the new version of a whole array or a section.
+    Use([&'s ArrayUse; 2]),
+    Dummy(Dummy<'s>),
+}
+
+impl<'s> End<'s> {
+    pub(super) fn array(self) -> &'s str {
+        match self {
+            End::Use([_, new]) => &new.array,
+            End::Dummy((_, declaration)) => &declaration.array,
+        }
+    }
+
+    /// Returns whether the end has all dimensions of its array, and no subscripts.
+    pub(super) fn is_whole(self) -> bool {
+        match self {
+            End::Use(uses) => uses.iter().all(|array_use| array_use.subscripts.is_none() || array_use.has_bounds()),
+            End::Dummy(_) => true,
+        }
+    }
+}
+
+/// A place where the elements of two arrays must correspond.
+#[derive(Clone, Copy)]
+pub(super) struct Link<'s> {
+    /// The unit with the statement.
+    pub unit: &'s UnitSnapshot,
+    /// The old and the new version of the actual argument, or of the first operand.
+    pub first: [&'s ArrayUse; 2],
+    pub second: End<'s>,
+}
+
+impl<'s> Link<'s> {
+    /// Returns the end that has an array, and then the other end.
+    pub(super) fn ends_from(self, array: &str) -> [End<'s>; 2] {
+        let first = End::Use(self.first);
+        if first.array() == array { [first, self.second] } else { [self.second, first] }
+    }
+
+    /// Returns the new versions of the uses at the ends.
+    pub(super) fn uses(self) -> impl Iterator<Item = &'s ArrayUse> {
+        let second = if let End::Use([_, new]) = self.second { Some(new) } else { None };
+        [self.first[New]].into_iter().chain(second)
+    }
+
+    /// Returns whether one array takes the bounds of the other, as a pointer and an allocatable dummy array do.
+    pub(super) fn shares_bounds(self) -> bool {
+        let is_shared = match self.second {
+            End::Use(_) => self.first[New].operands.shares_bounds,
+            End::Dummy((_, declaration)) => declaration.has_deferred_shape(),
+        };
+        is_shared && self.uses().all(|array_use| array_use.subscripts.is_none())
+    }
+
+    /// Returns whether the link is a call whose integer arguments were edited.
+    pub(super) fn has_edited_sizes(self) -> bool {
+        self.first[Old].integer_arguments().ne(self.first[New].integer_arguments())
+    }
+}
+
+/// All links of a program.
+#[derive(Default)]
+pub(super) struct Links<'s> {
+    by_array: BTreeMap<&'s str, Vec<Link<'s>>>,
+    /// The dummy arrays with an actual argument that the old version did not pass to them.
+    newly_passed: FxHashSet<&'s str>,
+    /// The plain names of the procedures that are passed on or have a generic name.
+    indirect_procedures: FxHashSet<&'s str>,
+}
+
+impl<'s> Links<'s> {
+    pub(super) fn new(versions: &AlignedVersions<'s>) -> Self {
+        let procedures = [versions.old, versions.new].map(procedures_by_name);
+        let indirect_procedures = versions.new.units.iter().flat_map(UnitSnapshot::indirect_callees).collect();
+        let mut links = Links { indirect_procedures, ..Links::default() };
+        for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
+            for (index, statement) in unit.statements.iter().enumerate() {
+                let may_meet = |array_use: &ArrayUse| {
+                    array_use.spanned_dimensions != 0 || matches!(array_use.role, UseKind::Argument(_, Some(_)))
+                };
+                if !statement.uses.iter().any(may_meet) {
+                    continue;
+                }
+                let old =
+                    pairs.as_ref().and_then(|(unit, pairs)| Some((*unit, &unit.statements[pairs.old_index(index)?])));
+                let mut values =
+                    old.map(|(_, old)| versions.renamings.matched_uses([old, statement])).unwrap_or_default();
+                values.retain(|uses| {
+                    uses.iter().all(|value| value.spanned_dimensions != 0 && value.role != UseKind::Reshape)
+                });
+                links.add_operands(unit, &values);
+
+                for new in &statement.uses {
+                    let Some(dummy) = dummy_declaration(&procedures[New], unit, new) else { continue };
+                    let actual = old.zip(values.iter().find(|uses| std::ptr::eq(uses[New], new)));
+                    match actual.filter(|((old_unit, _), uses)| {
+                        was_passed(versions, &procedures[Old], old_unit, uses[Old], dummy)
+                    }) {
+                        Some((_, &first)) => links.add(Link { unit, first, second: End::Dummy(dummy) }),
+                        None => _ = links.newly_passed.insert(&dummy.1.array),
+                    }
+                }
+            }
+        }
+        links
+    }
+
+    /// Links each of the whole arrays and sections of a statement with the first one that it must conform to.
+    fn add_operands(&mut self, unit: &'s UnitSnapshot, values: &[[&'s ArrayUse; 2]]) {
+        for (position, &second) in values.iter().enumerate() {
+            let conforms = |first: &&[&ArrayUse; 2]| {
+                first[New].is_combined_with(second[New]) && rank(first[Old]) == rank(second[Old])
+            };
+            if let Some(&first) = values[..position].iter().find(conforms) {
+                self.add(Link { unit, first, second: End::Use(second) });
+            }
+        }
+    }
+
+    fn add(&mut self, link: Link<'s>) {
+        let arrays = [&*link.first[New].array, link.second.array()];
+        if arrays[0] != arrays[1] {
+            arrays.into_iter().for_each(|array| self.by_array.entry(array).or_default().push(link));
+        }
+    }
+
+    /// Returns the names of the arrays that have links, in alphabetical order.
+    pub(super) fn arrays(&self) -> impl Iterator<Item = &'s str> {
+        self.by_array.keys().copied()
+    }
+
+    pub(super) fn of(&self, array: &str) -> impl Iterator<Item = Link<'s>> {
+        self.by_array.get(array).into_iter().flatten().copied()
+    }
+
+    /// Returns the links of a dummy array with its actual arguments.
+    pub(super) fn calls(&self, dummy: &str) -> impl Iterator<Item = Link<'s>> {
+        self.of(dummy).filter(move |link| matches!(link.second, End::Dummy(_)) && link.second.array() == dummy)
+    }
+
+    /// Returns whether a dummy array may get actual arguments through calls that are not known.
+    pub(super) fn has_unknown_callers(&self, (procedure, _): Dummy<'_>) -> bool {
+        self.indirect_procedures.contains(plain_name(&procedure.name)) || procedure.kind == UnitKind::InterfaceBody
+    }
+
+    /// Returns whether each actual argument of a dummy array has a link with it.
+    pub(super) fn has_all_calls(&self, dummy: Dummy<'_>) -> bool {
+        !self.has_unknown_callers(dummy) && !self.newly_passed.contains(dummy.1.array.as_str())
+    }
+}
+
+/// Returns whether an old actual argument went to the old version of a dummy array, and had its rank.
+fn was_passed(
+    versions: &AlignedVersions<'_>,
+    old_procedures: &Procedures<'_>,
+    old_unit: &UnitSnapshot,
+    argument: &ArrayUse,
+    (_, dummy): Dummy<'_>,
+) -> bool {
+    dummy_declaration(old_procedures, old_unit, argument).is_some_and(|(_, old_dummy)| {
+        versions.renamings.current_name(&old_dummy.array) == dummy.array && old_dummy.bounds.len() == rank(argument)
+    })
+}
+
+fn rank(value: &ArrayUse) -> usize {
+    value.spanned_dimensions.count_ones() as usize
+}

@@ -1,0 +1,61 @@
+//! Finds the names whose users must be recorded, so that a changed layout can spread through its whole group.
+
+use std::collections::BTreeSet;
+
+use rustc_hash::FxHashSet;
+
+use super::ChangedArrays;
+use crate::align::AlignedVersions;
+use crate::layout::calls::{dummy_declaration, procedures_by_name};
+use crate::snapshot::{StatementSnapshot, UseKind, host_name, plain_name, unqualified_name};
+
+impl ChangedArrays<'_> {
+    /// Returns the names of the changed arrays and the followers that other files may use, and of the procedures that
+    /// declare or get one. The comparison needs all files that mention these.
+    pub(crate) fn wanted_words(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
+        let mut words = self.partners_without_bounds(versions);
+        for array_use in versions.new.units.iter().flat_map(|unit| unit.uses()) {
+            if let UseKind::Argument(procedure, Some(_)) = &array_use.role
+                && self.is_changed(&array_use.array)
+            {
+                words.insert(procedure.trim_start_matches('%').to_owned());
+            }
+        }
+
+        let modules = FxHashSet::from_iter(versions.new.modules().map(|module| module.name.as_str()));
+        for array in self.changed_arrays().map(|(array, _)| array).chain(self.followers.keys().copied()) {
+            let owner = host_name(array);
+            let is_shared = owner.is_empty() || modules.contains(owner);
+            words.insert(if is_shared { unqualified_name(array) } else { plain_name(owner) }.to_owned());
+        }
+        words
+    }
+
+    /// Returns the names of the arrays that meet a changed array, and whose declaration or allocation was not recorded.
+    fn partners_without_bounds(&self, versions: &AlignedVersions<'_>) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        if self.changed_arrays().next().is_none() {
+            return names;
+        }
+
+        let procedures = procedures_by_name(versions.new);
+        let lacks_bounds = |array: &str| {
+            !self.declarations.contains_key(array) || self.has_deferred_shape(array) && !self.is_allocated(array)
+        };
+        for unit in &versions.new.units {
+            for StatementSnapshot { uses, .. } in unit.statements.iter() {
+                for partner in
+                    uses.iter().filter(|partner| partner.spanned_dimensions != 0 && lacks_bounds(&partner.array))
+                {
+                    let operands =
+                        uses.iter().filter(|other| partner.is_combined_with(other)).map(|other| &*other.array);
+                    let dummy = dummy_declaration(&procedures, unit, partner).map(|(_, dummy)| dummy.array.as_str());
+                    if operands.chain(dummy).any(|array| self.is_changed(array)) && !unit.declares(&partner.array) {
+                        names.insert(unqualified_name(&partner.array).to_owned());
+                    }
+                }
+            }
+        }
+        names
+    }
+}
