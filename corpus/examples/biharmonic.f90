@@ -14,20 +14,25 @@ program biharmonic
   w = 0d0
   do sweep = 1, sweeps
     do i = 1, n - 1
-      != stencil readOnce, shifted(by=2, dim=2)*pointed :: w
+      != stencil value(dim=2, at=2) :: w
       w(i, -1) = w(i, 1)
-      != stencil readOnce, shifted(by=-2, dim=2)*pointed :: w
+      != stencil value(dim=2, at=-2) :: w
       w(i, n+1) = w(i, n-1)
-      != stencil readOnce, shifted(by=2, dim=1)*pointed :: w
+      != stencil value(dim=1, at=2) :: w
       w(-1, i) = w(1, i)
-      != stencil readOnce, shifted(by=-2, dim=1)*pointed :: w
+      != stencil value(dim=1, at=-2) :: w
       w(n+1, i) = w(n-1, i)
     end do
     do j = 1, n - 1
       do i = 1, n - 1
+        != stencil 4*value + diff2(dim=1) + diff2(dim=2) :: w
         near = w(i-1, j) + w(i+1, j) + w(i, j-1) + w(i, j+1)
+        != stencil 4*value + 2*diff2(dim=1) + 2*diff2(dim=2) + diff2(dim=1)*diff2(dim=2) :: w
         diagonal = w(i-1, j-1) + w(i+1, j-1) + w(i-1, j+1) + w(i+1, j+1)
+        != stencil value(dim=1, at=-2) + value(dim=1, at=2) + value(dim=2, at=-2) + value(dim=2, at=2) :: w
         far = w(i-2, j) + w(i+2, j) + w(i, j-2) + w(i, j+2)
+        != stencil (centered(depth=1, dim=1)*centered(depth=1, dim=2) + centered(depth=2, dim=1) + &
+        != & centered(depth=2, dim=2))*pointed :: w
         residual = load*h**4 - (20d0*w(i, j) - 8d0*near + 2d0*diagonal + far)
         != stencil (centered(depth=1, dim=1)*centered(depth=1, dim=2) + centered(depth=2, dim=1) + &
         != & centered(depth=2, dim=2))*pointed :: w
@@ -38,7 +43,9 @@ program biharmonic
 
   do j = 1, n - 1
     do i = 1, n - 1
+      != stencil diff2(dim=1)/h**2 :: w
       wxx = (w(i+1, j) - 2d0*w(i, j) + w(i-1, j))/h**2
+      != stencil diff2(dim=2)/h**2 :: w
       wyy = (w(i, j+1) - 2d0*w(i, j) + w(i, j-1))/h**2
       != stencil -diff2(dim=1)/h**2 - poisson*diff2(dim=2)/h**2 :: w
       mxx(i, j) = -(wxx + poisson*wyy)
@@ -58,7 +65,7 @@ program biharmonic
   worst = 0d0
   do j = 1, n - 1
     do i = 1, n - 1
-      != access readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: lap
+      != access (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: lap
       worst = max(worst, abs((lap(i-1, j) + lap(i+1, j) + lap(i, j-1) + lap(i, j+1) - 4d0*lap(i, j))/h**2 - load))
     end do
   end do

@@ -20,23 +20,25 @@ program burgers
   dt = 2.0e-4
   do step = 1, 500
     do i = 0, n
+      != stencil forward(depth=1, dim=1) :: u
       a = max(abs(u(i)), abs(u(i+1)))
+      != stencil diff(dim=1, at=1/2) :: u
       jump = u(i+1) - u(i)
       != stencil interp(dim=1, at=1/2) - 1/2*diff(dim=1, at=1/2) :: u
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2) - 0.5*a*jump
     end do
     do i = 1, n
-      != stencil -diff(dim=1, at=-1/2)/dx :: flux; value + nu*diff2(dim=1)/dx**2 :: u
+      != stencil -diff(dim=1, at=-1/2)/dx :: flux; value + dt*nu*diff2(dim=1)/dx**2 :: u
       u_new(i) = u(i) - dt/dx*(flux(i) - flux(i-1)) + dt*nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n
-      != stencil readOnce, pointed :: u_new
+      != stencil pointed :: u_new
       u(i) = u_new(i)
     end do
     ! Periodic: the two ghost cells take the values of the other end.
-    != access readOnce, fixed(at=n, dim=1) :: u
+    != access fixed(at=n, dim=1) :: u
     u(0) = u(n)
-    != access readOnce, fixed(at=1, dim=1) :: u
+    != access fixed(at=1, dim=1) :: u
     u(n+1) = u(1)
   end do
   print '(a, 3f9.5)', 'after fixed steps:    ', u(n/4), u(n/2), u(3*n/4)
@@ -45,13 +47,13 @@ program burgers
   do step = 1, 10000
     umax = 0.0
     do i = 1, n
-      != access readOnce, pointed(dim=1) :: u
+      != access pointed :: u
       if (abs(u(i)) > umax) umax = abs(u(i))
     end do
     dt = min(0.4*dx/umax, 0.4*dx**2/nu)
 
     do i = 0, n
-      != stencil interp(dim=1, at=1/2) :: u
+      != stencil forward(depth=1, dim=1) :: u
       flux(i) = 0.25*(u(i)**2 + u(i+1)**2)
     end do
     do i = 1, n
@@ -59,12 +61,12 @@ program burgers
       visc(i) = nu*(u(i+1) - 2.0*u(i) + u(i-1))/dx**2
     end do
     do i = 1, n
-      != stencil -diff(dim=1, at=-1/2)/dx :: flux; readOnce, pointed :: u, visc
+      != stencil -diff(dim=1, at=-1/2)/dx :: flux; pointed :: u, visc
       u(i) = u(i) + dt*(visc(i) - (flux(i) - flux(i-1))/dx)
     end do
-    != access readOnce, fixed(at=n, dim=1) :: u
+    != access fixed(at=n, dim=1) :: u
     u(0) = u(n)
-    != access readOnce, fixed(at=1, dim=1) :: u
+    != access fixed(at=1, dim=1) :: u
     u(n+1) = u(1)
     t = t + dt
     if (t >= t_end) exit
@@ -73,7 +75,7 @@ program burgers
 
   momentum = 0.0
   do i = 1, n
-    != access readOnce, pointed(dim=1) :: u
+    != access pointed :: u
     momentum = momentum + u(i)*dx
   end do
   print '(a, f9.5)', 'momentum:             ', momentum

@@ -25,21 +25,21 @@ program concurrent_heat
 
   do step = 1, steps
     do concurrent (i = 1:n, j = 1:n, solid(i, j))
-      != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2) :: t; readOnce, pointed :: source
+      != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2) :: t; pointed :: source
       t_new(i, j) = t(i, j) + source(i, j) + r/6.0*(4.0*(t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1)) &
                   + t(i-1, j-1) + t(i+1, j-1) + t(i-1, j+1) + t(i+1, j+1) - 20.0*t(i, j))
     end do
     ! Left and right: insulated. Below and above: cold.
     do concurrent (j = 1:n)
-      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed :: t_new
+      != stencil value(dim=1, at=1) :: t_new
       t_new(0, j) = t_new(1, j)
-      != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: t_new
+      != stencil value(dim=1, at=-1) :: t_new
       t_new(n+1, j) = t_new(n, j)
     end do
     ! A DO CONCURRENT around an ordinary loop: indices of both kinds.
     do concurrent (j = 0:n+1)
       do i = 0, n + 1
-        != stencil readOnce, pointed :: t_new
+        != stencil pointed :: t_new
         t(i, j) = t_new(i, j)
       end do
     end do
@@ -48,7 +48,7 @@ program concurrent_heat
   warmest = 0.0
   do j = 1, n
     do i = 1, n
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: t
+      != access pointed :: t
       warmest = max(warmest, t(i, j))
     end do
   end do

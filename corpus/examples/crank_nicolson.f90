@@ -20,7 +20,7 @@ program crank_nicolson
   do step = 1, steps
     ! Explicit half.
     do i = 1, n - 1
-      != stencil value + diff2(dim=1) :: u
+      != stencil value + r*diff2(dim=1) :: u
       rhs(i) = r*u(i-1) + (1d0 - 2d0*r)*u(i) + r*u(i+1)
     end do
 
@@ -28,16 +28,15 @@ program crank_nicolson
     upper(1) = -r/(1d0 + 2d0*r)
     w(1) = rhs(1)/(1d0 + 2d0*r)
     do i = 2, n - 1
+      != stencil value(dim=1, at=-1) :: upper
       pivot = 1d0 + 2d0*r + r*upper(i-1)
-      != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: upper
       upper(i) = -r/pivot
-      != stencil readOnce, backward(depth=1, dim=1, nonpointed) :: upper; value(dim=1, at=-1) :: w
-      != stencil readOnce, pointed :: rhs
+      != stencil value(dim=1, at=-1) :: w; pointed :: rhs
       w(i) = (rhs(i) + r*w(i-1))/pivot
     end do
     u(n-1) = w(n-1)
     do i = n - 2, 1, -1
-      != stencil -value(dim=1, at=1) :: u; readOnce, pointed :: upper, w
+      != stencil -value(dim=1, at=1) :: u; pointed :: upper, w
       u(i) = w(i) - upper(i)*u(i+1)
     end do
   end do
@@ -45,7 +44,7 @@ program crank_nicolson
   error = 0d0
   do i = 0, n
     exact = exp(-kappa*pi**2*dt*steps)*sin(pi*i*h)
-    != access readOnce, pointed(dim=1) :: u
+    != access pointed :: u
     error = max(error, abs(u(i) - exact))
   end do
   print '(a, f10.6)', 'midpoint: ', u(n/2)

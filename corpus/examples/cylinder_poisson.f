@@ -26,23 +26,23 @@ c               half places rm and rp; on the axis the limit 4 (V2-V1).
 c        The axis: no left neighbour.
          do 30 k = 2, nz - 1
 c= stencil value + 2/3*diff(dim=1, at=1/2) + 1/6*diff2(dim=2) :: v
-c= stencil readOnce, pointed :: rho
+c= stencil pointed :: rho
             v(1,k) = (4.0*v(2,k) + v(1,k-1) + v(1,k+1)
      &             + h*h*rho(1,k))/6.0
    30    continue
          do 50 k = 2, nz - 1
             do 40 i = 2, nr - 1
+c= stencil pointed :: r
                ri = r(i)
+c= stencil interp(dim=1, at=-1/2) :: r
                rm = 0.5*(ri + r(i-1))
+c= stencil interp(dim=1, at=1/2) :: r
                rp = 0.5*(ri + r(i+1))
+c= stencil 4*value + diff2(dim=1) + diff2(dim=2) :: v; pointed :: rho
                vnew = rm/ri*v(i-1,k) + rp/ri*v(i+1,k)
      &              + v(i,k-1) + v(i,k+1) + h*h*rho(i,k)
-c= access readOnce, centered(depth=1, dim=1) :: r
-c= access readOnce, pointed(dim=1)*pointed(dim=2) :: rho
-c= access readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))* &
-c= & pointed :: v
+c= access (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: v
                diff = max(diff, abs(0.25*vnew - v(i,k)))
-c= stencil 1/8*diff2(dim=1) :: r; readOnce, pointed :: rho
 c= stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: v
                v(i,k) = 0.25*vnew
    40       continue
@@ -58,8 +58,7 @@ c= stencil -diff(dim=1)/h :: v
             er(i,k) = (v(i-1,k) - v(i+1,k))/(2.0*h)
 c= stencil -diff(dim=2)/h :: v
             ez(i,k) = (v(i,k-1) - v(i,k+1))/(2.0*h)
-c= access readOnce, pointed(dim=1) :: r
-c= access readOnce, pointed(dim=1)*pointed(dim=2) :: rho
+c= access pointed :: r, rho
             charge = charge + 6.2831853*r(i)*rho(i,k)*h*h
    80    continue
    90 continue

@@ -26,14 +26,14 @@ program game_of_life
   do generation = 1, generations
     do j = 1, n
       do i = 1, n
-        != access readOnce, centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + &
+        != access centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + &
         != & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: board
         neighbours = board(i-1, j-1) + board(i, j-1) + board(i+1, j-1) &
                    + board(i-1, j) + board(i+1, j) &
                    + board(i-1, j+1) + board(i, j+1) + board(i+1, j+1)
         select case (neighbours)
         case (2)
-          != stencil readOnce, pointed :: board
+          != stencil pointed :: board
           next(i, j) = board(i, j)
         case (3)
           next(i, j) = 1
@@ -45,9 +45,9 @@ program game_of_life
     do j = 1, n
       do i = 1, n
         ! How long a cell has been alive.
-        != stencil readOnce, pointed :: age; pointed :: next
+        != stencil pointed :: age, next
         age(i, j) = (age(i, j) + next(i, j))*next(i, j)
-        != stencil readOnce, pointed :: next
+        != stencil pointed :: next
         board(i, j) = next(i, j)
       end do
     end do
@@ -57,9 +57,9 @@ program game_of_life
   oldest = 0
   do j = 1, n
     do i = 1, n
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: board
+      != access pointed :: board
       alive = alive + board(i, j)
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: age
+      != access pointed :: age
       oldest = max(oldest, age(i, j))
     end do
   end do

@@ -23,14 +23,14 @@ program gauss_seidel
     ! Forward: from the lower left corner.
     do j = 1, n - 1
       do i = 1, n - 1
-        != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: u; readOnce, pointed :: f
+        != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: u; pointed :: f
         u(i, j) = 0.25d0*(u(i-1, j) + u(i, j-1) + u(i+1, j) + u(i, j+1) - h*h*f(i, j))
       end do
     end do
     ! Backward: the same stencil, the other order.
     do j = n - 1, 1, -1
       do i = n - 1, 1, -1
-        != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: u; readOnce, pointed :: f
+        != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: u; pointed :: f
         u(i, j) = 0.25d0*(u(i-1, j) + u(i, j-1) + u(i+1, j) + u(i, j+1) - h*h*f(i, j))
       end do
     end do
@@ -38,9 +38,9 @@ program gauss_seidel
     worst = 0d0
     do j = 1, n - 1
       do i = 1, n - 1
+        != access diff2(dim=1)/h**2 + diff2(dim=2)/h**2 :: u
         residual = (u(i-1, j) + u(i+1, j) - 2d0*u(i, j))/h**2 + (u(i, j-1) + u(i, j+1) - 2d0*u(i, j))/h**2
-        != access readOnce, pointed(dim=1)*pointed(dim=2) :: f
-        != access (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: u
+        != access pointed :: f
         worst = max(worst, abs(residual - f(i, j)))
       end do
     end do
@@ -51,7 +51,7 @@ program gauss_seidel
   do j = 0, n
     do i = 0, n
       exact = sin(pi*i*h)*sin(pi*j*h)
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: u
+      != access pointed :: u
       error = max(error, abs(u(i, j) - exact))
     end do
   end do

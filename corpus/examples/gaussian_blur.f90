@@ -22,14 +22,14 @@ program gaussian_blur
   ! Along the rows.
   do y = 1, h
     do x = 3, w - 2
-      != stencil readOnce, centered(depth=2, dim=1)*pointed :: image
+      != stencil centered(depth=2, dim=1)*pointed :: image
       rows(x, y) = (image(x-2, y) + 4.0*image(x-1, y) + 6.0*image(x, y) + 4.0*image(x+1, y) + image(x+2, y))/16.0
     end do
   end do
   ! Along the columns.
   do y = 3, h - 2
     do x = 1, w
-      != stencil readOnce, centered(depth=2, dim=2)*pointed :: rows
+      != stencil centered(depth=2, dim=2)*pointed :: rows
       both(x, y) = (rows(x, y-2) + 4.0*rows(x, y-1) + 6.0*rows(x, y) + 4.0*rows(x, y+1) + rows(x, y+2))/16.0
     end do
   end do
@@ -37,12 +37,17 @@ program gaussian_blur
   ! Both at once.
   do y = 3, h - 2
     do x = 3, w - 2
+      != stencil centered(depth=2, dim=1)*shifted(by=-2, dim=2) :: image
       r1 = image(x-2, y-2) + 4.0*image(x-1, y-2) + 6.0*image(x, y-2) + 4.0*image(x+1, y-2) + image(x+2, y-2)
+      != stencil centered(depth=2, dim=1)*shifted(by=-1, dim=2) :: image
       r2 = image(x-2, y-1) + 4.0*image(x-1, y-1) + 6.0*image(x, y-1) + 4.0*image(x+1, y-1) + image(x+2, y-1)
+      != stencil 6*value + value(dim=1, at=-2) + 4*value(dim=1, at=-1) + 4*value(dim=1, at=1) + &
+      != & value(dim=1, at=2) :: image
       r3 = image(x-2, y) + 4.0*image(x-1, y) + 6.0*image(x, y) + 4.0*image(x+1, y) + image(x+2, y)
+      != stencil centered(depth=2, dim=1)*shifted(by=1, dim=2) :: image
       r4 = image(x-2, y+1) + 4.0*image(x-1, y+1) + 6.0*image(x, y+1) + 4.0*image(x+1, y+1) + image(x+2, y+1)
+      != stencil centered(depth=2, dim=1)*shifted(by=2, dim=2) :: image
       r5 = image(x-2, y+2) + 4.0*image(x-1, y+2) + 6.0*image(x, y+2) + 4.0*image(x+1, y+2) + image(x+2, y+2)
-      != stencil readOnce, centered(depth=2, dim=1)*centered(depth=2, dim=2) :: image
       full(x, y) = (r1 + 4.0*r2 + 6.0*r3 + 4.0*r4 + r5)/256.0
     end do
   end do
@@ -50,7 +55,7 @@ program gaussian_blur
   difference = 0.0
   do y = 3, h - 2
     do x = 3, w - 2
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: both, full
+      != access pointed :: both, full
       difference = max(difference, abs(full(x, y) - both(x, y)))
     end do
   end do
@@ -58,7 +63,7 @@ program gaussian_blur
   ! Unsharp mask: the image is read twice in one place, so it is not read once.
   do y = 3, h - 2
     do x = 3, w - 2
-      != stencil readOnce, pointed :: full; pointed :: image
+      != stencil pointed :: full, image
       sharp(x, y) = image(x, y) + 0.7*(image(x, y) - full(x, y))
     end do
   end do

@@ -25,9 +25,9 @@ C     ---- one sweep; fixed points are jumped over
       DO 5 J = 2, N1
       DO 5 I = 2, N1
       IF (FIXED(I,J) .NE. 0.) GO TO 5
+c= stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: V
       V1 = .25*(V(I+1,J) + V(I-1,J) + V(I,J+1) + V(I,J-1))
-c= access readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))* &
-c= & pointed :: V
+c= access (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: V
       CHANGE = AMAX1(CHANGE, ABS(V1 - V(I,J)))
 c= stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: V
       V(I,J) = V1
@@ -37,21 +37,21 @@ c= stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: V
 C     ---- field strength by central differences
     6 DO 7 J = 2, N1
       DO 7 I = 2, N1
+c= stencil -diff(dim=1) :: V
       EX = .5*(V(I-1,J) - V(I+1,J))
+c= stencil -diff(dim=2) :: V
       EY = .5*(V(I,J-1) - V(I,J+1))
-c= stencil readOnce, (centered(depth=1, dim=1, nonpointed) + &
-c= & centered(depth=1, dim=2, nonpointed))*pointed :: V
     7 E(I,J) = SQRT(EX*EX + EY*EY)
 C     ---- charge on the conductor: the flux through a box around it
       CHX = 0.
       CHY = 0.
       DO 8 I = 9, 21
-c= access readOnce, (fixed(at=10, dim=2) + fixed(at=11, dim=2) + &
-c= & fixed(at=19, dim=2) + fixed(at=20, dim=2))*pointed :: V
+c= access (fixed(at=10, dim=2) + fixed(at=11, dim=2) + fixed(at=19, dim=2) + &
+c= & fixed(at=20, dim=2))*pointed :: V
     8 CHX = CHX + V(I,11) - V(I,10) + V(I,19) - V(I,20)
       DO 9 J = 11, 19
-c= access readOnce, (fixed(at=8, dim=1) + fixed(at=9, dim=1) + &
-c= & fixed(at=21, dim=1) + fixed(at=22, dim=1))*pointed :: V
+c= access (fixed(at=8, dim=1) + fixed(at=9, dim=1) + fixed(at=21, dim=1) + &
+c= & fixed(at=22, dim=1))*pointed :: V
     9 CHY = CHY + V(9,J) - V(8,J) + V(21,J) - V(22,J)
 C     ---- a profile along the middle column, up to where V falls off
       J = 18

@@ -28,7 +28,7 @@ C               transmissivity T between neighbouring cells, explicit.
          S(I,J) = 1.0
          Q(I,J) = 0.0
 C        The head on the rim stays as it is.
-c= stencil readOnce, pointed :: H
+c= stencil pointed :: H
          HN(I,J) = H(I,J)
    10 CONTINUE
       Q(12,14) = 0.5
@@ -57,19 +57,22 @@ c= stencil forward(depth=1, dim=2)*pointed :: T
       COMMON /FACES/ TX(NX,NY), TY(NX,NY)
       DO 20 J = 2, NY - 1
       DO 10 I = 2, NX - 1
+c= stencil -diff(dim=1, at=-1/2) :: H; shifted(by=-1, dim=1)*pointed :: TX
          FW = TX(I-1,J)*(H(I-1,J) - H(I,J))
+c= stencil diff(dim=1, at=1/2) :: H; pointed :: TX
          FE = TX(I,J)*(H(I+1,J) - H(I,J))
+c= stencil -diff(dim=2, at=-1/2) :: H; shifted(by=-1, dim=2)*pointed :: TY
          FS = TY(I,J-1)*(H(I,J-1) - H(I,J))
+c= stencil diff(dim=2, at=1/2) :: H; pointed :: TY
          FN = TY(I,J)*(H(I,J+1) - H(I,J))
-c= stencil value + diff2(dim=1) + diff2(dim=2) :: H; readOnce, pointed :: Q, S
-c= stencil readOnce, backward(depth=1, dim=1)*pointed :: TX
-c= stencil readOnce, backward(depth=1, dim=2)*pointed :: TY
+c= stencil value + DT*TX*diff2(dim=1)/S + DT*TY*diff2(dim=2)/S :: H
+c= stencil pointed :: Q, S
          HN(I,J) = H(I,J) + DT/S(I,J)*(FW + FE + FS + FN - Q(I,J))
    10 CONTINUE
    20 CONTINUE
       DO 30 J = 2, NY - 1
       DO 30 I = 2, NX - 1
-c= stencil readOnce, pointed :: HN
+c= stencil pointed :: HN
          H(I,J) = HN(I,J)
    30 CONTINUE
       END
@@ -82,11 +85,10 @@ c= stencil readOnce, pointed :: HN
       HMIN = 1.0E6
       DO 10 J = 2, NY - 1
 C        Flow over the eastern rim: two absolute columns.
-c= access -diff(dim=1, at=-1/2) :: H
-c= access readOnce, fixed(at=NX-1, dim=1)*pointed(dim=2) :: TX
+c= access -diff(dim=1, at=-1/2) :: H; fixed(at=NX-1, dim=1)*pointed(dim=2) :: TX
          OUT = OUT + TX(NX-1,J)*(H(NX-1,J) - H(NX,J))
          DO 10 I = 2, NX - 1
-c= access readOnce, pointed(dim=1)*pointed(dim=2) :: H
+c= access pointed :: H
          HMIN = AMIN1(HMIN, H(I,J))
    10 CONTINUE
       WRITE (*,'(A,F10.5)') ' FLOW OVER THE RIM: ', OUT

@@ -16,7 +16,7 @@ c               main program, one step in a subroutine.
          x(i) = (i - 1)*dx
    10 continue
       do 20 i = 1, n
-c= stencil readOnce, pointed :: x
+c= stencil pointed :: x
          t(i) = 100.0d0 - 20.0d0*x(i)
    20 continue
       do 30 k = 1, nstep
@@ -38,13 +38,13 @@ c= access interp(dim=1, at=-1/2) :: t; diff(dim=1, at=-1/2) :: x
       integer n, i
       double precision t(n), tnew(n), r, biot, tair
       do 10 i = 2, n - 1
-c= stencil value + diff2(dim=1) :: t
+c= stencil value + r*diff2(dim=1) :: t
          tnew(i) = t(i) + r*(t(i+1) - 2.0d0*t(i) + t(i-1))
    10 continue
 c     The left end is insulated, the right end gives heat to the air.
-c= stencil value + 2*diff(dim=1, at=1/2) :: t
+c= stencil value + 2*r*diff(dim=1, at=1/2) :: t
       tnew(1) = t(1) + 2.0d0*r*(t(2) - t(1))
-c= stencil value - 2*diff(dim=1, at=-1/2) :: t
+c= stencil backward(depth=1, dim=1) :: t
       tnew(n) = t(n) + 2.0d0*r*(t(n-1) - t(n) - biot*(t(n) - tair))
       return
       end

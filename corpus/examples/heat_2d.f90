@@ -21,7 +21,9 @@ program heat_2d
   do step = 1, steps
     do j = 2, ny - 1
       do i = 2, nx - 1
+        != stencil diff2(dim=1)/dx**2 :: temp
         d2x = (temp(i+1, j) - 2.0*temp(i, j) + temp(i-1, j))/dx**2
+        != stencil diff2(dim=2)/dy**2 :: temp
         d2y = (temp(i, j+1) - 2.0*temp(i, j) + temp(i, j-1))/dy**2
         != stencil value + dt*kappa*diff2(dim=1)/dx**2 + dt*kappa*diff2(dim=2)/dy**2 :: temp
         temp_new(i, j) = temp(i, j) + dt*kappa*(d2x + d2y)
@@ -30,21 +32,21 @@ program heat_2d
 
     ! No flow through the sides.
     do i = 1, nx
-      != stencil readOnce, forward(depth=1, dim=2, nonpointed)*pointed :: temp_new
+      != stencil value(dim=2, at=1) :: temp_new
       temp_new(i, 1) = temp_new(i, 2)
-      != stencil readOnce, backward(depth=1, dim=2, nonpointed)*pointed :: temp_new
+      != stencil value(dim=2, at=-1) :: temp_new
       temp_new(i, ny) = temp_new(i, ny-1)
     end do
     do j = 1, ny
-      != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed :: temp_new
+      != stencil value(dim=1, at=1) :: temp_new
       temp_new(1, j) = temp_new(2, j)
-      != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: temp_new
+      != stencil value(dim=1, at=-1) :: temp_new
       temp_new(nx, j) = temp_new(nx-1, j)
     end do
 
     do j = 1, ny
       do i = 1, nx
-        != stencil readOnce, pointed :: temp_new
+        != stencil pointed :: temp_new
         temp(i, j) = temp_new(i, j)
       end do
     end do
@@ -53,7 +55,7 @@ program heat_2d
   total = 0.0
   do j = 2, ny - 1
     do i = 2, nx - 1
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: temp
+      != access pointed :: temp
       total = total + temp(i, j)
     end do
   end do

@@ -13,7 +13,7 @@ contains
     do k = 2, n - 1
       do j = 2, n - 1
         do i = 2, n - 1
-          != stencil value + diff2(dim=1) + diff2(dim=2) + diff2(dim=3) :: old
+          != stencil value + r*diff2(dim=1) + r*diff2(dim=2) + r*diff2(dim=3) :: old
           new(i, j, k) = (1.0 - 6.0*r)*old(i, j, k) &
                        + r*(old(i-1, j, k) + old(i+1, j, k)) &
                        + r*(old(i, j-1, k) + old(i, j+1, k)) &
@@ -31,15 +31,19 @@ contains
     do k = 2, n - 1
       do j = 2, n - 1
         do i = 2, n - 1
+          != stencil interp(dim=1, at=-1/2) :: cond; diff(dim=1, at=-1/2) :: old
           west = 0.5*(cond(i, j, k) + cond(i-1, j, k))*(old(i, j, k) - old(i-1, j, k))
+          != stencil interp(dim=1, at=1/2) :: cond; diff(dim=1, at=1/2) :: old
           east = 0.5*(cond(i, j, k) + cond(i+1, j, k))*(old(i+1, j, k) - old(i, j, k))
+          != stencil interp(dim=2, at=-1/2) :: cond; diff(dim=2, at=-1/2) :: old
           south = 0.5*(cond(i, j, k) + cond(i, j-1, k))*(old(i, j, k) - old(i, j-1, k))
+          != stencil interp(dim=2, at=1/2) :: cond; diff(dim=2, at=1/2) :: old
           north = 0.5*(cond(i, j, k) + cond(i, j+1, k))*(old(i, j+1, k) - old(i, j, k))
+          != stencil interp(dim=3, at=-1/2) :: cond; diff(dim=3, at=-1/2) :: old
           below = 0.5*(cond(i, j, k) + cond(i, j, k-1))*(old(i, j, k) - old(i, j, k-1))
+          != stencil interp(dim=3, at=1/2) :: cond; diff(dim=3, at=1/2) :: old
           above = 0.5*(cond(i, j, k) + cond(i, j, k+1))*(old(i, j, k+1) - old(i, j, k))
-          != stencil (centered(depth=1, dim=1) + centered(depth=1, dim=2) + &
-          != & centered(depth=1, dim=3))*pointed :: cond
-          != stencil value + diff2(dim=1) + diff2(dim=2) + diff2(dim=3) :: old
+          != stencil value + cond*r*diff2(dim=1) + cond*r*diff2(dim=2) + cond*r*diff2(dim=3) :: old
           new(i, j, k) = old(i, j, k) + r*(east - west + north - south + above - below)
         end do
       end do
@@ -68,9 +72,9 @@ program heat_3d
     call varied_step(b, a, cond, 0.1)
     do j = 1, n
       do i = 1, n
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: b
+        != stencil pointed :: b
         a(i, j, 1) = b(i, j, 1)
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: b
+        != stencil pointed :: b
         a(i, j, n) = b(i, j, n)
       end do
     end do

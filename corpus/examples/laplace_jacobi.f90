@@ -28,14 +28,14 @@ program laplace_jacobi
     change = 0.0
     do j = 2, ny - 1
       do i = 2, nx - 1
-        != access readOnce, pointed(dim=1)*pointed(dim=2) :: next, phi
+        != access pointed :: next, phi
         change = max(change, abs(next(i, j) - phi(i, j)))
       end do
     end do
 
     do j = 2, ny - 1
       do i = 2, nx - 1
-        != stencil readOnce, pointed :: next
+        != stencil pointed :: next
         phi(i, j) = next(i, j)
       end do
     end do

@@ -20,7 +20,7 @@ program lattice_boltzmann
   do k = 0, 8
     do j = 1, ny
       do i = 1, nx
-        != stencil readOnce, pointed(along=3, dim=1) :: cx, w
+        != stencil pointed(along=3) :: cx, w
         f(i, j, k) = w(k)*(1.0 + 3.0*cx(k)*0.05*sin(2.0*pi*j/ny))
       end do
     end do
@@ -32,15 +32,15 @@ program lattice_boltzmann
       do i = 1, nx
         mass = 0.0
         do k = 0, 8
-          != access readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: f
+          != access pointed :: f
           mass = mass + f(i, j, k)
         end do
+        != stencil pointed :: f
         mx = f(i, j, 1) - f(i, j, 3) + f(i, j, 5) - f(i, j, 6) - f(i, j, 7) + f(i, j, 8)
+        != stencil pointed :: f
         my = f(i, j, 2) - f(i, j, 4) + f(i, j, 5) + f(i, j, 6) - f(i, j, 7) - f(i, j, 8)
         rho(i, j) = mass
-        != stencil readOnce, pointed :: f
         ux(i, j) = mx/mass
-        != stencil readOnce, pointed :: f
         uy(i, j) = my/mass
       end do
     end do
@@ -50,50 +50,50 @@ program lattice_boltzmann
         do i = 1, nx
           cu = cx(k)*ux(i, j) + cy(k)*uy(i, j)
           feq = w(k)*rho(i, j)*(1.0 + 3.0*cu + 4.5*cu**2 - 1.5*(ux(i, j)**2 + uy(i, j)**2))
-          != stencil readOnce, pointed(along=3, dim=1) :: cx, cy, w; pointed :: f, ux, uy; readOnce, pointed :: rho
+          != stencil pointed(along=3) :: cx, cy, w; pointed :: f, rho, ux, uy
           f(i, j, k) = f(i, j, k) - (f(i, j, k) - feq)/tau
         end do
       end do
       do j = 1, ny
-        != stencil readOnce, fixed(at=nx, dim=1)*pointed :: f
+        != stencil fixed(at=nx, dim=1)*pointed :: f
         f(0, j, k) = f(nx, j, k)
-        != stencil readOnce, fixed(at=1, dim=1)*pointed :: f
+        != stencil fixed(at=1, dim=1)*pointed :: f
         f(nx+1, j, k) = f(1, j, k)
       end do
       do i = 0, nx + 1
-        != stencil readOnce, fixed(at=ny, dim=2)*pointed :: f
+        != stencil fixed(at=ny, dim=2)*pointed :: f
         f(i, 0, k) = f(i, ny, k)
-        != stencil readOnce, fixed(at=1, dim=2)*pointed :: f
+        != stencil fixed(at=1, dim=2)*pointed :: f
         f(i, ny+1, k) = f(i, 1, k)
       end do
     end do
 
     do j = 1, ny
       do i = 1, nx
-        != stencil readOnce, pointed(dim=1)*pointed(dim=2) :: f
+        != stencil pointed :: f
         g(i, j, 0) = f(i, j, 0)
-        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: f
+        != stencil value(dim=1, at=-1)*value(dim=2) :: f
         g(i, j, 1) = f(i-1, j, 1)
-        != stencil readOnce, pointed(dim=1)*backward(depth=1, dim=2, nonpointed) :: f
+        != stencil value(dim=2, at=-1)*value(dim=1) :: f
         g(i, j, 2) = f(i, j-1, 2)
-        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: f
+        != stencil value(dim=1, at=1)*value(dim=2) :: f
         g(i, j, 3) = f(i+1, j, 3)
-        != stencil readOnce, pointed(dim=1)*forward(depth=1, dim=2, nonpointed) :: f
+        != stencil value(dim=2, at=1)*value(dim=1) :: f
         g(i, j, 4) = f(i, j+1, 4)
-        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*backward(depth=1, dim=2, nonpointed) :: f
+        != stencil value(dim=1, at=-1)*value(dim=2, at=-1) :: f
         g(i, j, 5) = f(i-1, j-1, 5)
-        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*backward(depth=1, dim=2, nonpointed) :: f
+        != stencil value(dim=1, at=1)*value(dim=2, at=-1) :: f
         g(i, j, 6) = f(i+1, j-1, 6)
-        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*forward(depth=1, dim=2, nonpointed) :: f
+        != stencil value(dim=1, at=1)*value(dim=2, at=1) :: f
         g(i, j, 7) = f(i+1, j+1, 7)
-        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*forward(depth=1, dim=2, nonpointed) :: f
+        != stencil value(dim=1, at=-1)*value(dim=2, at=1) :: f
         g(i, j, 8) = f(i-1, j+1, 8)
       end do
     end do
     do k = 0, 8
       do j = 1, ny
         do i = 1, nx
-          != stencil readOnce, pointed :: g
+          != stencil pointed :: g
           f(i, j, k) = g(i, j, k)
         end do
       end do

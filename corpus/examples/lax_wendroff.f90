@@ -18,13 +18,15 @@ program lax_wendroff
   ! One step: the flux and the curvature by central differences.
   do step = 1, steps
     do i = 1, n - 1
+      != stencil nu*diff(dim=1) :: q
       first = 0.5*nu*(q(i+1) - q(i-1))
+      != stencil 1/2*nu**2*diff2(dim=1) :: q
       second = 0.5*nu**2*(q(i+1) - 2.0*q(i) + q(i-1))
       != stencil value - nu*diff(dim=1) + 1/2*nu**2*diff2(dim=1) :: q
       qn(i) = q(i) - first + second
     end do
     do i = 1, n - 1
-      != stencil readOnce, pointed :: qn
+      != stencil pointed :: qn
       q(i) = qn(i)
     end do
   end do
@@ -37,7 +39,7 @@ program lax_wendroff
       half(i) = 0.5*(q(i) + q(i+1)) - 0.5*nu*(q(i+1) - q(i))
     end do
     do i = 1, n - 1
-      != stencil -nu*diff(dim=1, at=-1/2) :: half; readOnce, pointed :: q
+      != stencil -nu*diff(dim=1, at=-1/2) :: half; pointed :: q
       q(i) = q(i) - nu*(half(i) - half(i-1))
     end do
   end do
@@ -50,7 +52,7 @@ program lax_wendroff
       qn(i) = q(i) - 0.5*nu*(3.0*q(i) - 4.0*q(i-1) + q(i-2)) + 0.5*nu**2*(q(i) - 2.0*q(i-1) + q(i-2))
     end do
     do i = 1, n
-      != stencil readOnce, pointed :: qn
+      != stencil pointed :: qn
       q(i) = qn(i)
     end do
   end do

@@ -27,7 +27,7 @@ program matrix_product
     do i = 1, n
       s = 0d0
       do k = 1, l
-        != access readOnce, pointed(dim=1)*pointed(dim=2) :: a, b
+        != access pointed :: a, b
         s = s + a(i, k)*b(k, j)
       end do
       c(i, j) = s
@@ -38,27 +38,27 @@ program matrix_product
   do k = 1, l
     s = 0d0
     do i = 1, n
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: a
+      != access pointed :: a
       s = s + a(i, k)
     end do
     column_sum(k) = s
     s = 0d0
     do j = 1, m
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: b
+      != access pointed :: b
       s = s + b(k, j)
     end do
     row_sum(k) = s
   end do
   expected = 0d0
   do k = 1, l
-    != access readOnce, pointed(dim=1) :: column_sum, row_sum
+    != access pointed :: column_sum, row_sum
     expected = expected + column_sum(k)*row_sum(k)
   end do
   total = 0d0
   norm = 0d0
   do j = 1, m
     do i = 1, n
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: c
+      != access pointed :: c
       total = total + c(i, j)
       != access pointed :: c
       norm = norm + c(i, j)*c(i, j)
@@ -74,7 +74,7 @@ program matrix_product
   do i = 1, n
     s = 0d0
     do j = 1, m
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: c; readOnce, pointed(dim=1) :: y
+      != access pointed :: c, y
       s = s + c(i, j)*y(j)
     end do
     z(i) = s
@@ -86,13 +86,13 @@ program matrix_product
   end do
   do j = 1, m
     do i = 1, n
-      != stencil readOnce, pointed(dim=2, free)*pointed :: c; readOnce, pointed(dim=1, free) :: y; readOnce, pointed :: x
+      != stencil pointed(dim=1, free) :: y; pointed :: c, x
       x(i) = x(i) + c(i, j)*y(j)
     end do
   end do
   norm = 0d0
   do i = 1, n
-    != access readOnce, pointed(dim=1) :: x, z
+    != access pointed :: x, z
     norm = max(norm, abs(x(i) - z(i)))
   end do
   print '(a, es10.3)', 'rows against columns:           ', norm
@@ -100,9 +100,9 @@ program matrix_product
   ! Rank-one update and transposition.
   do j = 1, m
     do i = 1, n
-      != stencil readOnce, pointed(along=2, dim=1) :: y; readOnce, pointed :: c, x
+      != stencil pointed(along=2) :: y; pointed :: c, x
       c(i, j) = c(i, j) + x(i)*y(j)
-      != stencil readOnce, pointed(along=2, dim=1)*pointed(along=1, dim=2) :: c
+      != stencil pointed(along=2, dim=1)*pointed(along=1, dim=2) :: c
       ct(j, i) = c(i, j)
     end do
   end do
@@ -111,7 +111,7 @@ program matrix_product
     do i = 1, n
       s = 0d0
       do k = 1, m
-        != access readOnce, pointed(dim=1)*pointed(dim=2) :: c, ct
+        != access pointed :: c, ct
         s = s + c(i, k)*ct(k, j)
       end do
       square(i, j) = s
@@ -119,7 +119,7 @@ program matrix_product
   end do
   trace = 0d0
   do i = 1, n
-    != access readOnce, pointed(dim=1)*pointed(dim=2) :: square
+    != access pointed :: square
     trace = trace + square(i, i)
   end do
   print '(a, es14.6)', 'trace of c c^T:                ', trace

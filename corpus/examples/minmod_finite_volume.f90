@@ -41,11 +41,11 @@ program minmod_finite_volume
       slope(i) = minmod(q(i) - q(i-1), q(i+1) - q(i))
     end do
     do i = 0, n
-      != stencil readOnce, pointed :: q, slope
+      != stencil pointed :: q, slope
       flux(i) = nu*(q(i) + 0.5*(1.0 - nu)*slope(i))
     end do
     do i = 1, n
-      != stencil -diff(dim=1, at=-1/2) :: flux; readOnce, pointed :: q
+      != stencil -diff(dim=1, at=-1/2) :: flux; pointed :: q
       q(i) = q(i) - (flux(i) - flux(i-1))
     end do
   end do
@@ -53,29 +53,32 @@ program minmod_finite_volume
 
   ! The monotonised central limiter: which differences count depends on the branch taken.
   do i = 1, n
+    != stencil diff(dim=1, at=-1/2) :: q
     left = q(i) - q(i-1)
+    != stencil diff(dim=1, at=1/2) :: q
     right = q(i+1) - q(i)
     if (left*right <= 0.0) then
       limited = 0.0
     else
+      != stencil diff(dim=1) :: q
       central = 0.5*(q(i+1) - q(i-1))
       limited = sign(min(abs(central), 2.0*abs(left), 2.0*abs(right)), central)
     end if
-    != stencil centered(depth=1, dim=1) :: q
     slope(i) = limited
   end do
   print '(a, f8.5)', 'steepest central slope: ', maxval(slope)
 
   ! Superbee, written as the larger of two minmods.
   do i = 1, n
+    != stencil centered(depth=1, dim=1) :: q
     left = minmod(2.0*(q(i) - q(i-1)), q(i+1) - q(i))
+    != stencil centered(depth=1, dim=1) :: q
     right = minmod(q(i) - q(i-1), 2.0*(q(i+1) - q(i)))
     if (abs(left) > abs(right)) then
       limited = left
     else
       limited = right
     end if
-    != stencil centered(depth=1, dim=1) :: q
     slope(i) = limited
   end do
   print '(a, f8.5)', 'steepest superbee slope:', maxval(slope)
@@ -83,9 +86,9 @@ program minmod_finite_volume
   variation = 0.0
   mass = 0.0
   do i = 1, n
-    != access readOnce, backward(depth=1, dim=1) :: q
+    != access backward(depth=1, dim=1) :: q
     variation = variation + abs(q(i) - q(i-1))
-    != access readOnce, pointed(dim=1) :: q
+    != access pointed :: q
     mass = mass + q(i)
   end do
   print '(a, f8.5)', 'total variation:        ', variation

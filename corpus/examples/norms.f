@@ -19,20 +19,20 @@ c               specification is an access.
       w(n) = 0.5d0
       do 20 j = 1, m
          do 20 i = 1, n
-c= stencil readOnce, pointed(along=2, dim=1) :: y; readOnce, pointed :: x
+c= stencil pointed(along=2) :: y; pointed :: x
    20       a(i,j) = x(i)*y(j)
       s1 = 0.0d0
       s2 = 0.0d0
       sinf = 0.0d0
       dot = 0.0d0
       do 30 i = 1, n
-c= access readOnce, pointed(dim=1) :: x
+c= access pointed :: x
          s1 = s1 + abs(x(i))
 c= access pointed :: x
          s2 = s2 + x(i)*x(i)
-c= access readOnce, pointed(dim=1) :: x
+c= access pointed :: x
          if (abs(x(i)) .gt. sinf) sinf = abs(x(i))
-c= access readOnce, pointed(dim=1) :: x, y
+c= access pointed :: x, y
          dot = dot + x(i)*y(i)
    30 continue
       write (*,'(a,3f12.6)') ' norms of x:       ', s1, sqrt(s2), sinf
@@ -40,7 +40,7 @@ c= access readOnce, pointed(dim=1) :: x, y
 c     Mean first, then the variance around it.
       mean = 0.0d0
       do 40 i = 1, n
-c= access readOnce, pointed(dim=1) :: y
+c= access pointed :: y
          mean = mean + y(i)/n
    40 continue
       write (*,'(a,f12.6)')  ' mean of y:        ', mean
@@ -54,7 +54,7 @@ c     Differences between neighbours and Simpson's rule by panels.
       tv = 0.0d0
       q = 0.0d0
       do 60 i = 2, n - 1
-c= access readOnce, forward(depth=1, dim=1) :: x
+c= access forward(depth=1, dim=1) :: x
          tv = tv + abs(x(i+1) - x(i))
 c= access value + 1/6*diff2(dim=1) :: y
          q = q + (y(i-1) + 4.0d0*y(i) + y(i+1))/6.0d0
@@ -66,10 +66,9 @@ c     Sums over a field with weights along one axis.
       amax = 0.0d0
       do 80 j = 1, m
          do 70 i = 1, n
-c= access readOnce, pointed(dim=1)*pointed(dim=2) :: a
-c= access readOnce, pointed(dim=1) :: w
+c= access pointed :: a, w
             q = q + w(i)*a(i,j)
-c= access readOnce, pointed(dim=1)*pointed(dim=2) :: a
+c= access pointed :: a
             amax = max(amax, abs(a(i,j)))
    70    continue
    80 continue
@@ -79,9 +78,9 @@ c     A fixed element of an array takes the part of the scalar.
          hist(i) = 0.0d0
    90 continue
       do 100 j = 1, m
-c= access readOnce, pointed(dim=2) :: a
+c= access pointed :: a
          hist(1) = hist(1) + a(1,j)
-c= access readOnce, backward(depth=1, dim=2) :: a
+c= access backward(depth=1, dim=2) :: a
          if (j .gt. 1) hist(2) = hist(2) + abs(a(n,j) - a(n,j-1))
   100 continue
 c     Largest element of every row: the row's index is left, the
@@ -89,7 +88,7 @@ c     column's is over.
       do 120 i = 1, n
          amax = 0.0d0
          do 110 j = 1, m
-c= access readOnce, pointed(dim=1)*pointed(dim=2) :: a
+c= access pointed :: a
             amax = max(amax, a(i,j))
   110    continue
          rowmax(i) = amax

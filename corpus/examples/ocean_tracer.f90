@@ -25,17 +25,20 @@ contains
       do j = 1, jm
         do i = 1, im
           if (u(i, j) > 0.0) then
+            != stencil diff(dim=1, at=-1/2) :: c; pointed :: u
             east = u(i, j)*(c(i, j, k) - c(i-1, j, k))
           else
+            != stencil diff(dim=1, at=1/2) :: c; pointed :: u
             east = u(i, j)*(c(i+1, j, k) - c(i, j, k))
           end if
           if (v(i, j) > 0.0) then
+            != stencil diff(dim=2, at=-1/2) :: c; pointed :: v
             north = v(i, j)*(c(i, j, k) - c(i, j-1, k))
           else
+            != stencil diff(dim=2, at=1/2) :: c; pointed :: v
             north = v(i, j)*(c(i, j+1, k) - c(i, j, k))
           end if
-          != stencil (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: c; readOnce, pointed :: mask
-          != stencil pointed :: u, v
+          != stencil (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: c; pointed :: mask
           c_new(i, j, k) = c(i, j, k) - dt*mask(i, j)*(east + north)
         end do
       end do
@@ -50,12 +53,16 @@ contains
       do j = 1, jm
         do i = 1, im
           ! Nothing flows where either cell is land.
+          != stencil -diff(dim=1, at=-1/2) :: c; shifted(by=-1, dim=1)*pointed :: mask
           west = mask(i-1, j)*(c(i-1, j, k) - c(i, j, k))
+          != stencil diff(dim=1, at=1/2) :: c; shifted(by=1, dim=1)*pointed :: mask
           east = mask(i+1, j)*(c(i+1, j, k) - c(i, j, k))
+          != stencil -diff(dim=2, at=-1/2) :: c; shifted(by=-1, dim=2)*pointed :: mask
           south = mask(i, j-1)*(c(i, j-1, k) - c(i, j, k))
+          != stencil diff(dim=2, at=1/2) :: c; shifted(by=1, dim=2)*pointed :: mask
           north = mask(i, j+1)*(c(i, j+1, k) - c(i, j, k))
-          != stencil value + dt*kh*diff2(dim=1) + dt*kh*diff2(dim=2) :: c
-          != stencil readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: mask
+          != stencil value + dt*kh*mask**2*diff2(dim=1) + dt*kh*mask**2*diff2(dim=2) :: c
+          != stencil (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: mask
           c_new(i, j, k) = c(i, j, k) + dt*kh*mask(i, j)*(west + east + south + north)
         end do
       end do
@@ -68,7 +75,7 @@ contains
     do j = 1, jm
       do i = 1, im
         do k = 1, km
-          != stencil value + dt*diff2(dim=3) :: c; readOnce, backward(along=3, depth=1, dim=1) :: kz
+          != stencil value + dt*kz*diff2(dim=3) :: c; backward(along=3, depth=1) :: kz
           c_new(i, j, k) = c(i, j, k) + dt*(kz(k)*(c(i, j, k+1) - c(i, j, k)) - kz(k-1)*(c(i, j, k) - c(i, j, k-1)))
         end do
       end do
@@ -81,7 +88,7 @@ contains
     do k = 1, km
       do j = 1, jm
         do i = 1, im
-          != stencil readOnce, pointed :: c_new
+          != stencil pointed :: c_new
           c(i, j, k) = c_new(i, j, k)
         end do
       end do
@@ -122,8 +129,7 @@ program ocean_tracer
   do k = 1, km
     do j = 1, jm
       do i = 1, im
-        != access readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: c
-        != access readOnce, pointed(dim=1)*pointed(dim=2) :: mask
+        != access pointed :: c, mask
         amount = amount + mask(i, j)*c(i, j, k)
       end do
     end do

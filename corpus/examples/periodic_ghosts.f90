@@ -20,24 +20,26 @@ program periodic_ghosts
   end do
   do step = 1, 2400
     do i = 1, n
+      != stencil value + 1/3*diff2(dim=1) :: u
       mean = (u(i+1) + u(i) + u(i-1))/3d0
+      != stencil diff3(dim=1)/dx**3 :: u
       third = (u(i+2) - 2d0*u(i+1) + 2d0*u(i-1) - u(i-2))/(2d0*dx**3)
-      != stencil -2*dt*diff(dim=1)/dx - 2*delta2*dt*diff3(dim=1)/dx**3 :: u; readOnce, pointed :: u_old
+      != stencil -2*dt*diff(dim=1)/dx - 2*delta2*dt*diff3(dim=1)/dx**3 :: u; pointed :: u_old
       u_new(i) = u_old(i) - 2d0*dt*(mean*(u(i+1) - u(i-1))/(2d0*dx) + delta2*third)
     end do
     ! Ghost cells one by one, at fixed indices.
-    != access readOnce, fixed(at=n-1, dim=1) :: u_new
+    != access fixed(at=n-1, dim=1) :: u_new
     u_new(-1) = u_new(n-1)
-    != access readOnce, fixed(at=n, dim=1) :: u_new
+    != access fixed(at=n, dim=1) :: u_new
     u_new(0) = u_new(n)
-    != access readOnce, fixed(at=1, dim=1) :: u_new
+    != access fixed(at=1, dim=1) :: u_new
     u_new(n+1) = u_new(1)
-    != access readOnce, fixed(at=2, dim=1) :: u_new
+    != access fixed(at=2, dim=1) :: u_new
     u_new(n+2) = u_new(2)
     do i = 1 - halo, n + halo
-      != stencil readOnce, pointed :: u
+      != stencil pointed :: u
       u_old(i) = u(i)
-      != stencil readOnce, pointed :: u_new
+      != stencil pointed :: u_new
       u(i) = u_new(i)
     end do
   end do
@@ -53,27 +55,29 @@ program periodic_ghosts
     ! Ghost rows by a loop: the other end is a whole period away, which only a bound can say.
     do j = 1, n
       do i = 1 - halo, 0
-        != stencil readOnce, shifted(by=64, dim=1)*pointed :: q
+        != stencil value(dim=1, at=64) :: q
         q(i, j) = q(i+n, j)
       end do
       do i = 1, halo
-        != stencil readOnce, shifted(by=-64, dim=1)*pointed :: q
+        != stencil value(dim=1, at=-64) :: q
         q(n+i, j) = q(i, j)
       end do
     end do
     do i = 1 - halo, n + halo
-      != stencil readOnce, fixed(at=n-1, dim=2)*pointed :: q
+      != stencil fixed(at=n-1, dim=2)*pointed :: q
       q(i, -1) = q(i, n-1)
-      != stencil readOnce, fixed(at=n, dim=2)*pointed :: q
+      != stencil fixed(at=n, dim=2)*pointed :: q
       q(i, 0) = q(i, n)
-      != stencil readOnce, fixed(at=1, dim=2)*pointed :: q
+      != stencil fixed(at=1, dim=2)*pointed :: q
       q(i, n+1) = q(i, 1)
-      != stencil readOnce, fixed(at=2, dim=2)*pointed :: q
+      != stencil fixed(at=2, dim=2)*pointed :: q
       q(i, n+2) = q(i, 2)
     end do
     do j = 1, n
       do i = 1, n
+        != stencil diff(dim=1, order=4) :: q
         dqdx = (8d0*(q(i+1, j) - q(i-1, j)) - q(i+2, j) + q(i-2, j))/12d0
+        != stencil diff(dim=2, order=4) :: q
         dqdy = (8d0*(q(i, j+1) - q(i, j-1)) - q(i, j+2) + q(i, j-2))/12d0
         != stencil value - nu*diff(dim=1, order=4) - nu*diff(dim=2, order=4) :: q
         q_new(i, j) = q(i, j) - nu*(dqdx + dqdy)
@@ -81,7 +85,7 @@ program periodic_ghosts
     end do
     do j = 1, n
       do i = 1, n
-        != stencil readOnce, pointed :: q_new
+        != stencil pointed :: q_new
         q(i, j) = q_new(i, j)
       end do
     end do
@@ -90,7 +94,7 @@ program periodic_ghosts
   mass = 0d0
   do j = 1, n
     do i = 1, n
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: q
+      != access pointed :: q
       mass = mass + q(i, j)
     end do
   end do

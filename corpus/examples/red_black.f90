@@ -23,9 +23,9 @@ program red_black
     do colour = red, black
       do j = 2, m - 1
         do i = 2 + mod(j + colour, 2), m - 1, 2
+          != stencil 4*value + diff2(dim=1) + diff2(dim=2) :: t
           star = t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1)
-          != stencil value + 1/4*omega*diff2(dim=1) + 1/4*omega*diff2(dim=2) :: t
-          != stencil readOnce, pointed :: q
+          != stencil value + 1/4*omega*diff2(dim=1) + 1/4*omega*diff2(dim=2) :: t; pointed :: q
           t(i, j) = (1.0 - omega)*t(i, j) + 0.25*omega*(star + q(i, j))
         end do
       end do
@@ -35,13 +35,13 @@ program red_black
   ! A two-colour sweep without over-relaxation, written as one loop for each colour.
   do j = 2, m - 1
     do i = 3 - mod(j, 2), m - 1, 2
-      != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; readOnce, pointed :: q
+      != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; pointed :: q
       t(i, j) = 0.25*(t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1) + q(i, j))
     end do
   end do
   do j = 2, m - 1
     do i = 2 + mod(j, 2), m - 1, 2
-      != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; readOnce, pointed :: q
+      != stencil value + 1/4*diff2(dim=1) + 1/4*diff2(dim=2) :: t; pointed :: q
       t(i, j) = 0.25*(t(i-1, j) + t(i+1, j) + t(i, j-1) + t(i, j+1) + q(i, j))
     end do
   end do
@@ -50,7 +50,7 @@ program red_black
   do j = 1, m
     do i = 1, m
       ! The test is control; the assignment behind it reads t once.
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: t
+      != access pointed :: t
       if (t(i, j) > largest) largest = t(i, j)
     end do
   end do

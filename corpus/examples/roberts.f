@@ -21,32 +21,34 @@ C        A bright square turned by 45 degrees.
       DO 20 I = 1, W - 1
 C        Each diagonal is read into a scalar; all four points of the
 C        square together.
+c= stencil value - value(dim=1, at=1)*value(dim=2, at=1) :: IMG
          D1 = IMG(I,J) - IMG(I+1,J+1)
+c= stencil diff(dim=1, at=1/2) - diff(dim=2, at=1/2) :: IMG
          D2 = IMG(I+1,J) - IMG(I,J+1)
-c= stencil readOnce, forward(depth=1, dim=1)*forward(depth=1, dim=2) :: IMG
          EDGE(I,J) = IABS(D1) + IABS(D2)
    20 CONTINUE
       DO 30 J = 2, H - 1
       DO 30 I = 2, W - 1
 C        Kirsch: the row above against the five other neighbours.
+c= stencil (3*value + diff2(dim=1))*value(dim=2, at=-1) :: IMG
          UP = IMG(I-1,J-1) + IMG(I,J-1) + IMG(I+1,J-1)
+c= stencil 2*value + diff2(dim=1) :: IMG
          MID = IMG(I-1,J) + IMG(I+1,J)
+c= stencil (3*value + diff2(dim=1))*value(dim=2, at=1) :: IMG
          LO = IMG(I-1,J+1) + IMG(I,J+1) + IMG(I+1,J+1)
-c= stencil readOnce, centered(depth=1, dim=1)* &
-c= & centered(depth=1, dim=2, nonpointed) + &
-c= & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: IMG
          NORTH(I,J) = 5*UP - 3*(MID + LO)
    30 CONTINUE
 C     Along one diagonal only: two points.
       DO 40 J = 1, H - 1
       DO 40 I = 1, W - 1
-c= stencil readOnce, pointed + forward(depth=1, dim=1, nonpointed)* &
-c= & forward(depth=1, dim=2, nonpointed)*pointed :: IMG
+c= stencil pointed + shifted(by=1, dim=1)*shifted(by=1, dim=2)*pointed :: IMG
    40 THIN(I,J) = IABS(IMG(I,J) - IMG(I+1,J+1))
 C     The middle one of three edge values in a row.
       DO 50 J = 1, H
       DO 50 I = 2, W - 1
+c= stencil backward(depth=1, dim=1)*pointed :: EDGE
          LO = MIN0(EDGE(I-1,J), EDGE(I,J))
+c= stencil backward(depth=1, dim=1)*pointed :: EDGE
          HI = MAX0(EDGE(I-1,J), EDGE(I,J))
 c= stencil centered(depth=1, dim=1)*pointed :: EDGE
          THIN(I,J) = MAX0(LO, MIN0(HI, EDGE(I+1,J)))

@@ -24,18 +24,20 @@ program seismic_4th
   do step = 1, steps
     do k = 3, nz - 2
       do i = 3, nx - 2
+        != stencil diff2(dim=1, order=4) :: p
         dxx = w2*(p(i-2, k) + p(i+2, k)) + w1*(p(i-1, k) + p(i+1, k)) + w0*p(i, k)
+        != stencil diff2(dim=2, order=4) :: p
         dzz = w2*(p(i, k-2) + p(i, k+2)) + w1*(p(i, k-1) + p(i, k+1)) + w0*p(i, k)
-        != stencil 2*value + diff2(dim=1, order=4) + diff2(dim=2, order=4) :: p; readOnce, pointed :: c2, p_old
+        != stencil 2*value + c2*diff2(dim=1, order=4) + c2*diff2(dim=2, order=4) :: p; pointed :: c2, p_old
         p_new(i, k) = 2.0*p(i, k) - p_old(i, k) + c2(i, k)*(dxx + dzz)
       end do
     end do
     p_new(50, 10) = p_new(50, 10) + exp(-0.05*(step - 15)**2)
     do k = 1, nz
       do i = 1, nx
-        != stencil readOnce, pointed :: p
+        != stencil pointed :: p
         p_old(i, k) = p(i, k)
-        != stencil readOnce, pointed :: p_new
+        != stencil pointed :: p_new
         p(i, k) = p_new(i, k)
       end do
     end do
@@ -44,7 +46,7 @@ program seismic_4th
   strongest = 0.0
   do i = 1, nx
     ! The geophones lie along one row: an absolute second index.
-    != access readOnce, pointed(dim=1) :: p
+    != access pointed :: p
     strongest = max(strongest, abs(p(i, 4)))
   end do
   print '(a, f9.5)', 'strongest arrival: ', strongest
@@ -57,11 +59,11 @@ program seismic_4th
   end do
   do step = 1, 60
     do i = 2, nx - 2
-      != stencil -2/5*diff(dim=1, at=1/2, order=4) :: pressure; readOnce, pointed :: velocity
+      != stencil -2/5*diff(dim=1, at=1/2, order=4) :: pressure; pointed :: velocity
       velocity(i) = velocity(i) - 0.4*(9.0/8.0*(pressure(i+1) - pressure(i)) - (pressure(i+2) - pressure(i-1))/24.0)
     end do
     do i = 3, nx - 2
-      != stencil -2/5*diff(dim=1, at=-1/2, order=4) :: velocity; readOnce, pointed :: pressure
+      != stencil -2/5*diff(dim=1, at=-1/2, order=4) :: velocity; pointed :: pressure
       pressure(i) = pressure(i) - 0.4*(9.0/8.0*(velocity(i) - velocity(i-1)) - (velocity(i+1) - velocity(i-2))/24.0)
     end do
   end do

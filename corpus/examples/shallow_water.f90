@@ -30,7 +30,7 @@ program shallow_water
   volume = 0.0
   do j = 1, ny
     do i = 1, nx
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: eta
+      != access pointed :: eta
       volume = volume + eta(i, j)
     end do
   end do
@@ -43,17 +43,19 @@ contains
     real :: v_here, u_here
     do j = 1, ny
       do i = 1, nx - 1
+        != stencil interp(dim=1, at=1/2)*interp(dim=2, at=-1/2) :: v
         v_here = 0.25*(v(i, j) + v(i+1, j) + v(i, j-1) + v(i+1, j-1))
         != stencil -dt*grav*diff(dim=1, at=1/2)/dx :: eta; cor*dt*interp(dim=1, at=1/2)*interp(dim=2, at=-1/2) :: v
-        != stencil readOnce, pointed :: u
+        != stencil pointed :: u
         u(i, j) = u(i, j) + dt*(cor*v_here - grav*(eta(i+1, j) - eta(i, j))/dx)
       end do
     end do
     do j = 1, ny - 1
       do i = 1, nx
+        != stencil interp(dim=1, at=-1/2)*interp(dim=2, at=1/2) :: u
         u_here = 0.25*(u(i, j) + u(i-1, j) + u(i, j+1) + u(i-1, j+1))
         != stencil -dt*grav*diff(dim=2, at=1/2)/dx :: eta; -cor*dt*interp(dim=1, at=-1/2)*interp(dim=2, at=1/2) :: u
-        != stencil readOnce, pointed :: v
+        != stencil pointed :: v
         v(i, j) = v(i, j) - dt*(cor*u_here + grav*(eta(i, j+1) - eta(i, j))/dx)
       end do
     end do
@@ -63,12 +65,16 @@ contains
     real :: east, west, north, south
     do j = 1, ny
       do i = 1, nx
+        != stencil interp(dim=1, at=1/2) :: depth; pointed :: u
         east = 0.5*(depth(i, j) + depth(i+1, j))*u(i, j)
+        != stencil interp(dim=1, at=-1/2) :: depth; value(dim=1, at=-1) :: u
         west = 0.5*(depth(i-1, j) + depth(i, j))*u(i-1, j)
+        != stencil interp(dim=2, at=1/2) :: depth; pointed :: v
         north = 0.5*(depth(i, j) + depth(i, j+1))*v(i, j)
+        != stencil interp(dim=2, at=-1/2) :: depth; value(dim=2, at=-1) :: v
         south = 0.5*(depth(i, j-1) + depth(i, j))*v(i, j-1)
-        != stencil -dt*diff(dim=1)/dx - dt*diff(dim=2)/dx :: depth; -dt*diff(dim=1, at=-1/2)/dx :: u
-        != stencil -dt*diff(dim=2, at=-1/2)/dx :: v; readOnce, pointed :: eta
+        != stencil -dt*u*diff(dim=1)/dx - dt*v*diff(dim=2)/dx :: depth; -dt*diff(dim=1, at=-1/2)/dx :: u; pointed :: eta
+        != stencil -dt*diff(dim=2, at=-1/2)/dx :: v
         eta(i, j) = eta(i, j) - dt*(east - west + north - south)/dx
       end do
     end do

@@ -13,12 +13,12 @@ contains
     integer :: x, y
     do y = 2, h - 1
       do x = 2, w - 1
+        != stencil 8*diff(dim=1) + 2*diff(dim=1)*diff2(dim=2) :: image
         gx = image(x+1, y-1) + 2*image(x+1, y) + image(x+1, y+1) &
            - image(x-1, y-1) - 2*image(x-1, y) - image(x-1, y+1)
+        != stencil 8*diff(dim=2) + 2*diff2(dim=1)*diff(dim=2) :: image
         gy = image(x-1, y+1) + 2*image(x, y+1) + image(x+1, y+1) &
            - image(x-1, y-1) - 2*image(x, y-1) - image(x+1, y-1)
-        != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + &
-        != & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: image
         edges(x, y) = sqrt(gx**2 + gy**2)
       end do
     end do
@@ -46,10 +46,12 @@ contains
     integer :: x, y, around
     do y = 2, h - 1
       do x = 2, w - 1
+        != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2, nonpointed) + &
+        != & centered(depth=1, dim=1, nonpointed)*centered(depth=1, dim=2) :: image
         around = image(x-1, y-1) + image(x, y-1) + image(x+1, y-1) &
                + image(x-1, y) + image(x+1, y) &
                + image(x-1, y+1) + image(x, y+1) + image(x+1, y+1)
-        != stencil readOnce, centered(depth=1, dim=1)*centered(depth=1, dim=2) :: image
+        != stencil centered(depth=1, dim=1)*centered(depth=1, dim=2) :: image
         edges(x, y) = around - 8*image(x, y)
       end do
     end do

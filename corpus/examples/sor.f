@@ -25,26 +25,25 @@ C     One sweep.
       DIFF = 0.0
       DO 30 J = 2, NY - 1
          DO 20 I = 2, NX - 1
+c= stencil 5/2*value + diff2(dim=1) + 1/4*diff2(dim=2) :: P
             OLD = BX*(P(I-1,J) + P(I+1,J))
      1          + BY*(P(I,J-1) + P(I,J+1))
-c= stencil readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))* &
-c= & pointed :: P
-c= stencil readOnce, pointed :: W
+c= stencil (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: P
+c= stencil pointed :: W
             P(I,J) = (1.0 - OMEGA)*P(I,J) + OMEGA*(OLD + W(I,J))/DIAG
    20    CONTINUE
    30 CONTINUE
 C     The residual of the finished sweep.
       DO 40 J = 2, NY - 1
       DO 40 I = 2, NX - 1
-c= access readOnce, (centered(depth=1, dim=1) + centered(depth=1, dim=2))* &
-c= & pointed :: P
-c= access readOnce, pointed(dim=1)*pointed(dim=2) :: W
+c= access (centered(depth=1, dim=1) + centered(depth=1, dim=2))*pointed :: P
+c= access pointed :: W
    40 DIFF = AMAX1(DIFF, ABS(BX*(P(I-1,J) + P(I+1,J))
      1     + BY*(P(I,J-1) + P(I,J+1)) + W(I,J) - DIAG*P(I,J)))
       IF (DIFF .GT. TOL .AND. IT .LT. MAXIT) GO TO 100
       FLUX = 0.0
       DO 50 J = 2, NY
-c= access readOnce, backward(depth=1, dim=2) :: P
+c= access backward(depth=1, dim=2) :: P
          FLUX = FLUX + ABS(P(21,J) - P(21,J-1))
    50 CONTINUE
       WRITE (*,900) IT, DIFF, P(21,13), FLUX

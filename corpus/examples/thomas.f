@@ -20,25 +20,23 @@ c     Elimination. Both results share the denominator.
       cp(1) = c(1)/b(1)
       dp(1) = d(1)/b(1)
       do 20 i = 2, n
+c= stencil -value(dim=1, at=-1) :: cp; pointed :: a, b
          denom = b(i) - a(i)*cp(i-1)
-c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp
-c= stencil readOnce, pointed :: a, b, c
+c= stencil pointed :: c
          cp(i) = c(i)/denom
-c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: cp; pointed :: a
-c= stencil -value(dim=1, at=-1) :: dp; readOnce, pointed :: b, d
+c= stencil -value(dim=1, at=-1) :: dp; pointed :: a, d
          dp(i) = (d(i) - a(i)*dp(i-1))/denom
    20 continue
 c     Back substitution.
       x(n) = dp(n)
       do 30 i = n - 1, 1, -1
-c= stencil -value(dim=1, at=1) :: x; readOnce, pointed :: cp, dp
+c= stencil -value(dim=1, at=1) :: x; pointed :: cp, dp
          x(i) = dp(i) - cp(i)*x(i+1)
    30 continue
 c     Residual.
       worst = 0.0d0
       do 40 i = 2, n - 1
-c= access readOnce, pointed(dim=1) :: a, b, c, d
-c= access readOnce, centered(depth=1, dim=1) :: x
+c= access centered(depth=1, dim=1) :: x; pointed :: a, b, c, d
          worst = max(worst, abs(a(i)*x(i-1) + b(i)*x(i) + c(i)*x(i+1)
      &         - d(i)))
    40 continue
@@ -47,29 +45,26 @@ c= access readOnce, centered(depth=1, dim=1) :: x
 c     One step of odd-even reduction: equation i without its
 c     neighbours x(i-1) and x(i+1).
       do 50 i = 3, n - 2
+c= stencil shifted(by=-1, dim=1) :: b; pointed :: a
          alpha = -a(i)/b(i-1)
+c= stencil shifted(by=1, dim=1) :: b; pointed :: c
          gamma = -c(i)/b(i+1)
-c= stencil readOnce, backward(depth=1, dim=1) :: a
-c= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: b
+c= stencil backward(depth=1, dim=1) :: a
          ar(i) = alpha*a(i-1)
-c= stencil -2*interp(dim=1, at=1/2) :: a; -2*interp(dim=1, at=-1/2) :: c
-c= stencil readOnce, centered(depth=1, dim=1) :: b
+c= stencil -2*interp(dim=1, at=1/2) :: a; centered(depth=1, dim=1) :: b
+c= stencil -2*interp(dim=1, at=-1/2) :: c
          br(i) = b(i) + alpha*c(i-1) + gamma*a(i+1)
-c= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: b
-c= stencil readOnce, forward(depth=1, dim=1) :: c
+c= stencil forward(depth=1, dim=1) :: c
          cr(i) = gamma*c(i+1)
-c= stencil readOnce, centered(depth=1, dim=1, nonpointed) :: b
-c= stencil value + value(dim=1, at=-1) + value(dim=1, at=1) :: d
-c= stencil readOnce, pointed :: a, c
+c= stencil value + alpha*value(dim=1, at=-1) + gamma*value(dim=1, at=1) :: d
          dr(i) = d(i) + alpha*d(i-1) + gamma*d(i+1)
    50 continue
 c     What remains couples every second unknown: a gap on both sides of
 c     the origin, so two bounds stand for the exact set.
       worst = 0.0d0
       do 60 i = 3, n - 2
-c= access readOnce, pointed(dim=1) :: ar, br, cr, dr
-c= access readOnce, pointed(dim=1) + shifted(by=-2, dim=1) + &
-c= & shifted(by=2, dim=1) :: x
+c= access pointed(dim=1) + shifted(by=-2, dim=1) + shifted(by=2, dim=1) :: x
+c= access pointed :: ar, br, cr, dr
          worst = max(worst, abs(ar(i)*x(i-2) + br(i)*x(i)
      &         + cr(i)*x(i+2) - dr(i)))
    60 continue

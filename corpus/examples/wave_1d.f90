@@ -14,7 +14,7 @@ program wave_1d
     shape(i) = sin(2.0*pi*i/nx)
   end do
   do i = 0, nx
-    != stencil readOnce, pointed :: shape
+    != stencil pointed :: shape
     u(i, 0) = shape(i)
   end do
   do k = 1, nt
@@ -38,9 +38,10 @@ program wave_1d
   ! Energy of the last level.
   energy = 0.0
   do i = 1, nx
+    != access diff(dim=1, at=-1/2) :: u
     slope = u(i, nt) - u(i-1, nt)
+    != access diff(dim=2, at=-1/2) :: u
     speed = u(i, nt) - u(i, nt-1)
-    != access (backward(depth=1, dim=1) + backward(depth=1, dim=2))*pointed :: u
     energy = energy + 0.5*(slope**2 + speed**2)
   end do
 

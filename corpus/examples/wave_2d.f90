@@ -28,7 +28,7 @@ program wave_2d
   end do
   do j = 0, n
     do i = 0, n
-      != stencil readOnce, pointed :: now
+      != stencil pointed :: now
       before(i, j) = now(i, j)
     end do
   end do
@@ -36,18 +36,19 @@ program wave_2d
   do step = 1, steps
     do j = 1, n - 1
       do i = 1, n - 1
+        != stencil diff2(dim=1) + diff2(dim=2) :: now
         lap = now(i-1, j) + now(i+1, j) + now(i, j-1) + now(i, j+1) - 4.0*now(i, j)
+        != stencil pointed :: sponge
         loss = 0.5*sponge(i)
-        != stencil 2*value + c2*diff2(dim=1) + c2*diff2(dim=2) :: now
-        != stencil readOnce, pointed :: before, sponge
+        != stencil 2*value + c2*diff2(dim=1) + c2*diff2(dim=2) :: now; pointed :: before
         after(i, j) = (2.0*now(i, j) - (1.0 - loss)*before(i, j) + c2*lap)/(1.0 + loss)
       end do
     end do
     do j = 1, n - 1
       do i = 1, n - 1
-        != stencil readOnce, pointed :: now
+        != stencil pointed :: now
         before(i, j) = now(i, j)
-        != stencil readOnce, pointed :: after
+        != stencil pointed :: after
         now(i, j) = after(i, j)
       end do
     end do
@@ -56,7 +57,7 @@ program wave_2d
   peak = 0.0
   do j = 1, n - 1
     do i = 1, n - 1
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: now
+      != access pointed :: now
       peak = max(peak, abs(now(i, j)))
     end do
   end do

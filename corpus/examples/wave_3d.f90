@@ -16,7 +16,7 @@ program wave_3d
   do k = 0, n + 1
     do j = 0, n + 1
       do i = 0, n + 1
-        != stencil readOnce, pointed :: p
+        != stencil pointed :: p
         p_old(i, j, k) = p(i, j, k)
       end do
     end do
@@ -26,11 +26,13 @@ program wave_3d
     do k = 1, n
       do j = 1, n
         do i = 1, n
+          != stencil 2*value + diff2(dim=1) :: p
           sum_x = p(i-1, j, k) + p(i+1, j, k)
+          != stencil 2*value + diff2(dim=2) :: p
           sum_y = p(i, j-1, k) + p(i, j+1, k)
+          != stencil 2*value + diff2(dim=3) :: p
           sum_z = p(i, j, k-1) + p(i, j, k+1)
-          != stencil 2*value + lambda2*diff2(dim=1) + lambda2*diff2(dim=2) + lambda2*diff2(dim=3) :: p
-          != stencil readOnce, pointed :: p_old
+          != stencil 2*value + lambda2*diff2(dim=1) + lambda2*diff2(dim=2) + lambda2*diff2(dim=3) :: p; pointed :: p_old
           p_new(i, j, k) = (2.0 - 6.0*lambda2)*p(i, j, k) - p_old(i, j, k) + lambda2*(sum_x + sum_y + sum_z)
         end do
       end do
@@ -39,17 +41,17 @@ program wave_3d
     walls: do k = 1, n
       do j = 1, n
         ! Three pairs of walls; the loop variables stand for different axes in turn.
-        != stencil readOnce, forward(depth=1, dim=1, nonpointed)*pointed :: p_new
+        != stencil value(dim=1, at=1) :: p_new
         p_new(0, j, k) = p_new(1, j, k)
-        != stencil readOnce, backward(depth=1, dim=1, nonpointed)*pointed :: p_new
+        != stencil value(dim=1, at=-1) :: p_new
         p_new(n+1, j, k) = p_new(n, j, k)
-        != stencil readOnce, forward(depth=1, dim=2, nonpointed)*pointed :: p_new
+        != stencil value(dim=2, at=1) :: p_new
         p_new(j, 0, k) = p_new(j, 1, k)
-        != stencil readOnce, backward(depth=1, dim=2, nonpointed)*pointed :: p_new
+        != stencil value(dim=2, at=-1) :: p_new
         p_new(j, n+1, k) = p_new(j, n, k)
-        != stencil readOnce, forward(depth=1, dim=3, nonpointed)*pointed :: p_new
+        != stencil value(dim=3, at=1) :: p_new
         p_new(j, k, 0) = p_new(j, k, 1)
-        != stencil readOnce, backward(depth=1, dim=3, nonpointed)*pointed :: p_new
+        != stencil value(dim=3, at=-1) :: p_new
         p_new(j, k, n+1) = p_new(j, k, n)
       end do
     end do walls
@@ -57,9 +59,9 @@ program wave_3d
     do k = 0, n + 1
       do j = 0, n + 1
         do i = 0, n + 1
-          != stencil readOnce, pointed :: p
+          != stencil pointed :: p
           p_old(i, j, k) = p(i, j, k)
-          != stencil readOnce, pointed :: p_new
+          != stencil pointed :: p_new
           p(i, j, k) = p_new(i, j, k)
         end do
       end do
@@ -70,7 +72,7 @@ program wave_3d
   do k = 1, n
     do j = 1, n
       do i = 1, n
-        != access readOnce, pointed(dim=1)*pointed(dim=2)*pointed(dim=3) :: p
+        != access pointed :: p
         mean = mean + p(i, j, k)/n**3
       end do
     end do

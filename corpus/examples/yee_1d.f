@@ -24,7 +24,7 @@ c        What leaves is remembered from before the step: no loop index.
          eleft = e(1)
          eright = e(n-1)
          do 20 i = 1, n - 1
-c= stencil -diff(dim=1, at=-1/2) :: h; readOnce, pointed :: ca, cb, e
+c= stencil -diff(dim=1, at=-1/2) :: h; pointed :: ca, cb, e
             e(i) = ca(i)*e(i) - cb(i)*(h(i) - h(i-1))
    20    continue
 c= stencil forward(depth=1, dim=1) :: e
@@ -33,14 +33,14 @@ c= stencil backward(depth=1, dim=1) :: e
          e(n) = eright - 0.6*(e(n-1) - e(n))
          e(40) = e(40) + exp(-((k - 40.0)/12.0)**2)
          do 30 i = 0, n - 1
-c= stencil -cn*diff(dim=1, at=1/2) :: e; readOnce, pointed :: h
+c= stencil -cn*diff(dim=1, at=1/2) :: e; pointed :: h
             h(i) = h(i) - cn*(e(i+1) - e(i))
    30    continue
   100 continue
       energy = 0.0
       do 110 i = 1, n - 1
 c        H is taken to the place of E.
-c= access readOnce, pointed(dim=1) :: e; interp(dim=1, at=-1/2) :: h
+c= access backward(depth=1, dim=1) :: h; pointed :: e
          energy = energy + 0.5*e(i)**2 + 0.5*(0.5*(h(i) + h(i-1)))**2
   110 continue
       write (*,'(a,f10.5)')  ' energy:                ', energy

@@ -26,20 +26,21 @@ program yee_2d
 
     do j = 1, ny - 1
       do i = 0, nx - 1
-        != stencil diff(dim=2, at=1/2) :: hz; readOnce, pointed :: ca, ex
+        != stencil diff(dim=2, at=1/2) :: hz; pointed :: ca, ex
         ex(i, j) = ex(i, j) + ca(i, j)*(hz(i, j+1) - hz(i, j))
       end do
     end do
     do j = 0, ny - 1
       do i = 1, nx - 1
-        != stencil -diff(dim=1, at=1/2) :: hz; readOnce, pointed :: ca, ey
+        != stencil -diff(dim=1, at=1/2) :: hz; pointed :: ca, ey
         ey(i, j) = ey(i, j) - ca(i, j)*(hz(i+1, j) - hz(i, j))
       end do
     end do
     do j = 1, ny - 1
       do i = 1, nx - 1
+        != stencil diff(dim=2, at=-1/2) :: ex; -diff(dim=1, at=-1/2) :: ey
         curl = ex(i, j) - ex(i, j-1) - ey(i, j) + ey(i-1, j)
-        != stencil courant*diff(dim=2, at=-1/2) :: ex; -courant*diff(dim=1, at=-1/2) :: ey; readOnce, pointed :: hz
+        != stencil courant*diff(dim=2, at=-1/2) :: ex; -courant*diff(dim=1, at=-1/2) :: ey; pointed :: hz
         hz(i, j) = hz(i, j) + courant*curl
       end do
     end do
@@ -49,8 +50,7 @@ program yee_2d
   do j = 1, ny - 1
     do i = 1, nx - 1
       ! Fields are averaged to the cell's centre before they are squared.
-      != access 2*interp(dim=2, at=-1/2) :: ex; 2*interp(dim=1, at=-1/2) :: ey
-      != access readOnce, pointed(dim=1)*pointed(dim=2) :: hz
+      != access backward(depth=1, dim=2)*pointed :: ex; backward(depth=1, dim=1)*pointed :: ey; pointed :: hz
       energy = energy + hz(i, j)**2 + (0.5*(ex(i, j) + ex(i, j-1)))**2 + (0.5*(ey(i, j) + ey(i-1, j)))**2
     end do
   end do

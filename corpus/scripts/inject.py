@@ -33,7 +33,7 @@ kinds of slips:
   stencil-literal    in such an assignment, a number outside the subscripts is doubled
   stencil-spacing    in such an assignment, a name like dx, rdy or dzi becomes that of another axis in the same file
 
-The stencil kinds are for specifications (--kinds stencils --infer neighbours --command check).
+The stencil kinds are for specifications (--kinds stencils --infer --command check).
 
 The three before them are for the A rules (--kinds bounds --command 'lint --select A'). Many of these edits stay within
 the bounds, for example inside a halo. An allocation counts as found if a new finding refers to its line or array.
@@ -578,8 +578,7 @@ def copy_sources(source, target):
 def annotate(options, root, sources):
     """Runs `infer` if it is requested. Returns, for each file, its lines and the positions of its original lines."""
     if options.infer:
-        level = [] if options.infer is True else ["--annotate", options.infer]
-        subprocess.run([options.binary, "infer", "--yes", *level, *options.only], cwd=root, capture_output=True)
+        subprocess.run([options.binary, "infer", "--yes", *options.only], cwd=root, capture_output=True)
     annotated = {}
     for path, source in sources.items():
         lines = (root / path).read_text(encoding="latin-1").split("\n")
@@ -636,7 +635,7 @@ def arguments():
         "--kinds", default="loops,twins", help="kinds, or loops, twins, axes, bounds, stencils (default: %(default)s)"
     )
     parser.add_argument("--command", default="lint --select L,T", help="arguments of camfort-rs (default: %(default)s)")
-    parser.add_argument("--infer", nargs="?", const=True, metavar="LEVEL", help="insert specifications before the edits")
+    parser.add_argument("--infer", action="store_true", help="insert specifications before the edits")
     parser.add_argument("--only", nargs="+", default=["."], metavar="PATH", help="edit and analyse only these paths")
     parser.add_argument("--seed", type=int, default=1, help="seed of the random choices (default: 1)")
     parser.add_argument("--rounds", type=int, default=1, help="runs with different edits (default: 1)")

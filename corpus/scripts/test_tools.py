@@ -173,7 +173,7 @@ end subroutine
     def test_a_stencil_slip_is_found_only_after_infer(self):
         command = self.inject("stencil-index", "--command", "check", "--show", "found", "--show", "missed")
         self.expect(command, 0, "missed stencil-index ")
-        self.expect([*command, "--infer", "neighbours"], 0, "found stencil-index ")
+        self.expect([*command, "--infer"], 0, "found stencil-index ")
 
     def test_a_twin_slip_takes_one_token_from_the_sibling(self):
         command = self.inject("twin-name", "--rounds", "8", "--command", "lint --select L007", "--show", "missed")

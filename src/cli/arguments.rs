@@ -239,13 +239,16 @@ pub(super) enum Phase {
 /// Arguments of `explain`.
 #[derive(Args, Debug)]
 pub(super) struct ExplainArguments {
-    /// The code or name of a rule (S010), a term (pointwise), or a specification in quotes ('diff(dim=1) :: q'); omit
-    /// it to list all rules
+    /// The code or name of a rule (S010), a term (pointwise), a specification in quotes ('diff(dim=1) :: q'), or a
+    /// statement (heat.f90:12); omit it to list all rules
     #[arg(value_name = "TOPIC")]
     pub topic: Vec<String>,
     /// Explain every rule (the output is the same as docs/reference/rules.md)
     #[arg(long, conflicts_with = "topic")]
     pub all: bool,
+
+    #[command(flatten)]
+    pub source: SourceArguments,
 }
 
 /// Arguments of `man`.

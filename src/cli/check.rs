@@ -5,13 +5,14 @@ use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::{Contents, Finding, Report, Severity, edit, rules};
 use camfort_project::analysis::{Analysis, Session, analyse};
 use camfort_project::workspace::FileView;
+use camfort_project::workspace::discovery::Submodules;
 use camfort_stencil::attach::may_have_checked_comments;
+use camfort_stencil::rules::MISSING_SPECIFICATION;
 use camfort_stencil::{Check, CheckCounts, CheckOptions, CheckOutcome, StencilOptions, Verdict};
 use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::choices::{Choice, Requirement};
 use super::fixing::{FileFixes, FixScope};
 use super::flags::Flags;
 use super::narrowing::{FindingFilter, NarrowingArguments};
@@ -49,11 +50,9 @@ pub(super) struct CheckArguments {
     /// With --fix or --diff, also correct the code where a finding suggests exactly one replacement; review the result
     #[arg(long, requires = "mode")]
     pub fix_code: bool,
-    /// Also report the missing specifications that `infer --annotate LEVEL` would write; without a level, those of a
-    /// plain `infer`
-    #[arg(long, value_parser = Requirement::parser(), value_name = "schemes|neighbours|all", hide_possible_values = true)]
-    #[arg(num_args = 0..=1, hide_short_help = true)]
-    pub require: Option<Option<Requirement>>,
+    /// Also report the missing specifications that `infer` would write, and fail if the code was not read
+    #[arg(long, hide_short_help = true)]
+    pub require: bool,
 
     #[command(flatten)]
     pub narrowing: NarrowingArguments,
@@ -126,7 +125,7 @@ impl FindingCommand for CheckOptions {
     }
 
     fn ignores_branches(&self, view: &FileView<'_>) -> bool {
-        self.require.is_none() && !view.tree().source.inactive_spans.is_empty() && !may_have_checked_comments(view)
+        !self.require && !view.tree().source.inactive_spans.is_empty() && !may_have_checked_comments(view)
     }
 
     fn analyse(&self, session: &Session<'_, Check>, view: &FileView<'_>) -> (Vec<Finding>, CheckCounts) {
@@ -186,6 +185,9 @@ struct CheckTask<C> {
     checker: C,
     /// Whether the user has asked to see the problems in reading every file.
     lists_reading_problems: bool,
+    /// Whether specifications are required.
+    require: bool,
+    submodules: Submodules,
     output_settings: OutputSettings,
 }
 
@@ -208,7 +210,8 @@ impl<C: FindingCommand> CheckTask<C> {
         checker.adjust_output(&mut output_settings, options);
         let fix_scope = if arguments.fix_code { FixScope::Code } else { FixScope::Safe };
         let lists_reading_problems = output_settings.output.gaps.is_listed || !options.select.is_empty();
-        Ok(CheckTask { mode, fix_scope, checker, lists_reading_problems, output_settings })
+        let (require, submodules) = (settings.require, Submodules::new(&arguments.paths.named_paths()));
+        Ok(CheckTask { mode, fix_scope, checker, lists_reading_problems, require, submodules, output_settings })
     }
 
     /// Returns whether parsing the inactive branches of a file could not add a finding that the user would see.
@@ -232,6 +235,10 @@ impl<C: FindingCommand> CheckTask<C> {
         }
         let (findings, counts) = self.checker.analyse(session, view);
         let mut result = CheckedFile { findings, counts };
+        // `infer` writes no comments into a submodule.
+        result.findings.retain(|finding| {
+            finding.rule != &MISSING_SPECIFICATION || self.submodules.containing(&finding.location.path).is_none()
+        });
         let output = &self.output_settings.output;
         output.gaps.apply(&output.levels, &mut result.findings);
         filter.apply(view, &mut result.findings, |session, view| self.checker.analyse(session, view).0);
@@ -334,6 +341,10 @@ impl<C: FindingCommand> Task for CheckTask<C> {
 
     fn output_settings(&self) -> &OutputSettings {
         &self.output_settings
+    }
+
+    fn needs_files(&self) -> bool {
+        self.require
     }
 
     fn closing_text(&self, summary: &Summary<C::Counts>, has_failed: bool) -> String {

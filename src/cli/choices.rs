@@ -2,7 +2,6 @@
 
 use camfort_diagnostics::{Format, Level};
 use camfort_solve::DecisionProcedure;
-use camfort_stencil::infer::Annotation;
 use camfort_survey::render::SurveyFormat;
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
@@ -81,20 +80,5 @@ choices! {
         Z3 = "z3": "Z3",
         Native = "native": "The native procedure",
         Both = "both": "Both; a disagreement is an error",
-    }
-    Annotation {
-        Schemes = "schemes": "Arrays of which an assignment combines two elements with an operator, or three or more",
-        Neighbours = "neighbours": "Every array of a statement that reads a neighbour",
-        All = "all": "Every array of an array computation",
-    }
-}
-
-/// The level whose specifications `check` requires, if any.
-pub(super) type Requirement = Option<Annotation>;
-
-impl Choice for Requirement {
-    fn choices() -> Vec<(Self, PossibleValue)> {
-        let levels = Annotation::choices().into_iter().map(|(level, value)| (Some(level), value));
-        [(None, PossibleValue::new("nothing").help("No specifications"))].into_iter().chain(levels).collect()
     }
 }

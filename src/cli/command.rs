@@ -33,8 +33,8 @@ pub(super) struct Arguments {
 pub(super) enum Command {
     /// Infer stencil specifications and insert them as comments above their statements
     ///
-    /// By default, every statement that reads a neighbour gets a comment. `--annotate schemes` writes fewer comments,
-    /// with which `check` catches fewer slips.
+    /// By default, every statement that shows a neighbour gets a comment, and so does the last statement of a formula
+    /// that combines differences.
     ///
     /// Files are modified in place unless you pass --diff, --report or --output. Only comment lines change. A file
     /// whose existing specifications contradict its code is not modified, unless you pass --update.
@@ -100,7 +100,7 @@ pub(super) enum Command {
     /// inferred specifications. It also checks and completes namelist files. Your editor starts it: see editors/ and
     /// docs/how-to/editors.md.
     Server(ServerArguments),
-    /// Explain a rule, a term of the output, or a specification
+    /// Explain a rule, a term or a specification, or draw the stencil of a statement
     Explain(ExplainArguments),
     /// Empty the cache
     ///

@@ -15,12 +15,10 @@ use camfort_diagnostics::{Format, Level, paths};
 use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{discovery, files};
 use camfort_source::SourceTexts;
-use camfort_stencil::infer::Annotation;
 use serde::Deserialize;
 use toml::de::DeTable;
 
 use super::arguments::{AnalysedBranches, FormArgument};
-use super::choices::Requirement;
 use super::config_keys::{UnknownKey, unknown_keys};
 use super::config_values::{EnumValue, LineLength, Located, list};
 use crate::RULES;
@@ -67,12 +65,10 @@ pub(super) struct Config {
     /// The severity of rules, by code or name.
     #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]
     pub rules: RuleTable,
-    /// The arrays for which `check` requires a specification, as a level of `annotate`.
-    pub require: Option<Located<EnumValue<Requirement>>>,
+    /// Whether `check` requires the specifications that `infer` would write.
+    pub require: Option<Located<bool>>,
     /// Whether to infer as the paper and CamFort do.
     pub paper: Option<Located<bool>>,
-    /// The arrays that `infer` annotates.
-    pub annotate: Option<Located<EnumValue<Annotation>>>,
     /// Whether `infer` writes only regions, and no operators.
     pub regions: Option<Located<bool>>,
     /// The output format.
@@ -249,7 +245,6 @@ impl Config {
             rules,
             require: self.require.or(other.require),
             paper: self.paper.or(other.paper),
-            annotate: self.annotate.or(other.annotate),
             regions: self.regions.or(other.regions),
             format: self.format.or(other.format),
             requires: RequiresTable { fatal: self.requires.fatal.or(other.requires.fatal) },

@@ -5,10 +5,8 @@ use std::path::PathBuf;
 use camfort_diagnostics::Format;
 use camfort_project::workspace::FixedLineLength;
 use camfort_solve::DecisionProcedure;
-use camfort_stencil::infer::Annotation;
 
 use super::arguments::{FormArgument, SourceArguments};
-use super::choices::Requirement;
 
 /// The command-line options that determine settings. A command omits the options that it does not have.
 #[derive(Clone, Debug, Default)]
@@ -23,9 +21,8 @@ pub(super) struct Flags {
     pub primary_only: bool,
     pub isolated: bool,
     pub exclude: Vec<String>,
-    pub annotate: Option<Annotation>,
-    /// The value of `--require`, if that option is present. Without a value, it means the level of `annotate`.
-    pub require: Option<Option<Requirement>>,
+    pub all: bool,
+    pub require: bool,
     pub solver: Option<DecisionProcedure>,
     pub paper: bool,
     pub fixed: bool,

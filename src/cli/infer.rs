@@ -12,17 +12,17 @@ use camfort_diagnostics::edit::{self, LineInsertion};
 use camfort_diagnostics::render::quotation::{self, printable};
 use camfort_diagnostics::{Contents, Entry, Format, Report, Severity};
 use camfort_project::analysis::Session;
+use camfort_project::workspace::discovery::{DiscoveredFiles, Submodules};
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::infer::{
-    Annotation, IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
+    IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
 };
-use camfort_stencil::upkeep::{ChangedClaim, CommentedText};
+use camfort_stencil::upkeep::{ChangedClaim, ClaimChange, CommentedText};
 use camfort_stencil::{Infer, InferOptions, InferOutcome, InferenceCounts};
 use clap::Args;
 
 use super::Exit;
 use super::arguments::{OutputArguments, PathArguments, SourceArguments};
-use super::choices::Choice;
 use super::flags::Flags;
 use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
@@ -62,7 +62,7 @@ pub(super) struct InferArguments {
     /// Write annotated copies of the files to DIR, under their relative paths, and leave the originals unchanged
     #[arg(long, group = "mode", value_name = "DIR", hide_short_help = true)]
     pub output: Option<PathBuf>,
-    /// Trust the code: also rewrite or delete the specifications that `check` rejects, and list these changes
+    /// Trust the code: also rewrite or delete the specifications that `check` does not verify, and list these changes
     #[arg(long, conflicts_with_all = ["report", "procedure", "lines", "array"])]
     pub update: bool,
     /// Delete all specification comments, and insert none
@@ -77,13 +77,10 @@ pub(super) struct InferArguments {
     /// Infer only for this array
     #[arg(long, value_name = "NAME", hide_short_help = true)]
     pub array: Option<String>,
-    /// Choose the arrays to annotate; --paper implies `all` [default: neighbours]
-    #[arg(long, value_parser = Annotation::parser(), value_name = "LEVEL")]
-    pub annotate: Option<Annotation>,
-    /// Annotate every array computation, like `--annotate all`
-    #[arg(long, conflicts_with = "annotate", hide_short_help = true)]
+    /// Also annotate the statements that read no neighbour, such as `b(i) = 2*a(i)`
+    #[arg(long, hide_short_help = true)]
     pub all: bool,
-    /// Write only regions, which state the offsets that are read, and no operators, which also state their weights
+    /// Write only regions, which state the offsets that are read and `readOnce`, and no operators, which state weights
     #[arg(long)]
     pub regions: bool,
     /// Also write `fixed` for a dimension in which all reads have a fixed subscript, such as the second dimension of
@@ -154,6 +151,7 @@ struct InferTask {
     needs_confirmation: bool,
     upkeep: Option<Upkeep>,
     revisions: Revisions,
+    submodules: Submodules,
     /// The edits of included files, which are written after all including files have been analysed.
     deferred_edits: Mutex<Vec<FileEdit>>,
     /// Whether the table of `--statistics` begins with the percentage of fully specified computations.
@@ -194,10 +192,6 @@ impl InferTask {
             output_settings.output.lowest_severity = Severity::Note;
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
-        if let (true, Some(required)) = (arguments.update, settings.require) {
-            // An update must satisfy `check`.
-            infer_options.stencils.annotation = infer_options.stencils.annotation.max(required);
-        }
         infer_options.omits_pointwise = mode != InferMode::Report
             && arguments.array.is_none()
             && !(arguments.why || options.statistics || settings.format.includes_all_findings());
@@ -210,6 +204,7 @@ impl InferTask {
             needs_confirmation,
             upkeep: arguments.update.then_some(Upkeep::Update).or(arguments.remove.then_some(Upkeep::Remove)),
             revisions: Revisions::default(),
+            submodules: Submodules::new(&arguments.paths.named_paths()),
             deferred_edits: Mutex::default(),
             shows_percentage: options.statistics,
         })
@@ -264,7 +259,7 @@ impl InferTask {
         let mut root_edit = self.edit(view, path, view.bytes(), &result.insertions)?;
         if !result.blocking_rules.is_empty() {
             let codes = result.blocking_rules.join(", ");
-            let advice = if self.upkeep.is_none() { "; --update rewrites those that the code contradicts" } else { "" };
+            let advice = if self.upkeep.is_none() { "; --update rewrites them" } else { "" };
             outcome.notes.push(format!(
                 "'{}' was not modified: its specifications have errors ({codes}){advice}",
                 path.display()
@@ -298,6 +293,10 @@ impl InferTask {
     /// Writes or prints an edit in the way that the mode selects, and adds it to the counts and notes of `outcome`.
     fn write(&self, edit: FileEdit, outcome: &mut FileOutcome<InferenceCounts>) -> anyhow::Result<()> {
         let FileEdit { path, old, new, insertion_count, changed_claims } = edit;
+        // An input file may include a file of a submodule.
+        if self.submodules.containing(&path).is_some() {
+            return Ok(());
+        }
         match &self.mode {
             InferMode::InPlace if old != new => edit::write_atomically(&path, &old, &new)?,
             InferMode::InPlace | InferMode::Report => {}
@@ -306,12 +305,12 @@ impl InferTask {
             InferMode::Copy(folder) => write_copy(&copy_path(folder, &path), &new)?,
         }
         outcome.summary.counts.insertions += insertion_count;
-        outcome.summary.counts.changed_claims += changed_claims.len();
+        let is_rename = |claim: &&ChangedClaim| matches!(claim.change, ClaimChange::Renamed(_));
+        outcome.summary.counts.changed_claims += changed_claims.len() - changed_claims.iter().filter(is_rename).count();
         outcome.summary.changed_files += usize::from(old != new);
-        for ChangedClaim { line, array, old, new } in changed_claims {
-            let now = new.map_or_else(|| "now without a specification".to_owned(), |text| format!("now `{text}`"));
-            outcome.notes.push(format!("{}:{line}: '{array}' was `{old}`, {now}", path.display()));
-        }
+        outcome.notes.extend(
+            changed_claims.iter().map(|claim| format!("{}:{}: {}", path.display(), claim.line, account(claim))),
+        );
         if self.output_settings.verbose && insertion_count > 0 {
             outcome.notes.push(format!("{}: {}", path.display(), counted(insertion_count, "line")));
         }
@@ -405,6 +404,10 @@ impl Task for InferTask {
         }
     }
 
+    fn select_files(&self, discovery: &mut DiscoveredFiles) {
+        self.submodules.skip(discovery);
+    }
+
     fn inspect_files(&self, files: &[PathBuf]) -> anyhow::Result<()> {
         self.output_directory().map_or(Ok(()), |folder| refuse_clashes(folder, files))
     }
@@ -448,10 +451,6 @@ impl Task for InferTask {
         }
         edits.sort_by(|left, right| left.path.cmp(&right.path));
         let mut outcome = FileOutcome::default();
-        let unchecked = self.revisions.take_unchecked();
-        if let Some(path) = unchecked.first().map(|finding| finding.location.path.clone()) {
-            outcome.report = self.output_settings.output.render(Report::from_findings(&path, None, unchecked));
-        }
         for edit in edits {
             if let Err(error) = self.write(edit, &mut outcome) {
                 outcome.failures.push(format!("{error:#}"));
@@ -479,7 +478,7 @@ impl Task for InferTask {
 pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     let InferArguments { paths, source, output_options, .. } = arguments;
     let flags = Flags {
-        annotate: arguments.annotate.or(arguments.all.then_some(Annotation::All)),
+        all: arguments.all,
         fixed: arguments.fixed,
         regions: arguments.regions,
         ..run::common_flags(paths, source, output_options)
@@ -487,6 +486,18 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
     let settings = run::load_settings(flags, paths, source)?;
     let task = InferTask::new(arguments, &settings)?;
     run::run(&task, settings, paths, output_options, arguments.why, terminal)
+}
+
+/// Says what an update has done to a claim.
+fn account(ChangedClaim { array, old, change, .. }: &ChangedClaim) -> String {
+    match change {
+        ClaimChange::Rewritten(new) => format!("'{array}' was `{old}`, now `{new}`"),
+        ClaimChange::Renamed(name) => format!("'{array}' is renamed to '{name}'"),
+        ClaimChange::Replaced { array: other, specification } => {
+            format!("'{array}' was `{old}`; the statement now reads '{other}' instead, as `{specification}`")
+        }
+        ClaimChange::Deleted => format!("'{array}' was `{old}`, now without a specification"),
+    }
 }
 
 /// Returns whether the report lists every specification. It does so for a single file, or if an option selects

@@ -60,6 +60,12 @@ pub(super) trait Task: Sync {
     fn output_directory(&self) -> Option<&Path> {
         None
     }
+    /// Removes the discovered files that the task leaves alone. They still supply their modules.
+    fn select_files(&self, _discovery: &mut DiscoveredFiles) {}
+    /// Returns whether the run fails if it finds no file.
+    fn needs_files(&self) -> bool {
+        false
+    }
     /// Inspects the discovered files before any work is done. An error stops the run.
     fn inspect_files(&self, _files: &[PathBuf]) -> anyhow::Result<()> {
         Ok(())
@@ -243,6 +249,7 @@ pub(super) fn run<T: Task>(
         }
         settings.source = current.source_options(&settings.source);
     }
+    task.select_files(&mut discovery);
     known_findings.report_base(settings.source.roots.projects(), options.quiet, terminal);
     report_skipped(&discovery, paths.show_files || options.verbose, terminal);
     if paths.show_files {
@@ -369,12 +376,12 @@ pub(super) fn report_skipped(discovery: &DiscoveredFiles, lists_all: bool, termi
     }
 }
 
-/// Warns that there is nothing to analyse, and names a path that was skipped as generated.
-pub(super) fn report_no_files(discovery: &DiscoveredFiles, terminal: &mut Terminal) {
-    let generated =
-        discovery.skipped.iter().find(|(_, reason)| matches!(reason, SkipReason::BuildDirectory | SkipReason::Ignored));
-    let advice = generated.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
-    terminal.note(&format!("warning: no Fortran file found{}", advice.unwrap_or_default()));
+/// Says that there is nothing to analyse, and names a directory that is searched only on request.
+pub(super) fn no_files_text(discovery: &DiscoveredFiles) -> String {
+    use SkipReason::{BuildDirectory, Ignored, Submodule};
+    let unnamed = discovery.skipped.iter().find(|(_, reason)| matches!(reason, BuildDirectory | Ignored | Submodule));
+    let advice = unnamed.map(|(path, _)| format!("; '{}' is searched only if you name it", path.display()));
+    format!("no Fortran file found{}", advice.unwrap_or_default())
 }
 
 /// Prints the files that would be read, a line each.
@@ -432,7 +439,9 @@ impl<T: Task> Run<'_, T> {
             self.print(unreadable_outcome(task, path, reason))?;
         }
         if discovery.files.is_empty() && discovery.unreadable.is_empty() {
-            report_no_files(discovery, self.terminal);
+            self.failed |= task.needs_files();
+            let severity = if task.needs_files() { "error" } else { "warning" };
+            self.terminal.note(&format!("{severity}: {}", no_files_text(discovery)));
         }
         // Each file is visited for its modules, for whole-program facts if they are needed, and to be analysed.
         let visit_count = 2 + usize::from(sources.needs_whole_program);

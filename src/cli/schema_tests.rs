@@ -87,9 +87,8 @@ baseline = "known.txt"
 branches = "primary"
 max-configurations = 4
 exclude = ["vendor", "src/gen/**"]
-require = "schemes"
+require = true
 paper = true
-annotate = "neighbours"
 regions = true
 format = "concise"
 

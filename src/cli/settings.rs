@@ -18,7 +18,6 @@ use camfort_project::workspace::revision::Revision;
 use camfort_project::workspace::{HeaderSearch, SourceOptions};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions};
 use camfort_shapes::ShapeOptions;
-use camfort_stencil::infer::Annotation;
 use camfort_stencil::infer::describe_reads;
 use camfort_stencil::{CheckOptions, InferOptions, StencilOptions};
 
@@ -47,8 +46,8 @@ pub(super) struct Settings {
     pub baseline: Option<PathBuf>,
     /// The baseline and the revisions that narrow the run.
     pub known_findings: Arc<KnownFindings>,
-    /// Which computations must have a specification.
-    pub require: Option<Annotation>,
+    /// Whether the specifications that `infer` would write must be present.
+    pub require: bool,
     /// The statements that `requires` and `inputs` treat as failures.
     pub failures: FailureOptions,
     /// The facts about sizes that the configuration states.
@@ -139,11 +138,7 @@ impl Settings {
         let baseline = merge.path("baseline", flags.baseline, config.baseline.as_ref(), &roots)?;
         let baseline = baseline.or_else(|| baseline::default_file(named_paths, &roots));
         let paper = merge.switch("paper", flags.paper, &config.paper);
-        let annotation = merge.choice("annotate", flags.annotate, &config.annotate, Annotation::Neighbours);
-        // The paper knows only one level.
-        let effective = |level| if paper { Annotation::All } else { level };
-        let required_level = flags.require.map(|level| level.unwrap_or(Some(annotation)));
-        let require = merge.choice("require", required_level, &config.require, None).map(effective);
+        let require = merge.switch("require", flags.require, &config.require);
         let regions = merge.switch("regions", flags.regions, &config.regions);
         let format = merge.choice("format", flags.format, &config.format, Format::Full);
         let lists_reads = matches!(format, Format::Json | Format::Jsonl);
@@ -172,7 +167,7 @@ impl Settings {
             source,
             stencils: StencilOptions {
                 paper,
-                annotation: effective(annotation),
+                annotates_all: flags.all || paper,
                 fixed: flags.fixed,
                 regions,
                 lists_reads,

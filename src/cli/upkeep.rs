@@ -6,21 +6,17 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::ensure;
-use camfort_diagnostics::{Finding, Note, sort_findings};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::check::StaleClaim;
 use camfort_stencil::infer::RequestedArrays;
 use camfort_stencil::upkeep::CommentedText;
-use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions, rules};
-
-const KEPT_ADVICE: &str = "The specification was kept. If it is true, write '! camfort: allow(S018)' above it; \
-                           otherwise delete it, and run `infer` again";
+use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions};
 
 /// The specifications that are deleted before inference.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Upkeep {
-    /// Those that `check` rejects.
+    /// Those that `check` does not verify.
     Update,
     /// All. Nothing is inferred afterwards.
     Remove,
@@ -40,8 +36,6 @@ pub(super) struct Revision {
 #[derive(Debug, Default)]
 pub(super) struct Revisions {
     by_resolved_path: Mutex<BTreeMap<PathBuf, Revision>>,
-    /// The findings for the specifications that were kept because they are only not checked.
-    unchecked: Mutex<Vec<Finding>>,
 }
 
 /// A file with specifications to delete, as one of its includers sees it.
@@ -73,7 +67,6 @@ impl Revisions {
         let mut candidates: BTreeMap<PathBuf, Candidate> = BTreeMap::new();
         let find = |_: &PathBuf, view: &FileView<'_>| {
             let outcome = (upkeep == Upkeep::Update).then(|| session.analyse(view));
-            outcome.iter().for_each(|outcome| self.record_unchecked(outcome));
             find_candidates(outcome, view)
         };
         driver.for_each_file(project, files, PathBuf::as_path, find, |_, found| {
@@ -112,21 +105,6 @@ impl Revisions {
         Ok(has_changes.then(|| project.options().files.clone().with_overlay(overlay)))
     }
 
-    /// Records the findings of `check` that an update neither removes nor finds itself. Such a specification may be
-    /// true, and say more than any inferred one.
-    fn record_unchecked(&self, outcome: &CheckOutcome) {
-        let findings = outcome.findings.iter().filter(|finding| finding.rule == &rules::NOT_CHECKED);
-        let with_advice = findings.map(|finding| Finding { help: Some(KEPT_ADVICE.into()), ..finding.clone() });
-        self.unchecked.lock().unwrap_or_else(PoisonError::into_inner).extend(with_advice);
-    }
-
-    /// Removes and returns the findings for the specifications that were kept, in source order.
-    pub(super) fn take_unchecked(&self) -> Vec<Finding> {
-        let mut findings = std::mem::take(&mut *self.unchecked.lock().unwrap_or_else(PoisonError::into_inner));
-        sort_findings(&mut findings);
-        findings
-    }
-
     /// Returns the arrays whose specifications were deleted.
     pub(super) fn lost_arrays(&self) -> RequestedArrays {
         let arrays =
@@ -151,13 +129,8 @@ impl Revisions {
 /// the file, or `None` if all specifications are removed.
 fn find_candidates(outcome: Option<CheckOutcome>, view: &FileView<'_>) -> Vec<Candidate> {
     let removes_all = outcome.is_none();
-    let mistakes = [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE];
-    // An operator whose factor was renamed is malformed too, but its replacement is known.
-    let needs_author = |finding: &Finding| {
-        mistakes.contains(&finding.rule) && !finding.notes.iter().any(|note| matches!(note, Note::Inferred(_)))
-    };
-    if outcome.iter().flat_map(|outcome| &outcome.findings).any(needs_author) {
-        // `infer` reports these at their places on the disk, and leaves the file alone.
+    if outcome.as_ref().is_some_and(|outcome| outcome.verdicts.needs_author) {
+        // `infer` reports such comments at their places on the disk, and leaves the file alone.
         return Vec::new();
     }
     let stale_claims = outcome.map(|outcome| outcome.verdicts.stale_claims);

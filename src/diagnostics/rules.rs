@@ -213,7 +213,7 @@ pub static UNUSED_ALLOW: Rule = Rule {
     level: Level::Warning,
     explanation: "\
 **What it does.** Reports an `allow` comment that suppresses nothing, or that names an unknown rule. A comment such
-as `! camfort: allow(S011)` suppresses findings in the next statement and in the specifications of that statement.
+as `! camfort: allow(S012)` suppresses findings in the next statement and in the specifications of that statement.
 At the end of a line, it applies to the statement on that line.
 
 **Why it matters.** A leftover comment misleads readers, and would hide a new finding at the same place.",
@@ -223,7 +223,7 @@ subroutine step(a, b, n)
   integer :: n, i
   real :: a(n), b(n)
   do i = 2, n
-    ! camfort: allow(S011)
+    ! camfort: allow(S012)
     != stencil readOnce, backward(depth=1, dim=1) :: a
     b(i) = a(i) + a(i-1)
   end do
@@ -236,9 +236,9 @@ subroutine step(a, b, n)
   integer :: n, i
   real :: a(n), b(n)
   do i = 2, n
-    ! camfort: allow(S011)
-    != stencil backward(depth=1, dim=1) :: a
-    b(i) = a(i) + a(i-1)
+    ! camfort: allow(S012)
+    != stencil readOnce, backward(depth=1, dim=1) :: a
+    b(i) = a(i)*a(i) + a(i-1)
   end do
 end subroutine
 ",

@@ -8,13 +8,10 @@ use camfort_lint_rules::axes::ArrayAxes;
 use camfort_source::LineColumn;
 use camfort_stencil::AssistOutcome;
 use camfort_stencil::assist::{AssistedArray, AssistedComputation};
+use camfort_stencil::explain::array_text;
 use gen_lsp_types::{Contents, Hover, MarkupContent, MarkupKind};
 
 use super::lines::{PositionMap, contains_position};
-use super::picture::picture;
-
-/// The maximum number of offsets that are listed individually.
-const MAX_OFFSETS: usize = 12;
 
 /// Returns the hover text for a position in a document.
 pub(super) fn hover(
@@ -61,28 +58,6 @@ fn hovered_item<'o>(
     Some((&computation.location, computation.arrays.iter().collect()))
 }
 
-/// Describes the reads of an array with a sentence, its weights or a picture of the stencil, and the array's
-/// specification.
-fn array_text(array: &AssistedArray) -> String {
-    let mut text = format!("{}\n", reads_sentence(array));
-    if !array.weights.is_empty() {
-        let _ = write!(
-            text,
-            "\nIts weights, if every symbolic factor is 1:\n\n```text\n{}\n```\n",
-            array.weights.join("\n")
-        );
-    } else if let Some(picture) = picture(array.reads.iter().map(|read| read.offsets.as_slice())) {
-        let _ = write!(text, "\n```text\n{picture}```\n");
-    }
-    for specification in &array.specifications {
-        let _ = write!(text, "\n`{specification}`\n");
-    }
-    if let Some(reason) = array.reason {
-        let _ = write!(text, "\nNo specification: {reason}\n");
-    }
-    text
-}
-
 /// Returns a list that names the inferred axis of each dimension of an array.
 fn axes_text(array: &ArrayAxes) -> String {
     let mut text = format!("Axes of **{}**:\n\n", array.array);
@@ -90,21 +65,4 @@ fn axes_text(array: &ArrayAxes) -> String {
         let _ = writeln!(text, "- dimension {number}: {}", axis.as_deref().unwrap_or("unknown"));
     }
     text
-}
-
-/// Describes the reads of an array in one sentence.
-fn reads_sentence(array: &AssistedArray) -> String {
-    let mut offsets: Vec<(&[Option<i64>], &str)> =
-        array.reads.iter().map(|read| (read.offsets.as_slice(), read.text.as_str())).collect();
-    offsets.sort_unstable();
-    offsets.dedup();
-    let name = &array.name;
-    let frequency = if array.read_once { ", each once" } else { "" };
-    let texts: Vec<&str> = offsets.iter().take(MAX_OFFSETS).map(|(_, text)| *text).collect();
-    match offsets.len() {
-        0 => format!("The reads of **{name}** cannot be described"),
-        1 => format!("**{name}** is read at offset {}{frequency}", texts.join(", ")),
-        count if count > MAX_OFFSETS => format!("**{name}** is read at {count} offsets{frequency}"),
-        _ => format!("**{name}** is read at offsets {}{frequency}", texts.join(", ")),
-    }
 }

@@ -18,7 +18,6 @@ mod documents;
 mod hover;
 mod lines;
 mod namelist;
-mod picture;
 mod queue;
 mod regions;
 mod settings;

@@ -3,11 +3,12 @@
 //!
 //! Result: [`AssistOutcome`], plain data with line and column positions.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_math::operator::WeightGroup;
 use camfort_math::region::DecodedIndex;
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches};
@@ -15,9 +16,12 @@ use camfort_source::{LineColumn, SourceForm, SourceTexts};
 use camfort_syntax::{Tree, UnitId, UnitKind};
 
 use super::attach::{AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, whole_span};
-use super::check::{CheckInput, CheckOptions, offsets_text, weight_grid};
-use super::computations::{ArrayAccess, Computation, FileReadSummaries, UndescribedArray};
-use super::infer::{Annotation, CommentStyle, CoveredArrays, InferredComputation};
+use super::check::{CheckInput, CheckOptions, offsets_text};
+use super::computations::{ArrayAccess, Computation, FileReadSummaries};
+use super::computations::{RelativeRead, to_paper_model};
+use super::drawing::{Canvas, point_grid};
+use super::formula::StatedNames;
+use super::infer::{CommentStyle, Coverage, CoveredArrays, InferredComputation};
 use super::spec::{Region, SpecificationText};
 use super::{AnalysisDepth, StencilOptions, Stencils, attach};
 
@@ -93,12 +97,10 @@ pub struct AssistedArray {
     pub name: String,
     /// The reads of the array. The list is empty if no specification can describe them.
     pub reads: Vec<AssistedRead>,
-    /// Whether no element is read twice.
-    pub read_once: bool,
     /// The inferred specifications, one per line.
     pub specifications: Vec<String>,
-    /// The lines of a grid that shows the weights of the inferred operator. The list is empty if there is none.
-    pub weights: Vec<String>,
+    /// The lines of a grid that shows the weights, or else the points. The list is empty if no neighbour is read.
+    pub drawing: Vec<String>,
     /// The reason why no specification is inferred for the array.
     pub reason: Option<&'static str>,
 }
@@ -153,7 +155,7 @@ pub struct RegionVariable {
 #[derive(Debug)]
 pub struct Assist {
     stencils: Stencils,
-    require: Option<Annotation>,
+    require: bool,
 }
 
 impl Analysis for Assist {
@@ -186,7 +188,7 @@ impl Analysis for Assist {
         let specifications = input.specifications.attached.iter();
         AssistOutcome {
             findings,
-            computations: computations(input, self.stencils.options.annotation, &checked_file.covered, lines),
+            computations: computations(input, self.options().into(), &checked_file.covered, lines),
             specifications: specifications
                 .filter_map(|specification| written_specification(input, specification))
                 .collect(),
@@ -224,15 +226,15 @@ impl Assist {
 /// Returns the array computations of the input file. `lines` supplies the comment lines that can be inserted for them.
 fn computations(
     input: CheckInput<'_>,
-    level: Annotation,
+    coverage: Coverage,
     covered_arrays: &CoveredArrays,
     lines: impl Fn(Option<&InferredComputation>) -> Vec<LineInsertion>,
 ) -> Vec<AssistedComputation> {
     let tree = input.scopes.tree;
-    let roots = input.inference.clone().selected(Annotation::All, covered_arrays, |_| Default::default());
+    let roots = input.inference.clone().selected(Coverage::All, covered_arrays, |_| Default::default());
     let inferences: HashMap<_, &InferredComputation> =
         roots.computations.iter().map(|computation| (computation.id(), computation)).collect();
-    let selection = input.inference.clone().selected(level, covered_arrays, |_| Default::default());
+    let selection = input.inference.clone().selected(coverage, covered_arrays, |_| Default::default());
     let selected: HashMap<_, &InferredComputation> = selection
         .computations
         .iter()
@@ -247,11 +249,11 @@ fn computations(
         // The editor shows all arrays of a root, but offers the comment that `infer` would write, if there is one.
         let complete = inferences.get(&computation.id()).copied();
         let annotated = selected.get(&computation.id()).copied();
-        let array = |description| assisted_array(&tree.source.texts, description, complete.or(annotated));
+        let array = |index| assisted_array(&tree.source.texts, computation, index, complete.or(annotated));
         computations.push(AssistedComputation {
             location: input.statement_location(computation.statement),
             unit: tree.unit_path(computation.unit),
-            arrays: computation.arrays.iter().map(array).collect(),
+            arrays: (0..computation.arrays.len()).map(array).collect(),
             insertions: lines(annotated.or(complete)),
             is_annotated_by_default: annotated.is_some(),
         });
@@ -263,13 +265,14 @@ fn computations(
     computations
 }
 
-/// Converts one array of a computation for display.
+/// Converts the array at a position in a computation for display.
 fn assisted_array(
     texts: &SourceTexts,
-    description: &Result<ArrayAccess, UndescribedArray>,
+    computation: &Computation,
+    index: usize,
     inference: Option<&InferredComputation>,
 ) -> AssistedArray {
-    let access = match description {
+    let access = match &computation.arrays[index] {
         Ok(access) => access,
         Err(undescribed) => {
             let reason = Some(undescribed.reason.explanation());
@@ -289,11 +292,30 @@ fn assisted_array(
     AssistedArray {
         name: name.clone(),
         reads: reads.collect(),
-        read_once: access.read_once,
-        specifications: lines.clone().map(|line| line.text()).collect(),
-        weights: lines.filter_map(|line| line.weights()).flat_map(|weights| weight_grid(&weights)).collect(),
+
+        specifications: lines.map(|line| line.text()).collect(),
+        drawing: drawing(computation, index, access),
         reason: unspecified.find(|array| array.variable == *name).map(|array| array.reason.explanation()),
     }
+}
+
+/// Draws the weights of the array at a position in a computation, with a grid for each symbolic factor. Draws its
+/// points if it has no weights, or only those of a linearisation.
+fn drawing(computation: &Computation, index: usize, access: &ArrayAccess) -> Vec<String> {
+    let point =
+        |read: &RelativeRead| to_paper_model(&read.offsets).into_iter().map(Option::unwrap_or_default).collect();
+    let points = BTreeSet::from_iter(access.reads.iter().map(point));
+    let marks = point_grid(&points);
+    let groups = || computation.formula_for(index).ok()?.weights(access, StatedNames::default()).ok()?.linear_groups();
+    let Some(groups) = (if marks.is_empty() { None } else { groups() }) else { return marks };
+
+    let label = |group: &WeightGroup| match group.factor.is_empty() {
+        true => "weights".to_owned(),
+        false => format!("weights, times {}", group.factor.applied_to("1")),
+    };
+    let labels = Vec::from_iter(groups.iter().map(label));
+    let drawings = Vec::from_iter(labels.iter().zip(&groups).map(|(label, group)| (label.as_str(), &group.weights)));
+    Canvas::new(points.into_iter()).compared(&drawings)
 }
 
 /// Converts an attached specification for display, or returns `None` if it is not in the input file.

@@ -69,15 +69,13 @@ pub struct InferenceCounts {
     linear_computations: usize,
     /// The number of computations that are not annotated because they read no neighbour.
     pointwise_computations: usize,
-    /// The number of computations that read a neighbour, but are not annotated because they have no scheme.
-    simple_computations: usize,
     /// The number of arrays without a specification in the other computations.
     omitted_arrays: usize,
     /// The number of inferred specification lines.
     specifications: usize,
     /// The number of arrays without a specification, for each reason.
     unspecified: BTreeMap<Reason, usize>,
-    /// The number of arrays that the level of annotation leaves without a specification, for each reason.
+    /// The number of arrays that are left out, for each reason.
     omitted: BTreeMap<Omission, usize>,
     /// The number of comment lines that were inserted, or would be inserted.
     pub insertions: usize,
@@ -93,7 +91,6 @@ impl Additive for InferenceCounts {
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
         self.pointwise_computations += other.pointwise_computations;
-        self.simple_computations += other.simple_computations;
         self.omitted_arrays += other.omitted_arrays;
         self.insertions += other.insertions;
         self.changed_claims += other.changed_claims;
@@ -131,11 +128,10 @@ impl InferenceCounts {
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
             omitted,
-            pointwise_computations: count(is_left_alone),
-            simple_computations: count(|computation| computation.omission() == Some(Omission::NoScheme)),
+            pointwise_computations: count(InferredComputation::is_left_alone),
             omitted_arrays: computations
                 .iter()
-                .filter(|computation| !is_left_alone(computation))
+                .filter(|computation| !computation.is_left_alone())
                 .map(|computation| computation.unspecified.len())
                 .sum(),
             ..InferenceCounts::default()
@@ -149,7 +145,6 @@ impl InferenceCounts {
         let total = counted(self.computations, "array computation");
         let omissions = [
             (self.pointwise_computations, "pointwise computation", "left alone"),
-            (self.simple_computations, "computation", "without a scheme left alone"),
             (self.omitted_arrays, "array", "could not be specified"),
         ];
         let omissions = omissions.into_iter().filter(|&(count, ..)| count > 0);
@@ -181,11 +176,6 @@ impl InferenceCounts {
         let omissions = self.omitted.iter().map(|(omission, &count)| (count, omission.name(), omission.explanation()));
         count_table("array", " without a specification", reasons.chain(omissions).collect())
     }
-}
-
-/// Returns whether a computation has no comment because its own subscripts name no neighbour.
-fn is_left_alone(computation: &InferredComputation) -> bool {
-    matches!(computation.omission(), Some(Omission::NoNeighbour | Omission::Elsewhere))
 }
 
 /// Returns whether an array lacks a specification because it is read only at fixed indices, and so is not a stencil.

@@ -1,14 +1,28 @@
-//! Explains a specification without its code: the offsets of a region, the weights of an operator, and each word.
+//! Explains the reads of a statement, or a specification without its code: the offsets of a region, the weights of an
+//! operator, and each word.
+
+use std::collections::BTreeSet;
 
 use camfort_math::Budget;
-use camfort_math::operator::{OperatorError, OperatorSum, Term};
+use camfort_math::operator::Point;
+use camfort_math::operator::{OperatorError, OperatorSum, Term, Weights};
 use camfort_math::region::MAX_RANK;
+use camfort_math::region::{Component, DecodedIndex};
 
-use crate::check::{union_phrase, weight_grid};
+use crate::assist::{AssistedArray, AssistedComputation};
+use crate::check::union_phrase;
+use crate::drawing::{point_grid, weight_grid};
+use crate::spec::Denotation;
 use crate::spec::{
     Approximation, CommentText, DenoteError, MAX_EXPANSION_STEPS, Region, RegionEnvironment, Specification,
     SpecificationLine, SyntaxError, WORDS, denote, find_word, parse, recognise, specification_texts,
 };
+
+/// The maximum number of points in the drawing of a region.
+const MAX_POINTS: usize = 1000;
+
+/// The maximum number of offsets that a sentence lists.
+const MAX_LISTED_OFFSETS: usize = 12;
 
 /// The reason why a text cannot be explained.
 #[derive(Debug, thiserror::Error)]
@@ -85,8 +99,16 @@ fn meaning(specification: &Specification) -> Result<Vec<String>, ExplainError> {
             "The statement multiplies the elements of {arrays} by these weights, and adds them. The offset is 0 in \
              every dimension that is not shown. Each term may also have variable factors that are not named."
         )];
+        let rank = least_rank(&specification.region);
+        let mut entries = Vec::new();
         for term in &sum.terms {
-            paragraphs.push(term_text(term, least_rank(&specification.region))?);
+            let weights = term.weights(rank)?;
+            paragraphs.push(grid_paragraph(&term_heading(term), &weights));
+            entries.extend(weights.entries());
+        }
+        if sum.terms.len() > 1 {
+            let total = Weights::sum(entries).ok_or(OperatorError::TooLarge)?;
+            paragraphs.push(grid_paragraph("Their sum, if all variable factors are 1", &total));
         }
         return Ok(paragraphs);
     }
@@ -97,11 +119,67 @@ fn meaning(specification: &Specification) -> Result<Vec<String>, ExplainError> {
         Approximation::AtMost => "at most",
     };
     let repetition = if specification.read_once { " No element is read twice." } else { "" };
-    Ok(vec![format!("The reads of {arrays} cover {bound} {offsets}.{repetition}")])
+    let mut paragraphs = vec![format!("The reads of {arrays} cover {bound} {offsets}.{repetition}")];
+    let drawing = points(&evaluated(&specification.region)?).map_or_else(Vec::new, |points| point_grid(&points));
+    if !drawing.is_empty() {
+        paragraphs.push(format!("```text\n{}\n```", drawing.join("\n")));
+    }
+    Ok(paragraphs)
 }
 
-/// Returns a term with the table of its weights.
-fn term_text(term: &Term, rank: usize) -> Result<String, OperatorError> {
+/// Returns the offsets of a region, unless it has a fixed or unconstrained index, or is too large to draw.
+fn points(denotation: &Denotation) -> Option<BTreeSet<Point>> {
+    let mut points = BTreeSet::new();
+    for scheme in denotation.union.to_index().schemes() {
+        let mut product = vec![Point::new()];
+        for component in &scheme.components {
+            let Component::Within(set) = component else { return None };
+            let codes = set.ranges().iter().flat_map(|&(first, last)| first..=last).take(MAX_POINTS + 1);
+            let offsets: Vec<i64> = codes.map(|code| DecodedIndex::decode(code).offset()).collect::<Option<_>>()?;
+            if product.len() * offsets.len() > MAX_POINTS {
+                return None;
+            }
+            let extended =
+                |point: Point| offsets.iter().map(move |&offset| point.iter().copied().chain([offset]).collect());
+            product = product.into_iter().flat_map(extended).collect();
+        }
+        points.extend(product);
+    }
+    (points.len() <= MAX_POINTS).then_some(points)
+}
+
+/// Returns the page on the arrays that some computations read, as Markdown whose paragraphs are not wrapped.
+pub fn computation_page<'c>(computations: impl Iterator<Item = &'c AssistedComputation>) -> String {
+    let arrays = computations.flat_map(|computation| &computation.arrays);
+    Vec::from_iter(arrays.map(array_text)).join("\n")
+}
+
+/// Describes the reads of an array as Markdown: a sentence, a drawing, and the inferred specification.
+pub fn array_text(array: &AssistedArray) -> String {
+    let mut paragraphs = vec![reads_sentence(array)];
+    if !array.drawing.is_empty() {
+        paragraphs.push(format!("```text\n{}\n```", array.drawing.join("\n")));
+    }
+    paragraphs.extend(array.specifications.iter().map(|specification| format!("`{specification}`")));
+    paragraphs.extend(array.reason.map(|reason| format!("No specification: {reason}")));
+    paragraphs.join("\n\n") + "\n"
+}
+
+/// Describes the reads of an array in one sentence.
+fn reads_sentence(array: &AssistedArray) -> String {
+    let offsets = BTreeSet::from_iter(array.reads.iter().map(|read| (&read.offsets, read.text.as_str())));
+    let texts = Vec::from_iter(offsets.iter().map(|&(_, text)| text)).join(", ");
+    let name = &array.name;
+    match offsets.len() {
+        0 => format!("The reads of `{name}` cannot be described."),
+        1 => format!("`{name}` is read at offset {texts}."),
+        count if count > MAX_LISTED_OFFSETS => format!("`{name}` is read at {count} offsets."),
+        _ => format!("`{name}` is read at offsets {texts}."),
+    }
+}
+
+/// Returns the heading above the weights of a term.
+fn term_heading(term: &Term) -> String {
     let mut heading = format!("The weights of `{}`", OperatorSum { terms: vec![term.clone()] });
     if !term.names.is_empty() {
         heading += &format!(", apart from the factor `{}`", term.names.applied_to("1"));
@@ -112,16 +190,24 @@ fn term_text(term: &Term, rank: usize) -> Result<String, OperatorError> {
     if term.operators.iter().any(|operator| operator.free_count() > 0) {
         heading += " (other weights of the stated order hold too)";
     }
-    Ok(format!("{heading}:\n\n```text\n{}\n```", weight_grid(&term.weights(rank)?).join("\n")))
+    heading
+}
+
+fn grid_paragraph(heading: &str, weights: &Weights) -> String {
+    format!("{heading}:\n\n```text\n{}\n```", weight_grid(weights).join("\n"))
 }
 
 /// Describes the offsets of a region in an array of the least possible rank.
 fn offsets(region: &Region) -> Result<String, DenoteError> {
-    let rank = least_rank(region).min(MAX_RANK);
-    let denotation = denote(region, rank, &RegionEnvironment::EMPTY, &mut Budget::new(MAX_EXPANSION_STEPS))?;
+    let denotation = evaluated(region)?;
     let names = denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
     let phrase = union_phrase("the offsets", &denotation.union.to_index(), &names.collect());
-    Ok(format!("{phrase}, if the rank is {rank}"))
+    Ok(format!("{phrase}, if the rank is {}", denotation.union.rank()))
+}
+
+/// Evaluates a region for an array of the least possible rank.
+fn evaluated(region: &Region) -> Result<Denotation, DenoteError> {
+    denote(region, least_rank(region).min(MAX_RANK), &RegionEnvironment::EMPTY, &mut Budget::new(MAX_EXPANSION_STEPS))
 }
 
 /// Returns the highest dimension that a region names, or 1 if it names none.

@@ -15,10 +15,10 @@ use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specificat
 use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{
     self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, describe_as_specified,
-    open_operator_claims,
+    open_operator_claims, specified_totals,
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
-use super::infer::{self, Annotation, DraftCache, Inference};
+use super::infer::{self, DraftCache, Inference};
 use super::library::ProgramLibrary;
 use super::rules;
 use super::spec::CommentLayout;
@@ -29,8 +29,9 @@ pub struct StencilOptions {
     /// Whether to reproduce the behaviour of the paper and of CamFort, without the extensions in section 6 of
     /// docs/reference/semantics.md.
     pub paper: bool,
-    /// The arrays that `infer` annotates. The default is all of them, but that of the command is `neighbours`.
-    pub annotation: Annotation,
+    /// Whether `infer` also annotates the statements that show no neighbour. This is the default, but not that of the
+    /// command.
+    pub annotates_all: bool,
     /// Whether to infer `fixed` regions even for a dimension in which every read has a fixed index.
     pub fixed: bool,
     /// Whether to infer only regions, and no operators.
@@ -53,7 +54,7 @@ impl Default for StencilOptions {
         let (solver, levels) = (DecisionProcedure::default(), Levels::default());
         StencilOptions {
             paper: false,
-            annotation: Annotation::All,
+            annotates_all: true,
             fixed: false,
             regions: false,
             lists_reads: false,
@@ -84,8 +85,6 @@ pub enum AnalysisDepth {
     Computations,
     /// Like `Inference`, but a computation that is evidently pointwise and has no specification may list no arrays.
     StencilInference,
-    /// Like `Inference`, but without the parts of roots.
-    RootInference,
     /// All computations, with their inferred specifications.
     Inference,
 }
@@ -194,12 +193,14 @@ impl Stencils {
         });
         let withdraw = |computation: &mut Computation| builds.iter().for_each(|builds| builds.withdraw(computation));
         file.computations.iter_mut().for_each(withdraw);
+        for index in specified_totals(file.check_input(&file.scopes()), &mut self.solver()) {
+            if let Some(total) = file.computations[index].total.take() {
+                file.computations[index] = *total;
+            }
+        }
 
         // Inference comes first, because a comment can change how the reads of its arrays are described.
-        if matches!(
-            file.depth,
-            AnalysisDepth::StencilInference | AnalysisDepth::RootInference | AnalysisDepth::Inference
-        ) {
+        if matches!(file.depth, AnalysisDepth::StencilInference | AnalysisDepth::Inference) {
             file.inference = infer::infer(view.tree(), &file.computations, &self.options, &self.drafts);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
@@ -262,11 +263,11 @@ impl Stencils {
         &self,
         file: &StencilFile<'_>,
         context: &Context<'_, FileReadSummaries>,
-        requirement: Option<Annotation>,
+        require: bool,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckedFile {
         let request = CheckRequest {
-            require: requirement,
+            require,
             wants_hints: self.options.finds_hints && file.depth != AnalysisDepth::Lines,
             options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),
@@ -295,6 +296,9 @@ impl Builds<'_> {
     /// Withdraws the descriptions that depend on the build.
     fn withdraw(&self, computation: &mut Computation) {
         self.variations.withdraw_dependent(computation);
+        if let Some(total) = &mut computation.total {
+            self.variations.withdraw_dependent(total);
+        }
         if let Some(build) = &self.openmp {
             build.withdraw_changed(computation);
         }
@@ -342,8 +346,8 @@ impl StencilFile<'_> {
             AnalysisDepth::Specified => Selection::SpecifiedUnits,
             AnalysisDepth::Computations => Selection::Roots,
             AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
-            AnalysisDepth::RootInference if !has_construct => Selection::RootFormulas,
-            AnalysisDepth::StencilInference | AnalysisDepth::RootInference | AnalysisDepth::Inference => Selection::All,
+
+            AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
         }
     }
 

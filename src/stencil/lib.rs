@@ -34,6 +34,7 @@ pub mod computations;
 mod counts;
 #[cfg(feature = "schema")]
 pub mod document_schema;
+mod drawing;
 pub mod explain;
 mod file;
 pub mod formula;

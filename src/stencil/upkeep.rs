@@ -1,7 +1,7 @@
 //! The edits of `infer --update` and `infer --remove`.
 //!
-//! An update has two steps. The first deletes the claims that `check` rejects, and the second is an ordinary `infer`.
-//! The result therefore passes `check` in every configuration, and a comment that is still true is never deleted.
+//! An update has two steps. The first deletes the claims that `check` does not verify, and the second is an ordinary
+//! `infer`. The result therefore passes `check` in every configuration, and a verified comment is never deleted.
 //!
 //! The edits work on the lines of a file, so that they reach every preprocessor branch.
 
@@ -15,8 +15,8 @@ use crate::StencilOptions;
 use crate::attach::{CommentLines, comment_sign_offset};
 use crate::check::StaleClaim;
 use crate::spec::{
-    CommentLayout, CommentText, Marker, Specification, SpecificationLine, SpecificationText, parse,
-    specification_texts, with_variables,
+    CommentLayout, CommentText, Specification, SpecificationLine, SpecificationText, parse, specification_texts,
+    with_variables,
 };
 
 /// A source file with its specification comments.
@@ -46,8 +46,22 @@ pub struct ChangedClaim {
     pub array: String,
     /// The old specification, without its arrays.
     pub old: String,
-    /// The new specification of the array, or `None` if it no longer has one.
-    pub new: Option<String>,
+    pub change: ClaimChange,
+}
+
+/// What has become of a claim.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ClaimChange {
+    /// The array has this specification now.
+    Rewritten(String),
+    /// The claim is the same for an array with this name, and the old name is gone from the code.
+    Renamed(String),
+    /// The statement has a specification of another array instead.
+    Replaced {
+        array: String,
+        specification: String,
+    },
+    Deleted,
 }
 
 /// The specifications of one array above one statement.
@@ -110,7 +124,10 @@ impl CommentedText {
     /// Returns the text without its specifications and region declarations. Prose that only looks like a specification
     /// stays.
     pub fn without_specifications(&self) -> Vec<u8> {
-        let comments = self.comments.iter().filter(|comment| comment.specifications.iter().any(is_specification));
+        let comments = self
+            .comments
+            .iter()
+            .filter(|comment| comment.specifications.iter().any(SpecificationText::is_specification));
         apply_changes(self.bytes(), &Vec::from_iter(comments.map(|comment| deletion(&comment.lines))))
     }
 
@@ -173,16 +190,30 @@ impl CommentedText {
         old_claims.retain(|claim| !new_keys.contains(&key(claim)));
         new_claims.retain(|claim| !old_keys.contains(&key(claim)));
 
+        let names = self.names_in_code();
         let mut changes = Vec::new();
-        for old in old_claims {
+        for old in &old_claims {
             let later_claims = &new_claims[new_claims.partition_point(|new| new.anchor < old.anchor)..];
             let mut nearby_claims = later_claims.iter().take_while(|new| new.anchor <= old.anchor + MAX_MOVE);
-            let new = nearby_claims.find(|new| new.array.eq_ignore_ascii_case(&old.array)).map(|new| new.text.clone());
-            if new.as_ref() != Some(&old.text) {
-                changes.push(ChangedClaim { line: old.line, array: old.array, old: old.text, new });
-            }
+            let change = match nearby_claims.find(|new| new.array.eq_ignore_ascii_case(&old.array)) {
+                Some(new) if new.text == old.text => continue,
+                Some(new) => ClaimChange::Rewritten(new.text.clone()),
+                None => match take_successor(old, &old_claims, &mut new_claims) {
+                    Some(new) if new.text == old.text && is_gone(&old.array, &names) => ClaimChange::Renamed(new.array),
+                    Some(new) => ClaimChange::Replaced { array: new.array, specification: new.text },
+                    None => ClaimChange::Deleted,
+                },
+            };
+            changes.push(ChangedClaim { line: old.line, array: old.array.clone(), old: old.text.clone(), change });
         }
         changes
+    }
+
+    /// Returns the lower-case words in the lines of code, without their comments.
+    fn names_in_code(&self) -> BTreeSet<Vec<u8>> {
+        let lines = self.code_lines.iter().flatten().map(|&number| self.texts.root().line(number));
+        let code = lines.filter_map(|line| line.split(|&byte| byte == b'!').next());
+        code.flat_map(camfort_source::words).map(<[u8]>::to_ascii_lowercase).collect()
     }
 
     /// Returns the lower-case names of the arrays that have lost their specification in a revised text, by the line of
@@ -205,13 +236,43 @@ impl CommentedText {
     }
 }
 
+/// Removes and returns the new claim that takes the place of an old one: a claim at the same statement, on an array
+/// that had none. One with the same text is preferred.
+fn take_successor(old: &Claim, old_claims: &[Claim], new_claims: &mut Vec<Claim>) -> Option<Claim> {
+    let siblings = || old_claims.iter().filter(|claim| claim.anchor == old.anchor);
+    let is_candidate = |new: &Claim| {
+        new.anchor == old.anchor && !siblings().any(|sibling| sibling.array.eq_ignore_ascii_case(&new.array))
+    };
+    let candidates = new_claims.iter().enumerate().filter(|(_, new)| is_candidate(new));
+    let (index, _) =
+        candidates.min_by_key(|(_, new)| (new.text != old.text, strsim::levenshtein(&new.array, &old.array)))?;
+    Some(new_claims.remove(index))
+}
+
+/// Returns whether some part of a designator such as `grid%h` is not among the lower-case `names`.
+fn is_gone(designator: &str, names: &BTreeSet<Vec<u8>>) -> bool {
+    designator.split('%').any(|part| !names.contains(part.to_ascii_lowercase().as_bytes()))
+}
+
+/// Returns the text of a specification before `::` in its normal form, and its arrays. A malformed one is taken as it
+/// is written.
+fn head_and_arrays(text: &SpecificationText) -> Option<(String, Vec<String>)> {
+    if parse(&text.text).is_ok() {
+        let specification = parsed(text)?;
+        return Some((specification.head(), specification.variables.into_iter().map(|name| name.text).collect()));
+    }
+    let written = String::from_utf8_lossy(&text.text);
+    let (head, names) = written.rsplit_once("::")?;
+    let names = names.split([',', ' ']).filter(|name| !name.is_empty());
+    Some((head.trim().to_owned(), names.map(str::to_owned).collect()))
+}
+
 /// Returns one claim for each array that the comments above one statement name.
 fn statement_claims(comments: &[Comment]) -> Vec<Claim> {
     let mut claims: Vec<Claim> = Vec::new();
     for Comment { lines, specifications, anchor } in comments {
-        for specification in specifications.iter().filter_map(parsed) {
-            let text = specification.head();
-            for array in specification.variables.into_iter().map(|name| name.text) {
+        for (text, arrays) in specifications.iter().filter_map(head_and_arrays) {
+            for array in arrays {
                 match claims.iter_mut().find(|claim| claim.array.eq_ignore_ascii_case(&array)) {
                     // An array may have both an `atLeast` and an `atMost`.
                     Some(claim) => claim.text.extend([" and ", &text]),
@@ -221,23 +282,6 @@ fn statement_claims(comments: &[Comment]) -> Vec<Claim> {
         }
     }
     claims
-}
-
-/// Returns whether a comment is a specification, even a malformed one, and not prose such as `!= region of interest`.
-fn is_specification(comment: &SpecificationText) -> bool {
-    if parse(&comment.text).is_ok() {
-        return true;
-    }
-    // Documentation uses the other markers too.
-    if comment.marker != Marker::Equals {
-        return false;
-    }
-
-    // A malformed specification still has its `::`, and a word of the language that prose would not use so.
-    let text = String::from_utf8_lossy(&comment.text).to_ascii_lowercase().replace(' ', "");
-    let Some((head, rest)) = text.split_once("::") else { return false };
-    let region = if head == "region" { rest } else { head };
-    ["dim=", "depth=", "readonce", "pointed"].iter().any(|mark| region.contains(mark))
 }
 
 /// Returns whether two comments are adjacent, and can be rearranged without losing anything that their author chose.

@@ -138,7 +138,7 @@ fn assignment(
                 .as_ref()
                 .ok()
                 .filter(|_| !paper_mode)
-                .and_then(|access| operator_class(&operator_of(computation, index, access, None)?.sum)),
+                .and_then(|access| operator_class(&operator_of(computation, index, access)?.sum)),
             outcome,
             specifications,
         }

@@ -2,15 +2,22 @@
 
 mod terms;
 
-use anyhow::{Context, bail};
-use camfort_diagnostics::explanation;
-use camfort_stencil::explain::specification_page;
+use std::path::Path;
+
+use anyhow::{Context, bail, ensure};
+use camfort_diagnostics::{Location, explanation};
+use camfort_project::analysis::Session;
+use camfort_project::workspace::files;
+use camfort_project::workspace::{Driver, OtherFiles, discovery};
+use camfort_stencil::Assist;
+use camfort_stencil::explain::{computation_page, specification_page};
 use camfort_stencil::spec::{WORDS, word_page};
 
 use self::terms::{term_names, term_page};
 use super::Exit;
-use super::arguments::ExplainArguments;
+use super::arguments::{ExplainArguments, SourceArguments};
 use super::config_values::nearest_word;
+use super::settings::Settings;
 use super::terminal::Terminal;
 use crate::RULES;
 
@@ -19,10 +26,42 @@ pub(super) fn run(arguments: &ExplainArguments, terminal: &mut Terminal) -> anyh
     let text = match &arguments.topic[..] {
         [] if arguments.all => explanation::reference_page(RULES),
         [] => rule_list(),
+        [topic] if let Some((path, line)) = place(topic) => statement_page(path, line, &arguments.source, terminal)?,
         words => topic_page(words.join(" ").trim())?,
     };
     terminal.print(text.as_bytes())?;
     Ok(Exit::Clean)
+}
+
+/// Splits a topic such as `heat.f90:12`. A column may follow, as in a finding.
+fn place(topic: &str) -> Option<(&Path, u32)> {
+    let (path, number) = topic.rsplit_once(':')?;
+    let number = number.parse().ok()?;
+    Some(place(path).unwrap_or((Path::new(path), number)))
+}
+
+/// Returns the page on the statement in a line of a file, or below the specification in that line.
+fn statement_page(path: &Path, line: u32, source: &SourceArguments, terminal: &mut Terminal) -> anyhow::Result<String> {
+    let named_paths = [path.to_path_buf()];
+    let settings = Settings::load(&named_paths, source.flags(), &source.config)?;
+    let bytes = files::read(path).with_context(|| format!("cannot read '{}'", path.display()))?;
+    settings.report_warnings(terminal);
+    let driver = Driver::new(None)?;
+    let exclusions = settings.exclusions(None)?;
+    let rest = || discovery::other_project_files(&named_paths, &exclusions);
+    let other_files = OtherFiles::ForMissingModules(&rest);
+    let project = driver.build_project(&named_paths, &named_paths, settings.source.clone(), other_files, None, || ());
+    let outcome = driver
+        .install(|| Session::<Assist>::new(&project, settings.check_options()).analyse(&project.view(path, bytes)));
+
+    let has_line = |location: &Location, line| (location.start.line..=location.end.line).contains(&line);
+    let specification = outcome.specifications.iter().find(|specification| has_line(&specification.location, line));
+    let statement_line = specification.map_or(line, |specification| specification.statement.start.line);
+    let computations =
+        outcome.computations.iter().filter(|computation| has_line(&computation.location, statement_line));
+    let page = computation_page(computations);
+    ensure!(!page.is_empty(), "line {line} of '{}' has no array computation", path.display());
+    Ok(explanation::wrapped_page(page.trim_end()))
 }
 
 /// Returns the page on a rule, a word of the specification language, a term or a specification.

@@ -28,8 +28,10 @@ const TERMS: &[(&[&str], &str)] = &[
         "An array whose reads no specification describes, as in `a(map(i))`. `check --require` demands no comment \
         for it. `infer --why` gives the reason, and also lists the arrays that are left alone."),
     (&["scheme"],
-        "An assignment that combines two elements of an array with an operator, or three or more in any way. `infer \
-        --annotate schemes` comments only these."),
+        "A difference or an interpolation, such as `a(i+1) - a(i)`. `infer` describes it with an operator."),
+    (&["frame"],
+        "The loop variables that a scalar takes from the array that it feeds. In `t = dx(i); b(i,j) = t`, the frame \
+        of `t` is `(i,j)`, so its `stencil` tells `dx(i)` from `dx(j)`."),
     (&["induction variable"],
         "A variable that advances with a loop, such as `i` in `do i = 1, n`."),
     (&["fixed index", "absolute index"],
@@ -41,7 +43,7 @@ const TERMS: &[(&[&str], &str)] = &[
     (&["inferred"],
         "The specification that describes the code as it is now, with any bugs."),
     (&["change of meaning", "changes of meaning"],
-        "A specification that `infer --update` replaced or deleted, because the code contradicts it. Review each \
+        "A specification that `infer --update` replaced or deleted, because `check` did not verify it. Review each \
         one."),
     (&["analysed", "could not be parsed"],
         "The share of the lines that were understood. The rest could not be parsed, needs a missing file or macro, \

@@ -167,7 +167,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     if discovery.files.is_empty() && !discovery.unreadable.is_empty() {
         return Ok(Exit::Failure);
     } else if discovery.files.is_empty() {
-        run::report_no_files(&discovery, terminal);
+        terminal.note(&format!("warning: {}", run::no_files_text(&discovery)));
     } else if base.is_dir() {
         report_build_directories(&discovery, &exclusions, terminal);
     }

@@ -158,7 +158,7 @@ fn matched_before_change(comment: &SpecificationComment, read: &ArrayReads, chan
     let has_layout_rank = read.offsets.iter().all(|offsets| offsets.len() == layout.rank());
     let keeps_dimensions = layout.added_dimensions().is_empty() && layout.dropped_dimensions().is_empty();
     // Adding or removing a dimension can change whether two reads are equal.
-    if !has_layout_rank || (keeps_dimensions && specification.read_once != read.read_once) {
+    if !has_layout_rank || (keeps_dimensions && specification.read_once && !read.read_once) {
         return false;
     }
 

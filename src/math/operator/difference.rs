@@ -245,13 +245,15 @@ fn coefficient(roots: impl Iterator<Item = i128>, degree: u32) -> Option<i128> {
     coefficients.pop().filter(|coefficient| *coefficient != i128::MIN)
 }
 
+/// The alternate form is for an array of rank 1. It omits `dim=1` beside `along`.
 impl Display for Operator {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{}(dim={}", self.name(), self.dimension)?;
+        let (name, dimension) = (self.name(), self.dimension);
         match self.direction {
-            Direction::Usual => {}
-            Direction::Along(dimension) => write!(f, ", along={dimension}")?,
-            Direction::Free => f.write_str(", free")?,
+            Direction::Usual => write!(f, "{name}(dim={dimension}")?,
+            Direction::Along(along) if f.alternate() && dimension == 1 => write!(f, "{name}(along={along}")?,
+            Direction::Along(along) => write!(f, "{name}(dim={dimension}, along={along}")?,
+            Direction::Free => write!(f, "{name}(dim={dimension}, free")?,
         }
         if self.at != Rational::ZERO {
             write!(f, ", at={}", self.at)?;

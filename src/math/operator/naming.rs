@@ -29,9 +29,7 @@ impl OperatorSum {
             let name = match OperatorSum::from_weights(weights) {
                 Some(name) => name,
                 None if parts.iter().any(|(scheme, _)| is_start_of(weights, scheme)) => Self::from_elements(weights),
-                None if vocabulary == Vocabulary::Elements && differ_only_in_sign(weights) => {
-                    Self::from_elements(weights)
-                }
+                None if vocabulary == Vocabulary::Elements => Self::from_elements(weights),
                 None => return None,
             };
             for term in name.terms {
@@ -119,10 +117,6 @@ fn is_start_of(element: &Weights, scheme: &Weights) -> bool {
     let is_centre = common_offsets(scheme).as_ref() == Some(point);
     let is_end = scheme.len() == 2 && scheme.get(point) != Rational::ZERO;
     scheme.total() == Some(Rational::ZERO) && (is_centre || is_end)
-}
-
-fn differ_only_in_sign(weights: &Weights) -> bool {
-    BTreeSet::from_iter(weights.entries().map(|(_, weight)| weight.max(-weight))).len() == 1
 }
 
 /// Returns the weights on the line through a point, along a dimension, with the offset 0 in all other dimensions.

@@ -149,6 +149,7 @@ impl OperatorSum {
     }
 }
 
+/// The alternate form prints each [`Operator`] in its alternate form.
 impl Display for OperatorSum {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         // A time level is stated once: `(value + diff2(dim=1))*value(dim=2, at=-1)`.
@@ -158,7 +159,10 @@ impl Display for OperatorSum {
                 term.operators.pop();
             }
             let has_brackets = rest.common_shift().is_some();
-            return if has_brackets { write!(f, "{rest}*{shift}") } else { write!(f, "({rest})*{shift}") };
+            f.write_str(if has_brackets { "" } else { "(" })?;
+            rest.fmt(f)?;
+            f.write_str(if has_brackets { "*" } else { ")*" })?;
+            return shift.fmt(f);
         }
         for (index, Term { factor, names, operators }) in self.terms.iter().enumerate() {
             let is_negative = *factor < Rational::ZERO;
@@ -172,7 +176,8 @@ impl Display for OperatorSum {
             if magnitude != Rational::ONE {
                 write!(f, "{}*", number_text(magnitude))?;
             }
-            let product = Vec::from_iter(operators.iter().map(Operator::to_string)).join("*");
+            let text = |operator: &Operator| if f.alternate() { format!("{operator:#}") } else { operator.to_string() };
+            let product = Vec::from_iter(operators.iter().map(text)).join("*");
             f.write_str(&names.applied_to(if operators.is_empty() { "value" } else { &product }))?;
         }
         Ok(())

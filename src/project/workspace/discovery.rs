@@ -7,7 +7,7 @@
 //! The search also skips *generated* files: those that git ignores, and those in a directory of build output. They are
 //! neither analysed nor edited, but supply the modules that the other files lack.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 use std::{fmt, fs, io};
 
@@ -53,6 +53,8 @@ pub enum SkipReason {
     Output,
     /// The entry is a symbolic link to a missing file, such as a file in a submodule that is not checked out.
     DanglingLink,
+    /// The entry is a submodule, and the command edits files.
+    Submodule,
 }
 
 impl fmt::Display for SkipReason {
@@ -64,8 +66,50 @@ impl fmt::Display for SkipReason {
             SkipReason::Excluded => "excluded",
             SkipReason::Output => "written by this run",
             SkipReason::DanglingLink => "a symbolic link to a missing file",
+            SkipReason::Submodule => "a git submodule",
         })
     }
+}
+
+/// Finds the git submodules that lie below the named paths. A commit of the project cannot hold changes to their files.
+#[derive(Debug)]
+pub struct Submodules {
+    named_paths: Vec<PathBuf>,
+}
+
+impl Submodules {
+    pub fn new(named_paths: &[PathBuf]) -> Self {
+        Submodules { named_paths: named_paths.iter().map(|path| paths::canonical(path)).collect() }
+    }
+
+    /// Returns the submodule that contains a file, unless the user has named it or something in it.
+    pub fn containing(&self, file: &Path) -> Option<PathBuf> {
+        let file = paths::canonical(file);
+        let is_named = |directory: &Path| self.named_paths.iter().any(|path| path.starts_with(directory));
+        let mut directories = file.ancestors().skip(1).take_while(|directory| !is_named(directory));
+        directories.find(|directory| is_submodule(directory)).map(Path::to_path_buf)
+    }
+
+    /// Moves the files of submodules from the discovered files to the skipped ones.
+    pub fn skip(&self, discovery: &mut DiscoveredFiles) {
+        let mut submodules = BTreeSet::new();
+        discovery.files.retain(|file| self.containing(file).map(|directory| submodules.insert(directory)).is_none());
+        let submodules = spelled_like(&discovery.files, Vec::from_iter(submodules));
+        discovery.skipped.extend(submodules.into_iter().map(|directory| (directory, SkipReason::Submodule)));
+    }
+}
+
+/// Returns whether a directory is a repository that the `.gitmodules` of an enclosing directory lists.
+fn is_submodule(directory: &Path) -> bool {
+    let is_listed_by = |parent: &Path| {
+        let list = super::files::read(&parent.join(".gitmodules")).unwrap_or_default();
+        let is_entry = |line: &str| {
+            line.split_once('=')
+                .is_some_and(|(key, path)| key.trim() == "path" && parent.join(path.trim()) == directory)
+        };
+        String::from_utf8_lossy(&list).lines().any(is_entry)
+    };
+    directory.join(".git").exists() && directory.ancestors().skip(1).any(is_listed_by)
 }
 
 /// The entries to skip in directories, in addition to the defaults.

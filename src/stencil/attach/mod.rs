@@ -88,8 +88,8 @@ pub struct Specifications {
     pub regions: RegionDeclarations,
     /// The findings about malformed and unattached comments.
     pub findings: Vec<Finding>,
-    /// The comments that are above no computation, each with the index of its finding.
-    pub orphans: Vec<(usize, SpecificationText)>,
+    /// The specifications that are malformed or above no computation, each with the index of its finding.
+    pub unusable: Vec<(usize, SpecificationText)>,
     /// The number of `stencil` and `access` specifications that are malformed or unattached.
     pub invalid_count: usize,
 }
@@ -157,7 +157,14 @@ fn read_comment(
     let scopes = RegionScopes { tree, resolved, modules, regions: &result.regions };
     let ParsedSpecification { line, old_spellings } = match parse_in_scope(&scopes, &text, unit, order) {
         Ok(parsed) => parsed,
-        Err(finding) => return result.findings.push(*finding),
+        Err(finding) => {
+            result.findings.push(*finding);
+            // Only its author can correct a declaration, or tell prose from a specification.
+            if !is_declaration(&text.text) && text.is_specification() {
+                result.unusable.push((result.findings.len() - 1, text));
+            }
+            return;
+        }
     };
 
     match line {
@@ -185,10 +192,7 @@ fn read_comment(
                 let message = stranded_message(tree, resolved, next, &specification)
                     .unwrap_or_else(|| reason.message().to_owned());
                 result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
-                // An update deletes orphans, but a comment above an unparsed statement may be right.
-                if reason != AttachmentError::NotParsed {
-                    result.orphans.push((result.findings.len() - 1, text));
-                }
+                result.unusable.push((result.findings.len() - 1, text));
             }
         },
     }

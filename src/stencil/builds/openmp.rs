@@ -58,8 +58,16 @@ impl<'t> OpenMpBuild<'t> {
         let id =
             self.counterpart(computation.statement).map(|statement| ComputationId { statement, ..computation.id() });
         let index = id.and_then(|id| self.computations.binary_search_by_key(&id, Computation::id).ok());
+        let parallel = index.map(|index| &self.computations[index]);
+        if let Some(total) = &mut computation.total {
+            self.withdraw_differences(total, parallel.map(|parallel| parallel.total.as_deref().unwrap_or(parallel)));
+        }
+        self.withdraw_differences(computation, parallel);
+    }
+
+    fn withdraw_differences(&self, computation: &mut Computation, parallel: Option<&Computation>) {
         let is_unchanged = |access: &ArrayAccess| {
-            let parallel = &self.computations[index?];
+            let parallel = parallel?;
             let mut spellings = parallel.arrays.iter().map(|description| parts_of(description).1);
             let array = spellings.position(|spelling| spelling.eq_ignore_ascii_case(&access.spelling))?;
             Some(has_same_reads(access, &parallel.describe(array, &access.interpretation).ok()?))
@@ -69,9 +77,7 @@ impl<'t> OpenMpBuild<'t> {
         let fingerprint = |computation: &Computation| {
             computation.formula.as_ref().ok()?.formula.fingerprints(&|element| element.raw().into()).pop()
         };
-        if computation.formula.is_ok()
-            && fingerprint(computation) != index.and_then(|index| fingerprint(&self.computations[index]))
-        {
+        if computation.formula.is_ok() && fingerprint(computation) != parallel.and_then(fingerprint) {
             computation.formula = Err(Obstacle::DependsOnBuild);
         }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use camfort_diagnostics::{Finding, Location, Rule, sort_findings};
+use camfort_diagnostics::{Finding, Location, Note, Rule, sort_findings};
 use camfort_project::analysis::{Analysis, Context, analyse};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with_condition};
 use camfort_solve::Solver;
@@ -14,15 +14,15 @@ use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::Combinations;
 use crate::computations::FileReadSummaries;
-use crate::infer::{Annotation, without_covered};
+use crate::infer::without_covered;
 use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules};
 
 /// The options of `check`.
 #[derive(Clone, Debug, Default)]
 pub struct CheckOptions {
     pub stencils: StencilOptions,
-    /// Which computations must have a specification.
-    pub require: Option<Annotation>,
+    /// Whether the specifications that `infer` would write must be present.
+    pub require: bool,
 }
 
 /// The result of `check` for one file.
@@ -31,7 +31,7 @@ pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     pub verdicts: SpecificationVerdicts,
-    /// The options of the run, with the required level of annotation.
+    /// The options with which `infer` would write the required specifications.
     options: Arc<StencilOptions>,
 }
 
@@ -41,7 +41,10 @@ impl CheckOutcome {
     fn withdraw_impossible_requirements(&mut self, view: &FileView<'_>) {
         let has_builds = !view.tree().source.conditionals.is_empty();
         let is_doubtful = |finding: &Finding| {
-            finding.rule == &rules::MISSING_SPECIFICATION && (has_builds || finding.location.path != view.path())
+            let has_inferred_text = finding.notes.iter().any(|note| matches!(note, Note::Inferred(_)));
+            finding.rule == &rules::MISSING_SPECIFICATION
+                && has_inferred_text
+                && (has_builds || finding.location.path != view.path())
         };
         if !self.findings.iter().any(is_doubtful) {
             return;
@@ -106,7 +109,7 @@ impl CheckOutcome {
 #[derive(Debug)]
 pub struct Check {
     stencils: Stencils,
-    require: Option<Annotation>,
+    require: bool,
     /// The options with which `infer` would write the required specifications.
     required_options: Arc<StencilOptions>,
 }
@@ -122,8 +125,8 @@ impl Analysis for Check {
 
     fn new(options: CheckOptions) -> Self {
         let CheckOptions { stencils, require } = options;
-        let annotation = require.unwrap_or(stencils.annotation);
-        let required_options = Arc::new(StencilOptions { annotation, finds_hints: false, ..stencils.clone() });
+
+        let required_options = Arc::new(StencilOptions { finds_hints: false, ..stencils.clone() });
         Check { stencils: Stencils::new(stencils), require, required_options }
     }
 
@@ -157,10 +160,7 @@ impl Check {
         context: &Context<'_, FileReadSummaries>,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
-        let depth = match self.require {
-            Some(_) => AnalysisDepth::Inference,
-            None => AnalysisDepth::Specified,
-        };
+        let depth = if self.require { AnalysisDepth::Inference } else { AnalysisDepth::Specified };
         let check = |depth| {
             self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, self.require, filter)
         };

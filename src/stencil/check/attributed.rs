@@ -56,6 +56,8 @@ pub(super) struct AttributedFinding {
     pub edits: CommentEdits,
     /// The claims that an update of the comments deletes because of this finding.
     pub stale_claims: Vec<(PathBuf, StaleClaim)>,
+    /// The index of a finding that the same edit of the code explains. The findings of one edit all have the same.
+    pub cause: Option<usize>,
     /// Whether the finding only says that an operator is not checked.
     pub is_unchecked_operator: bool,
 }
@@ -75,18 +77,17 @@ impl AttributedFinding {
             array: None,
             edits: CommentEdits::new(),
             stale_claims: Vec::new(),
+            cause: None,
             is_unchecked_operator: false,
         }
     }
 
-    /// Records that the finding concerns an operator that may be true. No update replaces such an operator, because no
-    /// inferred specification could say as much.
+    /// Records that the finding concerns an operator that may be true.
     pub(super) fn mark_as_unchecked_operator(&mut self) {
         let code = self.finding.rule.code;
         let advice =
             format!("Look for a slip first. '! camfort: allow({code})' accepts the operator without verifying it");
         self.finding.add_remark(advice);
-        self.stale_claims.clear();
         self.is_unchecked_operator = true;
     }
 }

@@ -62,14 +62,19 @@ pub fn check_specification_claims<'s>(
     solver: &mut dyn Solver,
     budget: &mut Budget,
 ) -> Vec<CheckedClaim<'s>> {
-    let mut is_satisfied = |claim: Claim<'s>| {
-        let Ok(access) = claim.array.access else { return false };
-        let Ok(denoted_claim) = claim::denote(input, claim, access, budget) else { return false };
-        conformance::claim_violation(access, &denoted_claim, solver).is_none()
-    };
     let check_variable = |variable| match locate_claim(input, number, attachment, variable) {
-        Ok(claim) => CheckedClaim { read: Some((claim.computation, claim.array.access)), holds: is_satisfied(claim) },
+        Ok(claim) => CheckedClaim {
+            read: Some((claim.computation, claim.array.access)),
+            holds: holds(input, claim, solver, budget),
+        },
         Err(_) => CheckedClaim { read: None, holds: false },
     };
     attachment.specification.variables.iter().map(check_variable).collect()
+}
+
+/// Returns whether a claim holds, regardless of other claims on the same array.
+pub(super) fn holds(input: CheckInput<'_>, claim: Claim<'_>, solver: &mut dyn Solver, budget: &mut Budget) -> bool {
+    let Ok(access) = claim.array.access else { return false };
+    let Ok(denoted_claim) = claim::denote(input, claim, access, budget) else { return false };
+    conformance::claim_violation(input, access, &denoted_claim, solver).is_none()
 }

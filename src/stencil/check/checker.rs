@@ -26,7 +26,7 @@ pub(super) struct Checker<'s, 'c> {
     input: CheckInput<'s>,
     solver: &'c mut dyn Solver,
     filter: Option<&'c ClaimFilter<'c>>,
-    infers_only_regions: bool,
+    language: Language,
     expansion_budget: Budget,
     pub findings: Vec<AttributedFinding>,
     /// The claims that have been checked so far, keyed by their computation and by whether it is detailed.
@@ -62,7 +62,7 @@ impl<'s, 'c> Checker<'s, 'c> {
             input,
             solver,
             filter: request.filter,
-            infers_only_regions: request.options.regions,
+            language: request.options.into(),
             expansion_budget: Budget::new(MAX_EXPANSION_STEPS),
             findings: Vec::new(),
             checked_statements: BTreeMap::new(),
@@ -134,7 +134,8 @@ impl<'s, 'c> Checker<'s, 'c> {
         let mut group = self.group_claims(claims, access);
         let remaining_claims: Vec<Claim<'s>> =
             group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
-        let violation = |(index, claim)| Some((index, conformance::claim_violation(access, claim, self.solver)?));
+        let violation =
+            |(index, claim)| Some((index, conformance::claim_violation(self.input, access, claim, self.solver)?));
         let violations: Vec<(usize, Violation)> = group.consistent.iter().enumerate().filter_map(violation).collect();
         self.report_unevaluable(&mut group, access, violations.is_empty());
 
@@ -240,7 +241,7 @@ impl<'s, 'c> Checker<'s, 'c> {
         later_claim: &'d DenotedClaim<'s>,
         reads: &ArrayAccess,
     ) -> Option<&'d DenotedClaim<'s>> {
-        match conformance::claim_violation(reads, later_claim, self.solver) {
+        match conformance::claim_violation(self.input, reads, later_claim, self.solver) {
             None => Some(earlier),
             Some(Violation::Undecided(_)) => None,
             Some(_) => Some(later_claim),
@@ -260,7 +261,7 @@ impl<'s, 'c> Checker<'s, 'c> {
             return CommentEdits::new();
         }
         let is_satisfied =
-            |claim: &&DenotedClaim<'s>| conformance::claim_violation(reads, claim, self.solver).is_none();
+            |claim: &&DenotedClaim<'s>| conformance::claim_violation(self.input, reads, claim, self.solver).is_none();
         let (satisfied_claims, violated_claims): (Vec<_>, Vec<_>) = group.clashing.iter().partition(is_satisfied);
         let dropped_claims = group.consistent.iter().chain(violated_claims).map(|denoted| denoted.claim);
         let mut dropped_claims = dropped_claims.chain(group.claims_beyond_rank());
@@ -278,7 +279,15 @@ impl<'s, 'c> Checker<'s, 'c> {
         let location = || self.input.statement_location(claim.computation.statement);
         let given = self.filter.and_then(|filter| filter(&location(), &claim.array.name()));
         let stated = claim.attached.specification.operator();
-        let inferred = || specifications_of(claim.computation, claim.array.index, self.language(group), stated);
+        let inferred = || {
+            specifications_of(
+                self.input.scopes.tree,
+                claim.computation,
+                claim.array.index,
+                self.language(group),
+                stated,
+            )
+        };
         given.filter(|texts| !texts.is_empty()).unwrap_or_else(inferred)
     }
 
@@ -289,11 +298,20 @@ impl<'s, 'c> Checker<'s, 'c> {
         let mut components = schemes.flat_map(|scheme| &scheme.components);
         let uses_fixed = components
             .any(|component| matches!(component, Component::Within(interval) if interval.fixed_index().is_some()));
-        // `guard` selects the claims that a new layout has outdated, and a region then stays a region.
-        let has_operator =
-            group.consistent.iter().any(|denoted| denoted.claim.attached.specification.operator().is_some());
-        let regions = self.infers_only_regions || self.filter.is_some() && !has_operator;
-        Language { paper: self.input.paper, fixed: uses_fixed, regions }
+        let language = Language { fixed: uses_fixed, ..self.language };
+        if self.filter.is_none() {
+            return language;
+        }
+
+        // `guard` selects the claims that a new layout has outdated, and these keep their form.
+        let claims = group.consistent.iter().map(|denoted| &denoted.claim);
+        let claims = claims.chain(group.unevaluable.iter().map(|(claim, _)| claim));
+        let specifications = || claims.clone().map(|claim| &claim.attached.specification);
+        Language {
+            regions: language.regions || specifications().all(|specification| specification.operator().is_none()),
+            read_once: language.read_once || specifications().any(|specification| specification.read_once),
+            ..language
+        }
     }
 
     /// Reports an `atMost` or `atLeast` bound that holds but could be tighter (S026), at most once for the claims on
@@ -303,8 +321,9 @@ impl<'s, 'c> Checker<'s, 'c> {
             denoted_claim.approximation() != Approximation::Exact
                 && denoted_claim.claim.attached.specification.operator().is_none()
         };
-        // An inconsistent group already has an error, which must be corrected first.
-        if !group.is_consistent || self.input.paper {
+        // An inconsistent group already has an error, which must be corrected first. With `#if` branches, a bound may
+        // be tight in another build.
+        if !group.is_consistent || self.input.paper || !self.input.scopes.tree.source.conditionals.is_empty() {
             return;
         }
         let Some(first) = group.consistent.iter().find(is_bound) else { return };

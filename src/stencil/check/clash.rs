@@ -28,7 +28,7 @@ pub(super) fn find_clash(
         .enumerate()
         .take_while(|&(index, _)| !limits::reached!(MAX_COMPARED_CLAIMS, index == MAX_COMPARED_CLAIMS));
     compared_claims.find_map(|(index, earlier_claim)| {
-        let (rule, message) = clash_between(earlier_claim, claim, solver)?;
+        let (rule, message) = clash_between(input, earlier_claim, claim, solver)?;
         let tree = input.scopes.tree;
         let variable = claim.claim.variable;
         let span = name_span(&claim.claim.attached.text, variable);
@@ -42,7 +42,12 @@ pub(super) fn find_clash(
 /// The rule that two claims violate, and the message after the name of their array.
 type Clash = (&'static Rule, &'static str);
 
-fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &mut dyn Solver) -> Option<Clash> {
+fn clash_between(
+    input: CheckInput<'_>,
+    first: &DenotedClaim<'_>,
+    second: &DenotedClaim<'_>,
+    solver: &mut dyn Solver,
+) -> Option<Clash> {
     use Approximation::{AtLeast, AtMost, Exact};
     let repetition = (&rules::DUPLICATE_SPECIFICATION, "is specified twice, in the same way");
     let contradiction = |message| (&rules::CONTRADICTORY_SPECIFICATIONS, message);
@@ -54,7 +59,7 @@ fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &m
     if earlier.operator().or(later.operator()).is_some() {
         return (earlier.operator() == later.operator()).then_some(repetition);
     }
-    if earlier.read_once != later.read_once {
+    if input.paper && earlier.read_once != later.read_once {
         return Some(contradiction("is specified with and without 'readOnce'"));
     }
     let (left, right) = (first.denotation.union.to_index(), second.denotation.union.to_index());
@@ -62,7 +67,7 @@ fn clash_between(first: &DenotedClaim<'_>, second: &DenotedClaim<'_>, solver: &m
     let (subset, superset) = match (earlier.approximation, later.approximation) {
         (Exact, Exact) | (AtLeast, AtLeast) | (AtMost, AtMost) => {
             return match compare(solver, &left, &right) {
-                Comparison::Same => Some(repetition),
+                Comparison::Same => (earlier.read_once == later.read_once).then_some(repetition),
                 Comparison::Undecided(_) => None,
                 // Two bounds on the same side can both hold.
                 _ if earlier.approximation != Exact => None,

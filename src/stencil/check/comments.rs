@@ -4,8 +4,8 @@
 use std::cell::LazyCell;
 
 use camfort_diagnostics::{Finding, Note};
-use camfort_source::Span;
-use camfort_syntax::Tree;
+use camfort_source::{Span, is_name_byte};
+use camfort_syntax::{StatementKind, Tree};
 
 use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
@@ -13,6 +13,7 @@ use super::fix;
 use super::input::{CheckInput, CheckRequest};
 use super::verdict::StaleClaim;
 use crate::attach::{finding, inactive_specifications, span_of, whole_span};
+use crate::infer::Coverage;
 use crate::infer::{CommentStyle, CoveredArrays, without_covered};
 use crate::rules;
 use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorter_region};
@@ -23,7 +24,7 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
     let tree = input.scopes.tree;
     let mut findings: Vec<AttributedFinding> =
         input.specifications.findings.iter().cloned().map(AttributedFinding::unattached).collect();
-    for (index, text) in &input.specifications.orphans {
+    for (index, text) in &input.specifications.unusable {
         findings[*index].stale_claims.push(StaleClaim::new(tree, text, None));
     }
 
@@ -107,9 +108,20 @@ pub(super) fn missing_specification_findings(
 ) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
     let mut findings = Vec::new();
-    let Some(level) = request.require else { return findings };
+    if !request.require {
+        return findings;
+    }
     let style = LazyCell::new(|| CommentStyle::new(tree, request.options));
-    for computation in &input.inference.clone().selected(level, covered_arrays, |_| Default::default()).computations {
+    // A file that was annotated with `--regions` need not have the operators of the default.
+    let attached = &input.specifications.attached;
+    let has_only_regions =
+        !attached.is_empty() && attached.iter().all(|comment| comment.specification.operator().is_none());
+    let coverage = match request.options.into() {
+        Coverage::Formulas if has_only_regions => Coverage::Neighbours,
+        coverage => coverage,
+    };
+    let inference = input.inference.clone().selected(coverage, covered_arrays, |_| Default::default());
+    for computation in &inference.computations {
         let covered_names = covered_arrays.get(&computation.id());
         let requirements = &computation.specifications;
         let texts: Vec<String> =
@@ -133,5 +145,42 @@ pub(super) fn missing_specification_findings(
         finding.fix = fix::insertion_fix(tree, *style, computation.insertion_statement, &texts);
         findings.push(AttributedFinding::for_statement(finding, computation.statement, &[]));
     }
+    findings.extend(unread_stencil_findings(tree));
     findings
+}
+
+/// Returns an S020 finding for each statement that could not be parsed, and may be a stencil.
+fn unread_stencil_findings(tree: &Tree) -> impl Iterator<Item = AttributedFinding> {
+    tree.statements.iter_enumerated().filter_map(|(id, statement)| {
+        let StatementKind::Unparsed(_) = statement.kind else { return None };
+        let logical_statement = &tree.source.statements[id.index()];
+        if !may_assign_elements(&tree.source.cooked[logical_statement.start as usize..logical_statement.end as usize]) {
+            return None;
+        }
+        let message = "This statement may be a stencil, but it could not be parsed";
+        let mut finding = finding(tree, &rules::MISSING_SPECIFICATION, statement.span, message);
+        finding
+            .set_help("define the macros of your build with -D, or write '! camfort: allow(S020)' above the statement");
+        Some(AttributedFinding::for_statement(finding, id, &[]))
+    })
+}
+
+/// Returns whether the text of a statement looks like an assignment whose right side has a name with subscripts.
+fn may_assign_elements(text: &[u8]) -> bool {
+    let mut depth = 0;
+    let mut characters = text.iter().copied().filter(|byte| !byte.is_ascii_whitespace());
+    while let Some(byte) = characters.next() {
+        match byte {
+            b'(' => depth += 1,
+            b')' => depth -= 1,
+            // These occur before the `=` of a declaration, or of output such as `PRINT 'x=', x(1)`.
+            b':' | b',' | b'\'' | b'"' if depth <= 0 => return false,
+            b'=' if depth <= 0 => {
+                let value = Vec::from_iter(characters);
+                return value.windows(2).any(|pair| is_name_byte(pair[0]) && pair[1] == b'(');
+            }
+            _ => {}
+        }
+    }
+    false
 }

@@ -7,10 +7,11 @@ use camfort_solve::{Answer, Solver};
 use camfort_source::Span;
 
 use super::claim::DenotedClaim;
+use super::input::CheckInput;
 use super::sets::ComparedSets;
 use crate::computations::{ArrayAccess, GridFormula, Reason};
 use crate::formula::{Disagreement, MAX_WEIGHT_STEPS, Obstacle};
-use crate::spec::{Approximation, ComputationKind, Specification};
+use crate::spec::{Approximation, Specification};
 
 /// The way in which the code violates a claim.
 #[derive(Clone, PartialEq, Debug)]
@@ -42,7 +43,7 @@ pub(super) enum Violation {
         /// An index vector that the specification requires but the code does not read.
         not_read: Option<Vec<i64>>,
     },
-    /// No element is read twice, but the claim lacks `readOnce` (S011).
+    /// No element is read twice, but the claim lacks `readOnce` in the paper's model (S011).
     MissingReadOnce,
     /// The weights differ from those of the operator (S030), or agree only for certain unknown values (S018).
     Weights(Box<Disagreement>),
@@ -65,10 +66,10 @@ impl Violation {
         match self {
             Violation::Kind | Violation::Undescribed(..) => 0,
             Violation::Direction { .. } => 1,
-            Violation::RepeatedRead => 2,
-            Violation::Region { .. } => 3,
-            Violation::Undecided(_) => 4,
-            Violation::FixedIndex { .. } => 5,
+            Violation::Region { .. } => 2,
+            Violation::Undecided(_) => 3,
+            Violation::FixedIndex { .. } => 4,
+            Violation::RepeatedRead => 5,
             Violation::Weights(_) => 6,
             Violation::UnknownWeights(_) => 7,
             Violation::MissingReadOnce => 8,
@@ -78,6 +79,7 @@ impl Violation {
 
 /// Returns how an array's reads violate one claim, or `None` if the claim holds.
 pub(super) fn claim_violation(
+    input: CheckInput<'_>,
     reads: &ArrayAccess,
     claim: &DenotedClaim<'_>,
     solver: &mut dyn Solver,
@@ -87,7 +89,7 @@ pub(super) fn claim_violation(
     if let Err(obstacle @ Obstacle::InnerLoop(_)) = claim.claim.formula() {
         return Some(Violation::UnknownWeights(obstacle.clone()));
     }
-    region_violation(reads, specification, &claim.denotation.union, solver).or_else(|| {
+    region_violation(input, reads, specification, &claim.denotation.union, solver).or_else(|| {
         weights_violation(claim.claim.formula(), reads, specification.operator()?, &mut Budget::new(MAX_WEIGHT_STEPS))
     })
 }
@@ -95,6 +97,7 @@ pub(super) fn claim_violation(
 /// Returns how the reads violate a specification whose region is already evaluated, or `None` if they agree with it.
 /// Weights are not compared.
 pub(super) fn region_violation(
+    input: CheckInput<'_>,
     access: &ArrayAccess,
     specification: &Specification,
     region: &UnionNormalForm<Interval>,
@@ -104,11 +107,14 @@ pub(super) fn region_violation(
     let is_constrained =
         |dimension: usize| region.schemes().iter().any(|scheme| !scheme.components[dimension].is_unconstrained());
     // An unknown index is within a region only if the region allows every index, and no offset is known to be read.
-    let is_affected = !matches!(violation, None | Some(Violation::MissingReadOnce))
-        || specification.approximation == Approximation::AtLeast;
+    let is_affected = violation.is_some() || specification.approximation == Approximation::AtLeast;
     let open = access.open_subscripts.iter().find(|open| is_affected && is_constrained(open.dimension));
     let other_length = access.other_length.map(|span| Violation::Undescribed(Reason::SectionLength, span));
-    open.map(|open| Violation::Undescribed(open.reason, open.span)).or(violation).or(other_length)
+    // In the paper, a region without `readOnce` claims that some element is read twice.
+    let lacks_read_once =
+        input.paper && access.read_once && !specification.read_once && specification.operator().is_none();
+    let missing_read_once = lacks_read_once.then_some(Violation::MissingReadOnce);
+    open.map(|open| Violation::Undescribed(open.reason, open.span)).or(violation).or(missing_read_once).or(other_length)
 }
 
 /// Returns how the weights of an array differ from an operator, or `None` if they agree.
@@ -131,18 +137,14 @@ fn described_violation(
     region: &UnionNormalForm<Interval>,
     solver: &mut dyn Solver,
 ) -> Option<Violation> {
-    // The author of a scheme calls it a stencil, wherever the result is stored.
-    let is_scheme = specification.kind == ComputationKind::Stencil && specification.operator().is_some();
-    if specification.kind != access.kind && !is_scheme {
+    // An operator means the same wherever the result is stored.
+    if specification.kind != access.kind && specification.operator().is_none() {
         return Some(Violation::Kind);
     }
     let sets = ComparedSets::new(&access.reads, region);
     // A wrong loop variable also makes the regions differ, so this more specific fault is tested first.
     if let Some(dimension) = sets.mismatched_dimension(specification.approximation) {
         return Some(Violation::Direction { dimension });
-    }
-    if specification.read_once && !access.read_once {
-        return Some(Violation::RepeatedRead);
     }
     match find_difference(&sets, specification.approximation, solver) {
         // If the sets agree once all fixed indices count as equal, the offsets are right. The fault is then an index
@@ -153,10 +155,8 @@ fn described_violation(
         {
             Some(Violation::FixedIndex { not_allowed, not_read })
         }
-        // A region without `readOnce` claims that some element is read twice. An operator does not claim that.
-        None if !specification.read_once && access.read_once && specification.operator().is_none() => {
-            Some(Violation::MissingReadOnce)
-        }
+        // A wrong offset often repeats another read, and is the fault to report.
+        None if specification.read_once && !access.read_once => Some(Violation::RepeatedRead),
         violation => violation,
     }
 }

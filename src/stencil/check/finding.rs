@@ -274,7 +274,8 @@ fn direction_text(
         }
         (None, Some(Axis::Section(_)) | None) => return format!("the range of dimension {number} of the left side"),
     };
-    format!("'{variable}', as dimension {number} of the left side does")
+    let owner = if left.has_frame { "the array that this scalar feeds" } else { "the left side" };
+    format!("'{variable}', as dimension {number} of {owner} does")
 }
 
 /// Returns the span of a read's subscript in a dimension, or of the whole reference if the subscript is implicit.

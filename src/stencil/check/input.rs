@@ -11,7 +11,7 @@ use super::verdict::SpecificationVerdicts;
 use crate::StencilOptions;
 use crate::attach::{RegionScopes, Specifications};
 use crate::computations::Computation;
-use crate::infer::{Annotation, CoveredArrays, Inference};
+use crate::infer::{CoveredArrays, Inference};
 
 /// Selects the claims to report, given the location of a computation and the lower-case name of an array. For a
 /// selected claim, it returns the specifications that a fix writes, or none if they are to be inferred.
@@ -20,8 +20,8 @@ pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> Option<Vec<String>> + 'o;
 /// The options for checking one file.
 #[derive(Clone, Copy)]
 pub struct CheckRequest<'d> {
-    /// The level whose specifications must all be present, if any.
-    pub require: Option<Annotation>,
+    /// Whether the specifications that `infer` would write must be present.
+    pub require: bool,
     /// Whether to search for changes of the code that would remove the findings.
     pub wants_hints: bool,
     /// The options of the run. A rule that is off is neither reported nor fixed.
@@ -72,6 +72,13 @@ impl CheckInput<'_> {
 
     pub fn statement_location(&self, statement: StatementId) -> Location {
         Location::from_span(&self.scopes.tree.source.texts, self.statement_span(statement))
+    }
+
+    /// Returns whether the variable of a designator such as `grid%dx` certainly does not exist at a statement.
+    pub(super) fn is_absent(&self, statement: StatementId, designator: &str) -> bool {
+        let mut names = self.scopes.tree.names.clone();
+        let variable = names.intern(&designator.split('%').next().unwrap_or_default().to_ascii_lowercase());
+        self.scopes.resolved.is_absent(statement, variable, &names)
     }
 }
 

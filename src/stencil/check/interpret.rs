@@ -1,19 +1,24 @@
-//! Interprets the subscripts that are not neighbourhood indices in the way that their specifications do.
+//! Interprets the code in the way that its specifications do. That concerns the subscripts that are not neighbourhood
+//! indices, the frame of a scalar, and the earlier terms of a sum.
 
 use std::collections::BTreeMap;
 
 use camfort_math::Budget;
 use camfort_math::region::{Component, DecodedIndex, Direction};
+use camfort_solve::Solver;
+use camfort_syntax::StatementId;
 
-use super::claim::{Claim, evaluate_region};
+use super::checked_claim::holds;
+use super::claim::{Claim, ComputationArray, evaluate_region};
 use super::input::CheckInput;
 use super::locate::locate_claim;
 use crate::attach::AttachedSpecification;
+use crate::computations::first_on_line;
 use crate::computations::{
     ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, Reason, UndescribedArray,
     parts_of,
 };
-use crate::spec::{MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
+use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
 
 /// New descriptions of arrays, keyed by the computation and the array's position in it.
 pub(crate) type Descriptions = BTreeMap<(ComputationId, usize), Description>;
@@ -77,5 +82,75 @@ pub(super) fn interpretation(
             has_free_origin |= interval.direction() == Some(Direction::Free);
         }
     }
-    Interpretation { dimensions, has_free_origin }
+    let is_stencil = |claim: &&&AttachedSpecification| claim.specification.kind == ComputationKind::Stencil;
+    for (number, usage) in (1..).zip(&mut dimensions) {
+        usage.relates_constants =
+            claims.iter().filter(is_stencil).any(|claim| claim.specification.region.names_offsets_in(number));
+    }
+    let ignores_frame = claims.iter().find(is_stencil).is_none();
+    let relates_lone_constants = claims.iter().filter(is_stencil).any(|claim| claim.specification.region.has_pointed());
+    Interpretation { dimensions, has_free_origin, ignores_frame, relates_lone_constants }
+}
+
+/// Returns the indices of the computations whose specifications describe the total of a sum, and not the increment.
+pub(crate) fn specified_totals(input: CheckInput<'_>, solver: &mut dyn Solver) -> Vec<usize> {
+    let mut indices = Vec::new();
+    let mut budget = Budget::new(MAX_EXPANSION_STEPS);
+    for (index, increment) in input.computations.iter().enumerate() {
+        let Some(total) = &increment.total else { continue };
+        let of_increment = verdicts(input, increment, solver, &mut budget);
+        let of_total = verdicts(input, total, solver, &mut budget);
+        let count = |verdicts: &[bool]| verdicts.iter().filter(|&&holds| holds).count();
+        if count(&of_increment) >= of_total.len() {
+            continue;
+        }
+
+        // If both fail alike, the earlier terms tell. Where they have no comments, this one is meant to cover them.
+        let is_specified = |part| attachments_of(input, part).next().is_some();
+        let covers_parts = of_increment.len() < of_total.len() || !total.parts.iter().copied().any(is_specified);
+        if (count(&of_total), covers_parts) > (count(&of_increment), false) {
+            indices.push(index);
+        }
+    }
+    indices
+}
+
+/// Returns the specifications above a statement and above the constructs around it, with their indices.
+fn attachments_of(
+    input: CheckInput<'_>,
+    statement: StatementId,
+) -> impl Iterator<Item = (usize, &AttachedSpecification)> {
+    let first = first_on_line(input.scopes.tree, statement);
+    let applies = move |(_, attachment): &(usize, &AttachedSpecification)| {
+        (attachment.statement..=attachment.construct_end.unwrap_or(attachment.statement)).contains(&first)
+    };
+    input.specifications.attached.iter().enumerate().filter(applies)
+}
+
+/// Returns, for each claim on an array that a computation reads, whether it holds.
+fn verdicts(
+    input: CheckInput<'_>,
+    computation: &Computation,
+    solver: &mut dyn Solver,
+    budget: &mut Budget,
+) -> Vec<bool> {
+    let whole_file = input;
+    let input = CheckInput { computations: std::slice::from_ref(computation), ..input };
+    let mut verdicts = Vec::new();
+    for (number, attachment) in attachments_of(input, computation.statement) {
+        for name in &attachment.specification.variables {
+            // The claim may belong to the condition of a one-line IF.
+            if locate_claim(whole_file, number, attachment, name).is_ok_and(|claim| !claim.computation.is_assignment) {
+                continue;
+            }
+            let Ok(claim) = locate_claim(input, number, attachment, name) else { continue };
+            let index = claim.array.index;
+            let rank = parts_of(&computation.arrays[index]).2.first().map_or(0, |read| read.coordinates.len());
+            budget.ensure(MIN_EXPANSION_STEPS);
+            let description = computation.describe(index, &interpretation(input, &[attachment], rank, budget));
+            let array = ComputationArray { index, access: description.as_ref() };
+            verdicts.push(holds(input, Claim { array, ..claim }, solver, budget));
+        }
+    }
+    verdicts
 }

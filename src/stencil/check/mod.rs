@@ -10,6 +10,7 @@
 
 mod analysis;
 mod attributed;
+mod causes;
 mod checked_claim;
 mod checker;
 mod claim;
@@ -40,7 +41,7 @@ use camfort_syntax::StatementId;
 
 use super::attach::{AttachedSpecification, RegionScopes, stranded_message, whole_span};
 use super::computations::ComputationId;
-use super::infer::{Annotation, CoveredArrays};
+use super::infer::CoveredArrays;
 use super::rules;
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
@@ -48,11 +49,10 @@ pub(crate) use checked_claim::open_operator_claims;
 pub use checked_claim::{CheckedClaim, check_specification_claims};
 pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, DetailedClaims};
-pub(crate) use interpret::{Descriptions, describe_as_specified};
+pub(crate) use interpret::{Descriptions, describe_as_specified, specified_totals};
 pub use notation::offsets_text;
 pub(crate) use notation::union_phrase;
 pub use verdict::{SpecificationVerdicts, StaleClaim, Verdict};
-pub(crate) use weights::weight_grid;
 
 use attributed::AttributedFinding;
 use checker::Checker;
@@ -84,10 +84,8 @@ pub fn check(
                     checker.record_missing(attachment, variable, &finding);
                     let mut finding = AttributedFinding::for_statement(*finding, attachment.statement, &[number]);
                     let claim = StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable));
-                    // An unchecked claim may be true, so an update must not remove it as stale.
-                    if finding.finding.rule != &rules::NOT_CHECKED {
-                        finding.stale_claims.push(claim);
-                    } else if attachment.specification.operator().is_some() {
+                    finding.stale_claims.push(claim);
+                    if finding.finding.rule == &rules::NOT_CHECKED && attachment.specification.operator().is_some() {
                         finding.mark_as_unchecked_operator();
                     }
                     checker.findings.push(finding);
@@ -107,16 +105,20 @@ pub fn check(
     }
 
     let mut findings = checker.findings;
-    findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
+    findings.extend(comments::missing_specification_findings(input, &covered_arrays, request));
     // The checked statements refer to their findings by index, so hints are added before any finding is removed.
     if request.wants_hints {
-        add_hints(input, checker.checked_statements.values(), &mut findings);
+        let repairable = add_hints(input, checker.checked_statements.values(), &mut findings);
+        // `guard` reports each selected claim by itself.
+        if request.filter.is_none() {
+            causes::find_causes(input, checker.checked_statements.values(), &repairable, &mut findings);
+        }
     }
+    findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
     findings.extend(comments::comment_findings(input));
     let (inactive_findings, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
     findings.extend(inactive_findings);
-    findings.extend(comments::missing_specification_findings(input, &covered_arrays, request));
     let findings = apply_suppressions(input, findings, request);
 
     let is_error = |entry: &&AttributedFinding| entry.finding.rule.level == Level::Error && is_enabled(entry, request);
@@ -129,6 +131,7 @@ pub fn check(
         invalid_count: input.specifications.invalid_count,
         attached: input.specifications.attached.iter().map(location).zip(verdicts).collect(),
         stale_claims: findings.iter().filter(is_error).flat_map(|entry| entry.stale_claims.clone()).collect(),
+        needs_author: findings.iter().filter(is_error).any(needs_author),
         has_short_forms: input
             .specifications
             .attached
@@ -144,16 +147,13 @@ pub fn check(
 }
 
 /// Records which of the claims on one array a finding makes stale, unless that is known already: those that its fix
-/// removes, or else all. A claim is not stale if only its author can correct it, or if it may be true.
+/// removes, or else all.
 fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut AttributedFinding) {
-    let rule = entry.finding.rule;
     let has_operator = claims.iter().any(|claim| claim.attached.specification.operator().is_some());
-    if has_operator && Verdict::from_rule(rule) == Verdict::NotChecked {
-        return entry.mark_as_unchecked_operator();
-    } else if [&rules::UNKNOWN_REGION_VARIABLE, &rules::UNDECIDED, &rules::NOT_CHECKED].contains(&rule) {
-        return entry.stale_claims.clear();
-    } else if rule == &rules::MALFORMED_SPECIFICATION || !entry.stale_claims.is_empty() {
-        // The only malformed claim that is known to be stale names a factor such as `dx`, which was renamed.
+    if has_operator && Verdict::from_rule(entry.finding.rule) == Verdict::NotChecked {
+        entry.mark_as_unchecked_operator();
+    }
+    if !entry.stale_claims.is_empty() {
         return;
     }
 
@@ -172,7 +172,8 @@ fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut 
 /// Replaces the message of a finding if an edit has separated its specification from the statement that it describes.
 fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
     let rules = [&rules::UNATTACHED_SPECIFICATION, &rules::KIND_DIFFERS, &rules::ARRAY_NOT_READ];
-    if input.paper || !rules.contains(&entry.finding.rule) {
+    // If a change of the statement would satisfy the specification, that is the likelier explanation.
+    if input.paper || !rules.contains(&entry.finding.rule) || !entry.finding.suggestions.is_empty() {
         return;
     }
     let Some(&number) = entry.edits.keys().next() else { return };
@@ -187,17 +188,24 @@ fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
     }
 }
 
+/// Returns whether a finding is about a malformed comment that an update does not delete.
+fn needs_author(entry: &AttributedFinding) -> bool {
+    [&rules::MALFORMED_SPECIFICATION, &rules::UNKNOWN_REGION_VARIABLE].contains(&entry.finding.rule)
+        && entry.stale_claims.is_empty()
+}
+
 fn is_enabled(entry: &AttributedFinding, request: CheckRequest<'_>) -> bool {
     request.options.levels.level(entry.finding.rule, &entry.finding.location.path) != Level::Off
 }
 
 /// Adds repair hints to the findings of each statement. A hint is a code change that would remove all findings of that
-/// statement.
+/// statement. Returns the computations for which there is such a change, even if it is not shown.
 fn add_hints<'s, 'j>(
     input: CheckInput<'_>,
     statements: impl Iterator<Item = &'j CheckedStatement<'s>> + Clone,
     findings: &mut [AttributedFinding],
-) where
+) -> BTreeSet<ComputationId>
+where
     's: 'j,
 {
     let has_findings = |statement: &&CheckedStatement<'_>| statement.groups.iter().any(|group| group.finding.is_some());
@@ -209,16 +217,24 @@ fn add_hints<'s, 'j>(
     let statement_repairs: Vec<Repairs<'_, '_>> = statements.clone().filter(has_findings).map(repairs).collect();
     let repair_counts = repair::repair_counts(&statement_repairs);
 
+    let mut repairable = BTreeSet::new();
     for repairs in &statement_repairs {
         let hints = repairs.likeliest(&repair_counts);
         let coefficient_change = if hints.is_empty() { repairs.coefficient_change(input) } else { None };
+        if repairs.has_candidates() || coefficient_change.is_some() {
+            repairable.insert(repairs.computation());
+        }
         for number in repairs.finding_indices() {
             let finding = &mut findings[number].finding;
             repair::attach_hints(input, &hints, finding);
-            finding.has_other_repairs = matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &repair_counts));
+            if matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &repair_counts)) {
+                finding.has_other_repairs = true;
+                finding.add_remark("The mistake may also lie elsewhere, so --fix-code does not make this change");
+            }
             coefficient_change.iter().for_each(|edit| repair::attach_coefficient_hint(input, edit, finding));
         }
     }
+    repairable
 }
 
 /// Removes the suppressed findings, and reports the unused `allow` comments.
@@ -233,7 +249,7 @@ fn apply_suppressions(
         !suppressions.suppress(&entry.finding, anchor.as_ref())
     });
     // Another run may require the missing specification.
-    let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require == Some(Annotation::All);
+    let is_enabled = |rule: &Rule| rule.options.is_empty() || request.require && request.options.annotates_all;
     let unused_findings = suppressions.unused_findings(|rule| rule.is_reported_by("check") && is_enabled(rule));
     findings.extend(unused_findings.map(AttributedFinding::unattached));
     findings.extend(suppressions.malformed_comments.into_iter().map(AttributedFinding::unattached));
@@ -262,6 +278,7 @@ fn findings_to_report(
         findings.retain(|entry| entry.array.as_ref().and_then(is_wanted).is_some());
     }
     fix::attach_fixes(input, request.options, &mut findings);
+    let findings = causes::one_for_each_cause(findings);
     let with_subject = |AttributedFinding { mut finding, array, .. }| {
         if let Some((_, name)) = &array {
             finding.add_subject(name);

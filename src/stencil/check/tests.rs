@@ -47,7 +47,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
         paper: false,
     };
     let request = CheckRequest {
-        require: None,
+        require: false,
         wants_hints: true,
         options: &crate::StencilOptions::default(),
         is_input_file: &|_| false,

@@ -29,7 +29,7 @@ impl Verdict {
     }
 }
 
-/// A claim, or a whole comment, that is no longer true of the code below it.
+/// A claim, or a whole comment, that `check` does not verify.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub struct StaleClaim {
     /// The first line of the comment, from 1.
@@ -59,6 +59,8 @@ pub struct SpecificationVerdicts {
     pub(super) attached: Vec<(Location, Verdict)>,
     /// The claims that cause an error and that `infer --update` replaces or deletes, each with the path of its file.
     pub stale_claims: BTreeSet<(PathBuf, StaleClaim)>,
+    /// Whether an update cannot correct some malformed comment, because that is a declaration or may be prose.
+    pub needs_author: bool,
     /// Whether some specification has a [short form](crate::spec::Region::has_short_form).
     pub has_short_forms: bool,
 }
@@ -78,6 +80,7 @@ impl SpecificationVerdicts {
     /// configuration that contains it.
     pub fn add_configuration(&mut self, view: &FileView<'_>, other: SpecificationVerdicts) {
         self.stale_claims.extend(other.stale_claims);
+        self.needs_author |= other.needs_author;
         self.has_short_forms |= other.has_short_forms;
         let mut unmatched_verdicts: FxHashMap<Location, Verdict> = other.attached.iter().cloned().collect();
         for (location, verdict) in &mut self.attached {

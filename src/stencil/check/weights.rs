@@ -5,19 +5,16 @@ use std::collections::BTreeSet;
 use camfort_diagnostics::Finding;
 use camfort_math::Budget;
 use camfort_math::operator::{
-    CheckedArithmetic, MAX_POINTS, Mismatch, NamedFactors, Operator, OperatorSum, Point, Rational, Term, WeightGroup,
-    Weights,
+    CheckedArithmetic, MAX_POINTS, Mismatch, NamedFactors, Operator, OperatorSum, Rational, Term, WeightGroup, Weights,
 };
 use camfort_source::join_with_and;
 
 use super::claim::Claim;
 use super::input::CheckInput;
-use crate::attach::{RegionScopes, finding, whole_span};
+use crate::attach::{finding, whole_span};
+use crate::drawing::Canvas;
 use crate::formula::{Disagreement, MAX_SEARCH_STEPS, UnknownValue, base_name};
 use crate::rules;
-
-/// The maximum number of offsets in a table of weights. Of more, only those that differ are shown.
-const MAX_COLUMNS: usize = 13;
 
 /// The maximum number of groups in a table of weights.
 const MAX_GROUPS: usize = 4;
@@ -38,23 +35,18 @@ pub(super) fn unknowns_text(unknowns: &BTreeSet<UnknownValue>) -> String {
 
 /// Returns the finding for an operator that names a variable which neither its scope nor its formula has.
 pub(super) fn unknown_name_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Option<Finding> {
-    let &RegionScopes { tree, resolved, .. } = input.scopes;
     let sum = claim.attached.specification.operator()?;
     let used = BTreeSet::from_iter(claim.formula().ok()?.names().map(str::to_ascii_lowercase));
-    let is_absent = |name: &str| {
-        let mut names = tree.names.clone();
-        let variable = names.intern(name.split('%').next().unwrap_or_default());
-        resolved.is_absent(claim.attached.statement, variable, &names)
-    };
     let is_unknown = |name: &str| {
         let name = name.to_ascii_lowercase();
-        !used.contains(&name) && is_absent(&name)
+        !used.contains(&name) && input.is_absent(claim.attached.statement, &name)
     };
     let grids = sum.operators().filter_map(|operator| Some(&*operator.grid.as_ref()?.array));
     let name = sum.names().into_iter().chain(grids).map(base_name).find(|name| is_unknown(name))?;
 
     let message = format!("The operator names '{name}', which is not a variable here");
-    let mut finding = finding(tree, &rules::MALFORMED_SPECIFICATION, whole_span(&claim.attached.text), message);
+    let mut finding =
+        finding(input.scopes.tree, &rules::MALFORMED_SPECIFICATION, whole_span(&claim.attached.text), message);
     let distance = |candidate: &&String| strsim::osa_distance(candidate, &name.to_ascii_lowercase());
     // Any two names of one letter are one edit apart, so such a name is not suggested.
     if let [similar] =
@@ -93,7 +85,8 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
     if groups.is_empty() {
         rows.push(("code", actual));
     }
-    finding.add_table(weight_table(&rows));
+    let points = rows.iter().flat_map(|(_, weights)| weights.entries()).map(|(point, _)| point);
+    finding.add_table(Canvas::new(points).compared(&rows));
     if groups.len() > MAX_GROUPS {
         finding.add_remark(format!("The table shows {MAX_GROUPS} of the code's {} terms", groups.len()));
     }
@@ -154,65 +147,6 @@ fn factor_fault(names: &[&str], Mismatch { terms, specified, groups, actual, .. 
             format!("The weights are right, but their factor is '{found}', and the specification says '{wanted}'")
         }
     })
-}
-
-/// Returns the rows of an aligned table: the offsets in the dimensions that have any, and then each set of weights.
-fn weight_table(rows: &[(&str, &Weights)]) -> Vec<String> {
-    let mut points: BTreeSet<Point> =
-        rows.iter().flat_map(|(_, weights)| weights.entries()).map(|(point, _)| point).collect();
-    let dimensions: BTreeSet<usize> = rows.iter().flat_map(|(_, weights)| weights.shifted_dimensions()).collect();
-    // The table is cut off after `MAX_COLUMNS`, so equal columns could hide the differences.
-    if points.len() > MAX_COLUMNS && rows.len() > 1 {
-        points.retain(|point| rows.iter().any(|(_, weights)| weights.get(point) != rows[0].1.get(point)));
-    }
-
-    let offset_text =
-        |point: &Point| match Vec::from_iter(dimensions.iter().map(|&dimension| signed(point[dimension])))[..] {
-            [] => "0".to_owned(),
-            [ref offset] => offset.clone(),
-            ref offsets => format!("({})", offsets.join(",")),
-        };
-    let numbers: Vec<String> = dimensions.iter().map(|dimension| (dimension + 1).to_string()).collect();
-    let heading = if numbers.is_empty() { "offset".to_owned() } else { format!("offset in dim {}", numbers.join(",")) };
-    let mut lines: Vec<String> =
-        [heading.as_str()].into_iter().chain(rows.iter().map(|(label, _)| *label)).map(str::to_owned).collect();
-    let width = lines.iter().map(String::len).max().unwrap_or(0);
-    lines.iter_mut().for_each(|line| *line = format!("{line:width$}"));
-
-    for point in points.iter().take(MAX_COLUMNS) {
-        let cells: Vec<String> = [offset_text(point)]
-            .into_iter()
-            .chain(rows.iter().map(|(_, weights)| weights.get(point).to_string()))
-            .collect();
-        let width = cells.iter().map(String::len).max().unwrap_or(0);
-        lines.iter_mut().zip(cells).for_each(|(line, cell)| *line += &format!("  {cell:>width$}"));
-    }
-    if points.len() > MAX_COLUMNS {
-        lines.iter_mut().for_each(|line| *line += "  …");
-    }
-    lines
-}
-
-/// Returns the lines of a picture of some weights. In two dimensions, the first runs to the right and the second
-/// upwards.
-pub(crate) fn weight_grid(weights: &Weights) -> Vec<String> {
-    let [across, up] = weights.shifted_dimensions()[..] else { return weight_table(&[("weight", weights)]) };
-    let offsets = |dimension| weights.extent(dimension).into_iter().flat_map(|(first, last)| first..=last);
-    let cell = |column: i64, row: i64| {
-        let mut entries = weights.entries().filter(|(point, _)| (point[across], point[up]) == (column, row));
-        entries.next().map_or("·".to_owned(), |(_, weight)| weight.to_string())
-    };
-    let width = weights.entries().map(|(_, weight)| weight.to_string().len()).max().unwrap_or(0).max(2);
-    let line = |label: String, cell: &dyn Fn(i64) -> String| {
-        offsets(across).fold(format!("{label:9}"), |line, column| format!("{line}  {:>width$}", cell(column)))
-    };
-    let rows =
-        offsets(up).rev().map(|row| line(format!("dim {}: {:>2}", up + 1, signed(row)), &|column| cell(column, row)));
-    rows.chain([line(format!("dim {}:", across + 1), &signed)]).collect()
-}
-
-fn signed(offset: i64) -> String {
-    if offset > 0 { format!("+{offset}") } else { offset.to_string() }
 }
 
 /// Returns a sentence on what the code computes in place of the unmatched terms.

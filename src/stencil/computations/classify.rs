@@ -402,6 +402,8 @@ pub(super) fn left_side(unit: &UnitContext<'_>, root: &Root) -> LeftSide {
         may_be_array: false,
         problem: None,
         common_parts: BTreeSet::new(),
+        numbered_rows: BTreeSet::new(),
+        has_frame: false,
         is_in_loop: unit.values.flow.loops.innermost(position).is_some(),
     };
     if !root.is_assignment {

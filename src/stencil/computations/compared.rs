@@ -41,7 +41,8 @@ impl UnitContext<'_> {
         let values = &self.values;
         let mut search = FlowSearch::new(self);
         let mut visit = |root: &Root, kind| {
-            let formula = if is_pointwise(self, root) { None } else { splice(self, root.position, &root.statement) };
+            let formula =
+                if is_pointwise(self, root) { None } else { splice(self, root.position, &root.statement, None) };
             visit(root, kind, formula);
         };
 

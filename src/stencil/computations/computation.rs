@@ -64,6 +64,8 @@ pub struct ArrayAccess {
     pub default_dimensions: Vec<Option<usize>>,
     /// Whether the left side has a moving subscript or a row that no dimension of the array follows.
     pub skips_left_dimension: bool,
+    /// Whether the reads are relative to the frame of a scalar.
+    pub has_frame: bool,
     /// The interpretation of the subscripts that these reads follow from.
     pub interpretation: Interpretation,
     /// The subscripts that cannot be described.
@@ -87,12 +89,16 @@ impl ArrayAccess {
         self.reads.iter().any(|read| read.is_neighbour)
     }
 
-    /// Returns the dimensions, from 0, whose subscripts vary with a loop that the left side lacks, while it has no
-    /// other that they could follow.
+    /// Returns the dimensions, from 0, in which an operator need not say `free`. Their subscripts vary with a loop that
+    /// the left side lacks, while it has no other that they could follow. For a scalar, they may also have no loop.
     pub fn free_dimensions(&self) -> Vec<usize> {
-        let is_free = |(dimension, pointed): &(usize, Component<Interval>)| {
+        let coordinates = |dimension: usize| self.classified.iter().map(move |read| &read.coordinates[dimension]);
+        let is_free = |&(dimension, pointed): &(usize, Component<Interval>)| {
+            if self.has_frame && coordinates(dimension).all(|coordinate| coordinate.axis().is_none()) {
+                return true;
+            }
             matches!(pointed, Component::Within(interval) if interval.direction() == Some(Direction::Free))
-                && !self.classified.iter().any(|read| matches!(read.coordinates[*dimension], Coordinate::Absolute(_)))
+                && !coordinates(dimension).any(|coordinate| matches!(coordinate, Coordinate::Absolute(_)))
         };
         self.pointed_components().into_iter().enumerate().filter(is_free).map(|(dimension, _)| dimension).collect()
     }
@@ -212,6 +218,9 @@ pub struct Computation {
     /// For each position in `arrays`, the later computations on the same line that read the array, with their left
     /// sides. One specification covers all these reads together.
     pub shared_arrays: BTreeMap<usize, Vec<(LeftSide, Description)>>,
+    /// The description with the earlier terms of a sum, if this one has only the increment and the file has
+    /// specifications.
+    pub total: Option<Box<Computation>>,
 }
 
 impl Computation {
@@ -219,8 +228,12 @@ impl Computation {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
     }
 
-    /// Returns whether the array at a position in `arrays` has a `stencil` or an `access`.
+    /// Returns the word that selects the array at a position in `arrays`, among the computations on its line. It is
+    /// `access` for a scalar, even if that has a frame.
     pub fn kind_of(&self, index: usize) -> ComputationKind {
+        if self.left.has_frame {
+            return ComputationKind::Access;
+        }
         self.arrays[index].as_ref().map_or(self.left.kind, |access| access.kind)
     }
 
@@ -256,7 +269,8 @@ impl Computation {
     pub fn has_interpretations(&self, index: usize) -> bool {
         let (.., reads) = parts_of(&self.arrays[index]);
         let has_base = reads.iter().any(ClassifiedRead::has_base);
-        !reads.is_empty() && (has_base || self.left.kind == ComputationKind::Access || !self.shared_arrays.is_empty())
+        let has_own_axes = self.left.kind == ComputationKind::Stencil && !self.left.has_frame;
+        !reads.is_empty() && (has_base || !has_own_axes || !self.shared_arrays.is_empty())
     }
 
     /// Describes the array at a position in `arrays` under an interpretation, together with its other reads on the

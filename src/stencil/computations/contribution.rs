@@ -38,6 +38,9 @@ pub struct Root {
     pub is_root: bool,
     /// Whether the root is an assignment, and not the operands of a statement.
     pub is_assignment: bool,
+    /// The scalar to which the assignment adds, if only the increment is wanted. Its earlier value is then not
+    /// followed.
+    pub accumulator: Option<VariableId>,
     /// The root's own statement.
     pub statement: Rc<LoweredStatement>,
     /// The array reads that flow into the assignment, in source order.

@@ -3,6 +3,7 @@
 //! A [`ClassifiedRead`] no longer depends on the unit's flow. The remaining steps ([`super::relative`]) are pure
 //! arithmetic, so they can be repeated for hypothetical reads.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::{DecodedIndex, UNKNOWN_FIXED};
@@ -105,11 +106,33 @@ pub struct LeftSide {
     pub problem: Option<(Reason, Span)>,
     /// Each sum, without its constant, to which the reads of some array add different constants in one dimension.
     pub common_parts: BTreeSet<IndexSum>,
+    /// The dimensions (from 0) whose subscript is a constant, around which some array is read at several others, as in
+    /// `d(1) = f(2) - f(1)`.
+    pub numbered_rows: BTreeSet<usize>,
+    /// Whether the left side is a scalar, and has the kind and the loop variables of the array that it flows to.
+    pub has_frame: bool,
     /// Whether the computation is inside a loop.
     pub is_in_loop: bool,
 }
 
 impl LeftSide {
+    /// Gives a scalar the loop variable of each subscript of an array.
+    pub(super) fn take_frame(&mut self, frame: &[Option<Axis>]) {
+        self.kind = ComputationKind::Stencil;
+        self.axes = frame.iter().flatten().map(|&axis| (axis, 0)).collect();
+        self.subscripts = frame.to_vec();
+        self.has_frame = true;
+    }
+
+    /// Returns the left side as it is written.
+    pub(super) fn without_frame(&self) -> Cow<'_, LeftSide> {
+        if !self.has_frame {
+            return Cow::Borrowed(self);
+        }
+        let (kind, axes, subscripts) = (ComputationKind::Access, BTreeMap::new(), Vec::new());
+        Cow::Owned(LeftSide { kind, axes, subscripts, has_frame: false, ..self.clone() })
+    }
+
     /// Returns the subscripts that are not neighbourhood indices but can be origins, each with its dimension (from 0).
     pub fn bases(&self) -> impl Iterator<Item = (usize, &BasedIndex)> {
         let subscripts = self.written.iter().flat_map(|target| &target.subscripts);

@@ -11,7 +11,8 @@ use rustc_hash::FxHashMap;
 use super::classify::{classify, left_side};
 use super::computation::set_classified;
 use super::contribution::{Contribution, Root};
-use super::origins::{GridDimensions, common_parts};
+use super::frames::frame_of;
+use super::origins::{GridDimensions, common_parts, numbered_rows};
 use super::relative::{relate, relate_as_in_paper};
 use super::roots::has_two_elements;
 use super::search::belongs_to_root;
@@ -131,7 +132,7 @@ fn has_no_offset(subscript: &Subscript) -> bool {
 /// Returns the formula of a root, if it is an assignment and the formula is needed.
 pub(super) fn plain_formula(unit: &UnitContext<'_>, root: &Root, is_needed: bool) -> Result<SplicedFormula, Obstacle> {
     match is_needed && root.is_assignment {
-        true => splice(unit, root.position, &root.statement).ok_or(Obstacle::TooLarge),
+        true => splice(unit, root.position, &root.statement, root.accumulator).ok_or(Obstacle::TooLarge),
         false => Err(Obstacle::NoFormula),
     }
 }
@@ -168,6 +169,11 @@ pub(super) fn describe(
     let elements = formula.as_ref().map(SplicedFormula::elements_by_read).unwrap_or_default();
     let element = |contribution: &Contribution| elements.get(&(contribution.read.id, &contribution.distance)).copied();
     let mut left = left_side(unit, root);
+    if root.is_assignment
+        && let Some(frame) = frame_of(unit, root.position)
+    {
+        left.take_frame(&frame);
+    }
     let reads: Vec<_> =
         by_array.iter().map(|contributions| classify_array(unit, root, &left, contributions, &element)).collect();
     // The reads under an associate name are also listed under its target, and must be placed only once.
@@ -175,6 +181,7 @@ pub(super) fn describe(
     let unaliased_reads = unaliased_reads.filter_map(|(_, reads)| reads.as_deref().ok());
     let formula = formula.map(|formula| Box::new(formula.on_grid((unit, root.position), &left, unaliased_reads)));
     left.common_parts = reads.iter().flatten().flat_map(|reads| common_parts(reads)).collect();
+    left.numbered_rows = reads.iter().flatten().flat_map(|reads| numbered_rows(&left, reads)).collect();
 
     let descriptions = describe_arrays(unit, grids, root, &left, by_array, reads);
     let implied_arrays = implied_arrays(unit, root, &left, by_array, &descriptions);
@@ -198,6 +205,7 @@ pub(super) fn describe(
         arrays,
         formula,
         shared_arrays: BTreeMap::new(),
+        total: None,
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use camfort_semantics::flow::assignment_of;
 use camfort_syntax::{StatementId, Tree};
 
 use super::{Computation, Interpretation, Reason, UndescribedArray, parts_of};
@@ -15,6 +16,12 @@ pub fn statements_on_line(tree: &Tree, statement: StatementId) -> Range<Statemen
 
 pub(crate) fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId {
     StatementId::from_raw(statement.raw().saturating_sub(tree.source.statements[statement.index()].position_on_line))
+}
+
+/// Returns whether no other statement on the line of an assignment is one too.
+pub(super) fn is_only_assignment(tree: &Tree, statement: StatementId) -> bool {
+    let statements = tree.statements[statements_on_line(tree, statement)].iter();
+    statements.filter(|statement| assignment_of(&statement.kind).is_some()).count() == 1
 }
 
 /// Moves the reads of each array on a line to the first computation that reads it in the same way. The computations

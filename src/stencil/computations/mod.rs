@@ -2,6 +2,7 @@
 //!
 //! - *root*: a statement that depends on an array read that varies with a loop, or on a neighbour of another origin;
 //! - *part*: an assignment to a scalar whose reads flow to a root;
+//! - *frame*: the loop variables of the array that a part flows to, in the order of its subscripts;
 //! - *neighbourhood index*: `i + c` for an induction variable `i`;
 //! - *absolute index*: an index that has no induction variable and is invariant in the loops;
 //! - *origin*: the value from which an offset counts. It is usually an induction variable;
@@ -27,7 +28,9 @@ mod definitions;
 mod describe;
 mod dump;
 mod forms;
+mod frames;
 mod function;
+mod increments;
 mod lines;
 mod lower;
 mod origins;
@@ -78,6 +81,7 @@ use camfort_syntax::{StatementId, StatementKind, Tree, UnitId};
 
 use crate::formula::Obstacle;
 use crate::indices::ValueContext;
+use lines::is_only_assignment;
 use lower::is_array_valued;
 use origins::GridDimensions;
 use roots::may_read_neighbour;
@@ -92,8 +96,6 @@ pub enum Selection {
     SpecifiedUnits,
     /// All roots. One without a specification has a formula only if it may combine elements of one array.
     Roots,
-    /// Like `All`, but a part is omitted unless it shares its line with a root.
-    RootFormulas,
     /// Like `All`, but the arrays of a root are omitted if it [is pointwise](Computation::is_pointwise).
     Stencils,
     /// All roots, and the parts of those that are not pointwise.
@@ -207,11 +209,9 @@ fn unit_computations(
             _ if has_operator(lines::first_on_line(tree, statement)) => true,
             Selection::SpecifiedLines => false,
             Selection::Roots if !specified_statements.contains(&statement) => describe::may_combine_elements(&by_array),
-            Selection::SpecifiedUnits
-            | Selection::Roots
-            | Selection::RootFormulas
-            | Selection::Stencils
-            | Selection::All => !describe::is_pointwise(unit, root),
+            Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
+                !describe::is_pointwise(unit, root)
+            }
         };
         let formula = describe::plain_formula(unit, root, needs_formula);
         Computation { loops, ..describe::describe(unit, grids, root, &by_array, formula) }
@@ -245,9 +245,18 @@ fn unit_computations(
 
     add_non_roots(unit, &mut search, specified_statements, selection, &describe, &mut computations);
     computations.sort_by_key(Computation::id);
-    if !paper_mode {
-        lines::join_lines(tree, &mut computations);
+    if paper_mode {
+        return computations;
     }
+
+    // The comment above a line with several assignments covers all their reads, and so describes totals.
+    for computation in computations.iter_mut().filter(|computation| is_only_assignment(tree, computation.statement)) {
+        if let Some(increment) = increments::increment_of(unit, &mut search, computation, &describe) {
+            let total = std::mem::replace(computation, increment);
+            computation.total = (!specified_statements.is_empty()).then(|| Box::new(total));
+        }
+    }
+    lines::join_lines(tree, &mut computations);
     computations
 }
 
@@ -266,10 +275,8 @@ fn add_non_roots(
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
     let mut parts = BTreeSet::<StatementId>::new();
     if !paper_mode {
-        if selection >= Selection::RootFormulas {
-            parts.extend(computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts));
-        }
         if selection >= Selection::Stencils {
+            parts.extend(computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts));
             statements.extend(&parts);
         }
         // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.

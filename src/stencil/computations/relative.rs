@@ -1,5 +1,6 @@
 //! Makes the reads of one array relative to the left side, and detects repeated reads.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::{ANY_FIXED, DecodedIndex, Direction};
@@ -8,7 +9,7 @@ use camfort_source::Span;
 use rustc_hash::FxHashSet;
 
 use super::coordinate::{Axis, ClassifiedRead, Coordinate, LeftSide};
-use super::origins::{Measure, measure};
+use super::origins::{Measure, has_unrelated_constants, measure};
 use super::{
     ArrayAccess, BaseKind, ConstantNames, Description, Interpretation, Offsets, OpenSubscript, Reason, RelativeRead,
     UndescribedArray,
@@ -40,6 +41,7 @@ pub fn relate(
     // The first statement of the line is added last, so that its kind and its problem prevail.
     let mut problem = None;
     for &(left, reads) in parts.iter().rev() {
+        let left = &*if interpretation.ignores_frame { left.without_frame() } else { Cow::Borrowed(left) };
         problem = add_reads(&mut access, left, reads).err().or(left.problem).or(problem);
     }
 
@@ -130,6 +132,7 @@ fn new_access(
         read_once: !has_repeated_read(reads().map(|read| (&read.coordinates, read))),
         default_dimensions: vec![None; parts[0].1[0].coordinates.len()],
         skips_left_dimension: false,
+        has_frame: parts[0].0.has_frame && !interpretation.ignores_frame,
         interpretation,
         open_subscripts: Vec::new(),
         other_length: subscripts.find(|subscript| subscript.has_other_length).map(|subscript| subscript.span),
@@ -160,7 +163,10 @@ fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -> Descripti
 /// Puts the reads of one statement before those of `access`, which also takes its kind and its default dimensions from
 /// that statement.
 fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]) -> Result<(), (Reason, Span)> {
-    let usage = |dimension| measure(left, reads, dimension, access.interpretation.dimension(dimension));
+    let is_unrelated = |dimension| has_unrelated_constants(left, reads, dimension);
+    let is_related = left.array.as_ref() == Some(&access.array)
+        || access.interpretation.relates_lone_constants && (0..reads[0].coordinates.len()).all(is_unrelated);
+    let usage = |dimension| measure(left, reads, dimension, access.interpretation.dimension(dimension), is_related);
     let measures: Vec<Vec<Measure>> = (0..reads[0].coordinates.len()).map(usage).collect();
     let is_stencil = |measure: &Measure| match measure {
         Measure::Left(..) | Measure::Row(..) => true,
@@ -170,7 +176,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     // `d(m) = f(m-1)` is a stencil even without a loop variable, because the read has an offset from the left side.
     access.kind = if measures.iter().flatten().any(is_stencil) { ComputationKind::Stencil } else { left.kind };
     access.default_dimensions = default_dimensions(left, &measures, reads.iter().all(|read| read.is_factor));
-    access.skips_left_dimension = skips_left_dimension(left, reads, &measures);
+    access.skips_left_dimension = skips_left_dimension(left, reads, &measures, is_related);
 
     // Different sums may denote the same element away from the boundary.
     let element = |number: usize| -> Vec<Result<(usize, i64), &Coordinate>> {
@@ -236,7 +242,12 @@ fn is_neighbour_offset(left: &LeftSide, read: &ClassifiedRead, dimension: usize,
 }
 
 /// Returns whether the left side has more moving subscripts and rows than an array follows, as in `b(i,j) = a(i,1)`.
-fn skips_left_dimension(left: &LeftSide, reads: &[ClassifiedRead], measures: &[Vec<Measure>]) -> bool {
+fn skips_left_dimension(
+    left: &LeftSide,
+    reads: &[ClassifiedRead],
+    measures: &[Vec<Measure>],
+    is_related: bool,
+) -> bool {
     // Neighbours around a free origin take the place of a dimension of the left side, as in `p(lo:hi) - p(lo-1:hi-1)`.
     let follows_left = |measures: &&Vec<Measure>| {
         measures.iter().any(|measure| matches!(measure, Measure::Left(..) | Measure::Row(..)))
@@ -253,7 +264,14 @@ fn skips_left_dimension(left: &LeftSide, reads: &[ClassifiedRead], measures: &[V
     let is_row = |kind| kind == BaseKind::Fixed || kind == BaseKind::Point && has_free_loop;
     let row_count = left.bases().filter(|(_, index)| is_row(index.kind)).count();
 
-    measures.iter().filter(follows_left).count() < left.moving_dimensions().count() + row_count
+    // In `work(i,5) = face(i,1)`, the 1 takes the place of the 5, although it is not an offset from it.
+    let is_unrelated = |dimension: &usize| {
+        !is_related && !follows_left(&&measures[*dimension]) && has_unrelated_constants(left, reads, *dimension)
+    };
+    let constant_count = left.bases().filter(|(_, index)| index.form.as_constant().is_some()).count();
+    let unrelated_count = (0..measures.len()).filter(is_unrelated).count().min(constant_count);
+
+    measures.iter().filter(follows_left).count() + unrelated_count < left.moving_dimensions().count() + row_count
 }
 
 /// Returns, for each array dimension, the dimension of the left side (from 1) that it follows without `along`. The

@@ -378,7 +378,7 @@ fn returned_formula(context: &UnitContext<'_>, symbol: SymbolId) -> Option<Splic
     let node = Node::new(Operation::Symbol(Symbol::Anonymous), tree.statements[flow.statements[position]].span, false);
     let nodes = index_vec![node];
     let scalars = vec![(NodeId::new(0), scalar)];
-    splice(context, position, &LoweredStatement { nodes, scalars, ..LoweredStatement::default() })
+    splice(context, position, &LoweredStatement { nodes, scalars, ..LoweredStatement::default() }, None)
 }
 
 /// Expresses a formula in terms of a function's dummy arguments and its `reads`, which begin with the `contributions`.

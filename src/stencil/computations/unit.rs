@@ -3,13 +3,14 @@
 use std::cell::{Cell, OnceCell};
 use std::rc::Rc;
 
-use camfort_semantics::flow::{DefinitionKind, FlowPosition, VariableId};
+use camfort_semantics::flow::{DefinitionKind, FlowPosition, LoopId, VariableId};
 use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Name, StatementId, StatementKind};
 use rustc_hash::{FxHashMap, FxHashSet};
 
+use super::frames::Frames;
 use super::function::ReadSummaries;
 use super::lower::{LoweredStatement, lower_assignment};
 use super::subscript::ReadId;
@@ -40,6 +41,8 @@ pub(super) struct UnitMemo {
     pub neighbour_pointers: OnceCell<FxHashMap<SymbolId, FlowPosition>>,
     /// The results of calls that have been lowered, by the position of the call and the variable.
     pub call_results: Cache<(FlowPosition, VariableId), Option<Rc<LoweredStatement>>>,
+    /// The frames of the scalars in each outermost loop.
+    pub frames: Cache<LoopId, Rc<Frames>>,
     /// The assignments to scalars that have been lowered.
     lowered: Cache<FlowPosition, Option<Rc<LoweredStatement>>>,
     /// The number of reads that have an identity so far.

@@ -34,11 +34,11 @@ pub struct NamedWeights {
 }
 
 /// The operator of an array in one reading.
-struct Candidate<'f> {
+pub(super) struct Candidate<'f> {
     sum: OperatorSum,
     vocabulary: Vocabulary,
     reading: Reading,
-    weights: Groups<'f>,
+    pub weights: Groups<'f>,
 }
 
 /// The operators that a run has derived, shared by all threads. A formula recurs in each preprocessor configuration.
@@ -175,13 +175,8 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns the best candidate with the fewest replaced sums, unless it gets shorter if the coefficients are frozen.
     /// The two fluxes of a diffusion step then make one `diff2`.
-    fn shortest_candidate(&self, vocabulary: Vocabulary, budget: &mut Budget) -> Option<Candidate<'f>> {
-        let has_terms = match vocabulary {
-            Vocabulary::Schemes => self.structure.has_sum,
-            // The region says everything about a copy such as `b(i) = a(i+1)`.
-            Vocabulary::Elements => self.structure.has_sign,
-        };
-        if !has_terms {
+    pub(super) fn shortest_candidate(&self, vocabulary: Vocabulary, budget: &mut Budget) -> Option<Candidate<'f>> {
+        if vocabulary == Vocabulary::Schemes && !self.structure.has_sum {
             return None;
         }
 
@@ -270,11 +265,10 @@ impl<'f> ArrayWeights<'f> {
     /// Returns whether the elements of a group are simply added or subtracted. The weight -1 of `x/a(i+1)` comes only
     /// from linearising, and the sign of `a(i+1)*(x - y)` depends on how the difference is written.
     fn is_added(&self, group: &FactoredGroup, weights: &Groups<'f>) -> bool {
-        let is_linear = !group.fields.iter().any(|&field| self.is_field_of_array(field));
         let mut multipliers = group.monomial.variables().filter(|&variable| group.monomial.exponent(variable) > 0);
         let multiplies_sum =
             multipliers.any(|variable| matches!(weights.factors[variable as usize], Factor::WholeSum(..)));
-        is_linear && !group.has_gradient && !multiplies_sum
+        !self.is_nonlinear(group) && !group.has_gradient && !multiplies_sum
     }
 
     /// Returns the scalars without a known value that probably stand for numbers, as `half` does in
@@ -288,9 +282,9 @@ impl<'f> ArrayWeights<'f> {
     }
 
     fn missing_number(&self, group: &FactoredGroup, factors: &[Factor<'f>]) -> Option<&'f str> {
-        let FactoredGroup { merged, monomial, fields, .. } = group;
+        let FactoredGroup { merged, monomial, .. } = group;
         // A power of the array brings its exponent into the weights.
-        if fields.iter().any(|&field| self.is_field_of_array(field)) {
+        if self.is_nonlinear(group) {
             return None;
         }
         let [term] = &OperatorSum::from_weights(&merged.weights)?.terms[..] else { return None };

@@ -122,8 +122,6 @@ pub(super) struct Structure {
     parts: Vec<Part>,
     /// Whether some sum has two terms that depend on the array.
     pub has_sum: bool,
-    /// Whether the array is in a term of a sum, or has a minus sign.
-    pub has_sign: bool,
     /// The symbols, scalars and elements that divide a weight, directly or through the definition of a multiplier.
     pub divisors: Vec<NodeId>,
     /// The symbols and elements that multiply a weight.
@@ -242,8 +240,6 @@ impl Structure {
             let mut usage = usages[id];
             let role = self.roles[id];
             usage.is_differentiated &= role.varies;
-            let is_sum = matches!(&node.operation, Operation::Sum(terms) if terms.len() > 1);
-            self.has_sign |= usage.is_differentiated && (is_sum || node.coefficient < Rational::ZERO);
 
             // A total may start with that of another loop, but not with a further term of this stencil.
             let is_start = usage.is_differentiated

@@ -15,7 +15,7 @@ use rustc_hash::FxHashMap;
 
 use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
 use super::outcome::InferOutcome;
-use super::{Annotation, CommentStyle, DraftCache, Inference, InferenceFilter, branches, infer};
+use super::{CommentStyle, DraftCache, Inference, InferenceFilter, branches, infer};
 use crate::builds::Combinations;
 use crate::check::{CheckedFile, Verdict};
 use crate::computations::FileReadSummaries;
@@ -30,7 +30,7 @@ pub struct InferOptions {
     /// Whether the arrays of evidently pointwise statements may be missing from the result, unless they are annotated.
     /// This saves time if the result is not listed.
     pub omits_pointwise: bool,
-    /// The arrays to annotate whatever the level is.
+    /// The arrays to annotate even if their statements show no neighbour.
     pub requested_arrays: RequestedArrays,
 }
 
@@ -67,8 +67,7 @@ impl Analysis for Infer {
     type Outcome = InferOutcome;
 
     fn new(mut options: InferOptions) -> Self {
-        options.omits_pointwise &=
-            options.stencils.annotation != Annotation::All && options.requested_arrays.is_empty();
+        options.omits_pointwise &= !options.stencils.annotates_all && options.requested_arrays.is_empty();
         Infer {
             stencils: Stencils::new(options.stencils.clone()),
             options,
@@ -139,11 +138,11 @@ impl Infer {
         let is_wanted = |unit: &str| wanted_units.as_ref().is_none_or(|units| units.contains(unit));
         let analyse = |depth| {
             let file = self.stencils.analyse_units(view, context, depth, &is_wanted);
-            (self.stencils.check(&file, context, None, None), file)
+            (self.stencils.check(&file, context, false, None), file)
         };
 
         // The explanation of a failure draws on all computations.
-        let quick_result = self.quick_depth().map(analyse);
+        let quick_result = self.options.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
@@ -153,17 +152,6 @@ impl Infer {
             self.annotated_units.get_or_compute(view.path(), |_| Some(annotated_units(&inference)));
         }
         (inference, checked_file)
-    }
-
-    /// Returns a depth that omits computations which cannot get a comment, if the options allow one.
-    fn quick_depth(&self) -> Option<AnalysisDepth> {
-        if self.options.omits_pointwise {
-            return Some(AnalysisDepth::StencilInference);
-        }
-        // At this level, all comments stand on roots. A chain of parts such as `t = t + a(i+1)` takes quadratic time.
-        let needs_only_roots =
-            self.options.stencils.annotation == Annotation::All && self.options.requested_arrays.is_empty();
-        needs_only_roots.then_some(AnalysisDepth::RootInference)
     }
 
     /// Returns the units that a further configuration must analyse, or `None` for all. A statement that the primary
@@ -177,7 +165,7 @@ impl Infer {
         Some(units)
     }
 
-    /// Returns the specifications that the level selects, and those of the requested arrays.
+    /// Returns the specifications that are to be written, and those of the requested arrays.
     fn selected(&self, view: &FileView<'_>, inference: Inference, checked_file: &CheckedFile) -> Inference {
         let tree = view.tree();
         let texts = view.texts();
@@ -193,7 +181,7 @@ impl Infer {
             let arrays = requests.get(texts.index_at(span.start)).copied().flatten();
             arrays.and_then(|arrays| arrays.get(&texts.locate(span).1.line)).cloned().unwrap_or_default()
         };
-        inference.selected(self.options.stencils.annotation, &checked_file.covered, lost_arrays)
+        inference.selected((&self.options.stencils).into(), &checked_file.covered, lost_arrays)
     }
 
     /// Returns the inferred comment lines for a file and for the files that it includes, in all preprocessor

@@ -3,13 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_math::operator::OperatorSum;
+use camfort_math::region::Component;
 use camfort_project::workspace::FileView;
+use camfort_solve::{Answer, Native, Solver};
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{InferOutcome, Inference, InferredComputation, Reason};
+use super::convert::as_bound;
+use super::{Approximation, InferOutcome, Inference, InferredComputation, InferredSpecification, Reason};
 use crate::builds::Combinations;
 use crate::computations::ComputationId;
 
@@ -94,35 +96,40 @@ pub(super) fn annotated_spans(view: &FileView<'_>, configured_view: &FileView<'_
 /// The specifications that one configuration proposes above one line, by lower-case array name.
 type Proposal = BTreeMap<String, ArrayProposal>;
 
-#[derive(Default, PartialEq)]
+#[derive(Default)]
 struct ArrayProposal {
-    /// The texts of the regions, even if an operator replaces them.
-    regions: Vec<String>,
-    operators: Vec<OperatorSum>,
-    /// The operators without their optional factors.
-    plain_operators: Vec<OperatorSum>,
+    /// The specifications that the configuration would write. There are two for a pair of bounds.
+    preferred: Vec<InferredSpecification>,
+    /// The weaker specifications that hold too, strongest first.
+    alternatives: Vec<InferredSpecification>,
+}
+
+impl ArrayProposal {
+    fn forms(&self) -> impl Iterator<Item = &InferredSpecification> {
+        self.preferred.iter().chain(&self.alternatives)
+    }
+
+    /// Returns the exact region, if it consists of offsets alone.
+    fn region(&self) -> Option<&InferredSpecification> {
+        let region = self.forms().find(|form| form.operator.is_none())?;
+        let mut components = region.region.schemes().iter().flat_map(|scheme| &scheme.components);
+        let is_closed = !components.any(Component::is_unconstrained) && !region.has_fixed_index();
+        (region.approximation == Approximation::Exact && is_closed).then_some(region)
+    }
 }
 
 /// Returns the proposals of one configuration, by line of the input file.
 fn proposals(view: &FileView<'_>, inference: &Inference) -> FxHashMap<u32, Proposal> {
     let mut proposals: FxHashMap<u32, Proposal> = FxHashMap::default();
-    for computation in &inference.computations {
+    for computation in inference.computations.iter().filter(|found| !found.specifications.is_empty()) {
         let Some(line) = insertion_line(view, computation) else { continue };
-        for specification in &computation.specifications {
-            for name in &specification.variables {
-                let proposal = proposals.entry(line).or_default().entry(name.to_ascii_lowercase()).or_default();
-                let Some(operator) = &specification.operator else {
-                    proposal.regions.push(specification.head.clone());
-                    continue;
-                };
-                // The weaker forms are recorded too, because configurations with different operators may agree on
-                // these.
-                for alternatives in operator.alternatives.iter().filter(|alternatives| alternatives.array() == name) {
-                    proposal.regions.push(alternatives.region.head.clone());
-                    proposal.operators.push(operator.sum.clone());
-                    proposal.plain_operators.push(alternatives.plain.clone());
-                }
-            }
+        let proposal = proposals.entry(line).or_default();
+        for specification in computation.specifications.iter().flat_map(InferredSpecification::by_array) {
+            proposal.entry(specification.variables[0].to_ascii_lowercase()).or_default().preferred.push(specification);
+        }
+        for alternative in &computation.alternatives {
+            let array = proposal.entry(alternative.variables[0].to_ascii_lowercase()).or_default();
+            array.alternatives.push(alternative.clone());
         }
     }
     proposals
@@ -134,8 +141,8 @@ fn insertion_line(view: &FileView<'_>, computation: &InferredComputation) -> Opt
     view.texts().is_in_root(span).then(|| view.texts().root().line_at(span.start))
 }
 
-/// Withdraws each specification unless every configuration that compiles its line proposes it. `outcomes` holds the
-/// outcome of each view.
+/// Weakens or withdraws each specification unless every configuration that compiles its line proposes it. `outcomes`
+/// holds the outcome of each view.
 fn withdraw_disputed(
     views: &[FileView<'_>],
     outcomes: &mut [&mut InferOutcome],
@@ -162,22 +169,68 @@ fn withdraw_disputed(
             let proposals: Vec<Option<&Proposal>> = voters.map(|(_, proposals)| proposals.get(&line)).collect();
             // A combination of branches that was not analysed may disagree on any array.
             let is_all_disputed = untested.contains(&computation.span)
-                || paper_mode && proposals.windows(2).any(|pair| pair[0] != pair[1]);
-
-            // An array keeps the strongest form on which all agree: its operator, that without factors, or its region.
-            computation.use_regions(|name| differ_in(&proposals, name, |array| &array.plain_operators));
-            computation.omit_factors(|name| differ_in(&proposals, name, |array| &array.operators));
-            let is_disputed = |name: &str| is_all_disputed || differ_in(&proposals, name, |array| &array.regions);
-            computation.withdraw(Reason::ConfigurationsDiffer, is_disputed);
+                || paper_mode && proposals.windows(2).any(|pair| texts(pair[0]) != texts(pair[1]));
+            if is_all_disputed {
+                computation.withdraw(Reason::ConfigurationsDiffer, |_| true);
+            } else {
+                settle(computation, &proposals);
+            }
         }
     }
 }
 
-/// Returns whether the proposals for an array differ in one part, or only some configurations have a proposal.
-fn differ_in<T: PartialEq>(proposals: &[Option<&Proposal>], array: &str, part: fn(&ArrayProposal) -> &T) -> bool {
-    let name = array.to_ascii_lowercase();
-    let parts = Vec::from_iter(proposals.iter().map(|proposal| (*proposal)?.get(&name).map(part)));
-    parts.windows(2).any(|pair| pair[0] != pair[1])
+fn texts(proposal: Option<&Proposal>) -> Vec<String> {
+    let arrays = proposal.into_iter().flat_map(Proposal::values);
+    arrays.flat_map(|array| &array.preferred).map(InferredSpecification::text).collect()
+}
+
+/// Gives each array of a computation the strongest specification that holds in all configurations, or else none.
+fn settle(computation: &mut InferredComputation, proposals: &[Option<&Proposal>]) {
+    let names = BTreeSet::from_iter(computation.specifications.iter().flat_map(|line| line.variables.clone()));
+    for name in names {
+        let key = name.to_ascii_lowercase();
+        let votes: Option<Vec<&ArrayProposal>> = proposals.iter().map(|proposal| (*proposal)?.get(&key)).collect();
+        let heads = |vote: &ArrayProposal| Vec::from_iter(vote.preferred.iter().map(InferredSpecification::head));
+        let replacements = match votes {
+            Some(votes) if votes.windows(2).all(|pair| heads(pair[0]) == heads(pair[1])) => continue,
+            // The condition and the action of a one-line IF may each have a specification of the array.
+            Some(votes) if votes.iter().all(|vote| vote.preferred.len() == 1) => common_specifications(&votes),
+            _ => Vec::new(),
+        };
+        if replacements.is_empty() {
+            computation.withdraw(Reason::ConfigurationsDiffer, |other| other == name);
+        } else {
+            computation.replace_specifications(&name, replacements);
+        }
+    }
+}
+
+/// Returns the strongest form that all configurations propose. If there is none, as when an optional term reads further
+/// elements, returns the smallest region as a lower bound and the largest as an upper bound.
+fn common_specifications(votes: &[&ArrayProposal]) -> Vec<InferredSpecification> {
+    let is_common =
+        |form: &&InferredSpecification| votes.iter().all(|vote| vote.forms().any(|other| other.head() == form.head()));
+    if let Some(form) = votes[0].forms().find(is_common) {
+        return vec![form.clone()];
+    }
+
+    let Some(regions) = votes.iter().map(|vote| vote.region()).collect::<Option<Vec<_>>>() else { return Vec::new() };
+    let is_within = |inner: &InferredSpecification, outer: &InferredSpecification| {
+        (inner.kind, inner.region.rank()) == (outer.kind, outer.region.rank())
+            && Native::default().difference(&inner.region.to_index(), &outer.region.to_index()) == Answer::Empty
+    };
+    let smallest = regions.iter().find(|region| regions.iter().all(|other| is_within(region, other)));
+    let largest = regions.iter().find(|region| regions.iter().all(|other| is_within(other, region)));
+    match (smallest, largest) {
+        // The configurations differ only in whether they read an element twice.
+        (Some(smallest), Some(largest)) if smallest.body == largest.body => {
+            vec![InferredSpecification { states_read_once: false, ..(*smallest).clone() }]
+        }
+        _ => [(smallest, Approximation::AtLeast), (largest, Approximation::AtMost)]
+            .into_iter()
+            .filter_map(|(region, approximation)| as_bound(region?, approximation))
+            .collect(),
+    }
 }
 
 fn relocated(

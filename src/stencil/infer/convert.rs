@@ -1,34 +1,36 @@
 //! Converts computations to specifications (paper, section 6.3).
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::sync::Arc;
 
 use camfort_math::operator::OperatorSum;
 use camfort_math::region::{
-    Component, InferredRegions, Interval, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm, infer_regions,
+    Component, DecodedIndex, InferredRegions, Interval, RegionLanguage, Scheme, SubscriptScheme, UnionNormalForm,
+    infer_regions,
 };
 use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::Tree;
 
-use super::operator::{ArrayOperator, implied_components, with_factors_of};
+use super::operator::{ArrayOperator, implied_components, with_factors_of, written_operator};
 use super::place::InsertionPoints;
 use super::placement::ArraySource;
 use super::{
-    Alternatives, BoundarySubscript, Inference, InferredComputation, InferredOperator, InferredSpecification,
-    ListedRead, Reason, UnspecifiedArray, operator_of,
+    BoundarySubscript, Inference, InferredComputation, InferredSpecification, ListedRead, Reason, UnspecifiedArray,
 };
 use crate::StencilOptions;
 use crate::computations::{
-    ArrayAccess, Computation, ConstantNames, Offsets, RelativeRead, UndescribedArray, specifiable_offsets,
-    to_paper_model,
+    ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, UndescribedArray,
+    specifiable_offsets, to_paper_model,
 };
 use crate::formula::OperatorCache;
 use crate::index_record::index_records;
-use crate::spec::{Approximation, ComputationKind, Region, Specification, union_to_region, union_to_short_region};
+use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union_to_short_region};
 
 /// The features of the specification language that inferred specifications may use.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Language {
     /// Whether to use only the paper's language, without `along`, `free`, `fixed` and `shifted`.
     pub paper: bool,
@@ -36,6 +38,14 @@ pub struct Language {
     pub fixed: bool,
     /// Whether to write only regions, and no operators.
     pub regions: bool,
+    /// Whether a region says `readOnce` if no element is read twice.
+    pub read_once: bool,
+}
+
+impl From<&StencilOptions> for Language {
+    fn from(&StencilOptions { paper, fixed, regions, .. }: &StencilOptions) -> Self {
+        Language { paper, fixed, regions, read_once: paper || regions }
+    }
 }
 
 /// Infers the specifications of all computations of a file.
@@ -43,7 +53,6 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions
     let roots = computations.iter().filter(|computation| computation.is_root || computation.is_part);
     let insertion_points = InsertionPoints::new(tree, computations.iter(), options.paper);
     Inference {
-        has_only_regions: options.regions,
         computations: roots.map(|root| infer_computation(tree, root, &insertion_points, options, cache)).collect(),
     }
 }
@@ -52,7 +61,7 @@ pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct ReadPattern {
     reads: Vec<SubscriptScheme>,
-    paper: bool,
+    language: Language,
     kind: ComputationKind,
     read_once: bool,
     constant_names: ConstantNames,
@@ -70,7 +79,7 @@ impl ReadPattern {
         };
         let ArrayAccess { kind, read_once, ref constant_names, .. } = *access;
         let constant_names = constant_names.clone();
-        ReadPattern { reads, paper: language.paper, kind, read_once, constant_names, implied: Vec::new() }
+        ReadPattern { reads, language, kind, read_once, constant_names, implied: Vec::new() }
     }
 
     /// Returns the pattern of the array at a position in a computation, for regions in their short form.
@@ -82,7 +91,7 @@ impl ReadPattern {
 
     /// Returns the regions for these reads: one exact region, one or two bounds, or nothing.
     fn regions(&self) -> Vec<(Approximation, UnionNormalForm<Interval>)> {
-        let language = if self.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
+        let language = if self.language.paper { RegionLanguage::Paper } else { RegionLanguage::Extended };
         match infer_regions(&self.reads, language) {
             InferredRegions::Exact(region) => vec![(Approximation::Exact, region)],
             InferredRegions::Bounds { at_least, at_most } => {
@@ -104,19 +113,23 @@ impl ReadPattern {
 
     /// Returns the specification of one region, in the shorter of its two forms.
     fn draft(&self, approximation: Approximation, region: UnionNormalForm<Interval>) -> Option<InferredSpecification> {
-        let ReadPattern { kind, read_once, ref constant_names, .. } = *self;
+        let ReadPattern { language, kind, read_once, ref constant_names, .. } = *self;
         let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
+        let text = |mut expression: Region| {
+            if language.paper {
+                return expression.to_string();
+            }
+            expression.abbreviate();
+            text_for_rank(&expression, region.rank())
+        };
 
         let expressions =
             [Some(union_to_region(&region, &name)?), union_to_short_region(&region, &name, &self.implied)];
-        let expression = expressions.into_iter().flatten().min_by_key(|expression| expression.to_string().len())?;
-        let specification = Specification { kind, read_once, approximation, region: expression, variables: Vec::new() };
-        let variables = Vec::new();
         let constant_names = constant_names.clone();
         Some(InferredSpecification {
-            head: specification.head(),
-            is_plain_pointed: specification.region == Region::Pointed,
-            variables,
+            body: expressions.into_iter().flatten().map(text).min_by_key(String::len)?,
+            states_read_once: read_once && language.read_once,
+            variables: Vec::new(),
             kind,
             read_once,
             approximation,
@@ -126,6 +139,21 @@ impl ReadPattern {
             operator: None,
         })
     }
+}
+
+/// Returns a region as a bound that has the same meaning in every preprocessor configuration. It has no bare `pointed`,
+/// whose meaning depends on the reads.
+pub(super) fn as_bound(exact: &InferredSpecification, approximation: Approximation) -> Option<InferredSpecification> {
+    let name = |dimension: usize, code| exact.constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
+    let mut expression = union_to_region(&exact.region, &name)?;
+    expression.abbreviate();
+    let body = text_for_rank(&expression, exact.region.rank());
+    Some(InferredSpecification { body, approximation, states_read_once: false, ..exact.clone() })
+}
+
+/// Prints a region or an operator for an array of the given rank.
+fn text_for_rank(body: &dyn Display, rank: usize) -> String {
+    if rank == 1 { format!("{body:#}") } else { body.to_string() }
 }
 
 /// A cache of the inferred specifications for each pattern of reads, shared by all threads. The same patterns recur
@@ -142,52 +170,78 @@ impl DraftCache {
     }
 }
 
-/// Returns the specifications of the array at a position in a computation, given the drafts for its reads. An operator
-/// replaces an exact region.
-fn array_lines(
-    computation: &Computation,
+/// One array of a computation, with the way in which its specifications are written.
+struct ArrayWriter<'a> {
+    computation: &'a Computation,
+    /// The position of the array in the computation.
     index: usize,
-    access: &ArrayAccess,
-    drafts: &[Option<InferredSpecification>],
+    access: &'a ArrayAccess,
+    /// Whether the statement names a neighbour of the array, and does not only get some through scalars.
+    shows_neighbour: bool,
     language: Language,
-    operators: Option<&OperatorCache>,
-) -> Vec<InferredSpecification> {
-    let mut lines: Vec<_> = drafts.iter().flatten().cloned().collect();
-    for line in &mut lines {
-        line.variables.push(access.spelling.clone());
+    cache: &'a DraftCache,
+}
+
+impl ArrayWriter<'_> {
+    /// Returns the regions of some reads of the array: an exact one, one or two bounds, or nothing.
+    fn regions(&self, pattern: ReadPattern) -> Vec<InferredSpecification> {
+        let with_array = |draft: &InferredSpecification| InferredSpecification {
+            variables: vec![self.access.spelling.clone()],
+            ..draft.clone()
+        };
+        self.cache.drafts(pattern).iter().flatten().map(with_array).collect()
     }
 
-    // An operator cannot state the fixed index of `a(i+1,1) - a(i,1)`, which `language.fixed` requests.
-    if let [line] = &mut lines[..]
-        && line.approximation == Approximation::Exact
-        && !(language.paper || language.regions || language.fixed && line.has_fixed_index())
-        && let Some(name) = operator_of(computation, index, access, operators)
-    {
-        *line = with_operator(line.clone(), name);
+    /// Returns the specifications of the array, and the weaker alternatives to an operator, strongest first.
+    fn specifications(&self) -> (Vec<InferredSpecification>, Vec<InferredSpecification>) {
+        let ArrayWriter { computation, index, access, shows_neighbour, language, cache } = *self;
+        let regions = self.regions(ReadPattern::for_array(computation, index, access, language));
+
+        // An operator cannot state the fixed index of `a(i+1,1) - a(i,1)`, which `language.fixed` requests.
+        if let [region] = &regions[..]
+            && region.approximation == Approximation::Exact
+            && !(language.paper || language.regions || language.fixed && region.has_fixed_index())
+            && let Some(operator) = written_operator(computation, index, access, shows_neighbour, &cache.operators)
+        {
+            let ArrayOperator { kind, sum, plain } = operator;
+            let mut alternatives = vec![with_operator(region, kind, plain)];
+            alternatives.extend(shows_neighbour.then(|| region.clone()));
+            // Only the region can name the row in `d(last,j) = f(inner,j) - f(inner,j-1)`.
+            let is_named_row = |&(dimension, code): &(usize, i64)| {
+                access.interpretation.dimension(dimension).uses_fixed
+                    && matches!(DecodedIndex::decode(code), DecodedIndex::Fixed(_))
+                    && sum.direction(dimension + 1).is_none()
+            };
+            let row = (shows_neighbour && access.constant_names.keys().any(is_named_row)).then(|| region.clone());
+            return ([with_operator(region, kind, sum)].into_iter().chain(row).collect(), alternatives);
+        }
+        (regions, Vec::new())
     }
-    lines
+
+    /// Returns the exact region of the array as an `access`, if the statement assigns a scalar that has a frame. In
+    /// another preprocessor configuration, the scalar may feed another array, or none.
+    fn region_without_frame(&self) -> Option<InferredSpecification> {
+        if !self.computation.left.has_frame {
+            return None;
+        }
+        let interpretation = Interpretation { ignores_frame: true, ..self.access.interpretation.clone() };
+        let access = self.computation.describe(self.index, &interpretation).ok()?;
+        let mut regions = self.regions(ReadPattern::for_array(self.computation, self.index, &access, self.language));
+        regions.pop().filter(|region| region.approximation == Approximation::Exact)
+    }
 }
 
 /// Returns the specification that states an operator in place of the region of one array.
-pub(super) fn with_operator(region: InferredSpecification, operator: ArrayOperator) -> InferredSpecification {
-    let ArrayOperator { kind, sum, plain } = operator;
-    InferredSpecification {
-        head: format!("{kind} {sum}"),
-        is_plain_pointed: false,
-        kind,
-        operator: Some(InferredOperator {
-            sum,
-            alternatives: vec![Alternatives { kind, plain, region: region.clone() }],
-        }),
-        ..region
-    }
+fn with_operator(region: &InferredSpecification, kind: ComputationKind, sum: OperatorSum) -> InferredSpecification {
+    let body = text_for_rank(&sum, region.region.rank());
+    InferredSpecification { body, states_read_once: false, kind, operator: Some(sum), ..region.clone() }
 }
 
 /// Merges the specifications that differ only in their arrays, and sorts the result.
 pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<InferredSpecification> {
-    lines.sort_by(|left, right| left.head.cmp(&right.head).then(right.region.rank().cmp(&left.region.rank())));
+    lines.sort_by_cached_key(|line| (line.head(), Reverse(line.region.rank())));
     lines.dedup_by(|next, first| {
-        let is_same = next.head == first.head;
+        let is_same = next.head() == first.head();
         if is_same {
             move_arrays(next, first);
         }
@@ -203,9 +257,7 @@ pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<Inferre
 
 /// Moves the arrays of a specification to another one that has the same text.
 fn move_arrays(source: &mut InferredSpecification, target: &mut InferredSpecification) {
-    if let (Some(operator), Some(source_operator)) = (&mut target.operator, &mut source.operator) {
-        operator.alternatives.append(&mut source_operator.alternatives);
-    }
+    target.read_once &= source.read_once;
     for name in source.variables.drain(..) {
         // `pointed` means another region for `dx(i)` than for `h(i,j)`.
         let region = source.other_regions.get(&name).unwrap_or(&source.region);
@@ -227,7 +279,8 @@ fn infer_computation(
         statement: computation.statement,
         is_assignment: computation.is_assignment,
         is_root: computation.is_root,
-        sources: ArraySource::all(tree, computation),
+        sources: Vec::new(),
+        alternatives: Vec::new(),
         parts: computation.parts.clone(),
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
@@ -243,8 +296,7 @@ fn infer_computation(
         reads: if options.lists_reads { listed_reads(computation) } else { Vec::new() },
     };
 
-    // Operators decide where a comment stands, so `Inference::selected` replaces them only afterwards.
-    let language = Language { paper: options.paper, fixed: options.fixed, regions: false };
+    let language = Language::from(options);
     let mut lines = Vec::new();
     let arrays = computation.arrays.iter().enumerate();
     for (index, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
@@ -260,14 +312,17 @@ fn infer_computation(
             inferred.kind = access.kind;
         }
 
-        let drafts = cache.drafts(ReadPattern::for_array(computation, index, access, language));
+        let source = ArraySource::new(tree, computation, index, access);
+        let writer =
+            ArrayWriter { computation, index, access, shows_neighbour: source.shows_neighbour, language, cache };
+        let (specifications, alternatives) = writer.specifications();
         let obstacle = points.obstacle(computation, &access.spelling);
         let variable = || access.spelling.clone();
         if let Some(reason) = obstacle {
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span: inferred.span });
         } else if let Some(span) = access.other_length {
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason: Reason::SectionLength, span });
-        } else if drafts.is_empty() {
+        } else if specifications.is_empty() {
             let open = access.open_subscripts.first().map(|open| (open.reason, open.span));
             let (reason, span) = open.unwrap_or((Reason::AbsoluteOnly, blamed_read(access).unwrap_or(inferred.span)));
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span });
@@ -275,8 +330,15 @@ fn infer_computation(
             let boundary_subscript =
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
             inferred.boundary_subscripts.extend(boundary_subscript);
-            lines.extend(array_lines(computation, index, access, &drafts, language, Some(&cache.operators)));
+            lines.extend(specifications);
+            if !tree.source.conditionals.is_empty() {
+                inferred.alternatives.extend(alternatives);
+                if source.shows_neighbour || !source.reads_neighbour {
+                    inferred.alternatives.extend(writer.region_without_frame());
+                }
+            }
         }
+        inferred.sources.push(source);
     }
     inferred.specifications = merged_lines(lines);
     inferred
@@ -304,6 +366,7 @@ pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximatio
 /// Returns the inferred specifications of the array at a position in a computation, one per line. An operator keeps the
 /// factors of the `stated` one, if it holds with them.
 pub fn specifications_of(
+    tree: &Tree,
     computation: &Computation,
     index: usize,
     language: Language,
@@ -311,13 +374,14 @@ pub fn specifications_of(
 ) -> Vec<String> {
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
     let access = access.inferred.as_deref().unwrap_or(access);
-    let drafts = ReadPattern::for_array(computation, index, access, language).drafts();
-    let mut lines = array_lines(computation, index, access, &drafts, language, None);
+    let ArraySource { shows_neighbour, .. } = ArraySource::new(tree, computation, index, access);
+    let cache = &DraftCache::default();
+    let (mut lines, _) = ArrayWriter { computation, index, access, shows_neighbour, language, cache }.specifications();
     for line in &mut lines {
         if let (Some(inferred), Some(stated)) = (&line.operator, stated)
-            && let Some(sum) = with_factors_of(computation, index, &inferred.sum, stated)
+            && let Some(sum) = with_factors_of(computation, index, inferred, stated)
         {
-            line.head = format!("{} {sum}", line.kind);
+            *line = with_operator(line, line.kind, sum);
         }
     }
     lines.iter().map(InferredSpecification::text).collect()

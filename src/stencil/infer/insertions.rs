@@ -141,5 +141,5 @@ pub fn without_covered(
     if uncovered_names.is_empty() {
         return None;
     }
-    Some(format!("{} :: {}", specification.head, uncovered_names.join(", ")))
+    Some(format!("{} :: {}", specification.head(), uncovered_names.join(", ")))
 }

@@ -14,7 +14,6 @@ mod outcome;
 mod place;
 mod placement;
 mod report;
-mod selection;
 #[cfg(test)]
 mod tests;
 
@@ -27,14 +26,16 @@ pub use narrowing::InferenceFilter;
 pub use operator::{ArrayOperator, operator_of};
 pub use outcome::InferOutcome;
 pub use place::{InsertionPoints, is_included_or_expanded};
+pub(crate) use placement::Coverage;
+pub use placement::{Omission, OmittedArray};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
-pub use selection::{Annotation, Omission, OmittedArray};
 
 pub use super::computations::Reason;
 use std::collections::BTreeMap;
 
 use super::computations::{ComputationId, ConstantNames};
 use super::index_record::IndexRecord;
+use super::spec;
 pub use super::spec::{Approximation, ComputationKind};
 use camfort_math::operator::{OperatorSum, Weights};
 use camfort_math::region::{Component, Interval, IntervalKind, UnionNormalForm};
@@ -47,8 +48,6 @@ use placement::ArraySource;
 pub struct Inference {
     /// Every computation root of the file, and the parts that may be annotated in place of a root.
     pub computations: Vec<InferredComputation>,
-    /// Whether each selected operator is replaced with its region.
-    has_only_regions: bool,
 }
 
 /// A computation root with the specifications of the arrays that it reads.
@@ -76,7 +75,7 @@ pub struct InferredComputation {
     pub specifications: Vec<InferredSpecification>,
     /// The arrays without a specification, each with its reason.
     pub unspecified: Vec<UnspecifiedArray>,
-    /// The arrays that could have a specification here, but that the level of annotation leaves out.
+    /// The arrays that could have a specification here, but that are left out.
     pub omitted: Vec<OmittedArray>,
     /// The arrays with a subscript whose special value at the array boundary is ignored.
     pub boundary_subscripts: Vec<BoundarySubscript>,
@@ -85,6 +84,8 @@ pub struct InferredComputation {
     /// The reads of the arrays that a specification can describe. The list is empty unless `lists_reads` is set in the
     /// options.
     pub reads: Vec<ListedRead>,
+    /// The weaker specifications of single arrays, strongest first, for preprocessor configurations that disagree.
+    alternatives: Vec<InferredSpecification>,
     /// The statements that read each array.
     sources: Vec<ArraySource>,
     /// The assignments to the scalars that flow to the statement.
@@ -96,46 +97,18 @@ impl InferredComputation {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
     }
 
-    /// Returns the first specification of an array, given by its name in any letter case.
-    fn specification_of(&self, array: &str) -> Option<&InferredSpecification> {
-        self.specifications.iter().find(|line| line.variables.iter().any(|name| name.eq_ignore_ascii_case(array)))
-    }
-
     /// Returns the operator of an array, given by its name in any letter case.
     fn operator_of(&self, array: &str) -> Option<&OperatorSum> {
-        Some(&self.specification_of(array)?.operator.as_ref()?.sum)
+        let names_array =
+            |line: &&InferredSpecification| line.variables.iter().any(|name| name.eq_ignore_ascii_case(array));
+        self.specifications.iter().filter(names_array).find_map(|line| line.operator.as_ref())
     }
 
-    /// Replaces the operators of some arrays with their regions.
-    fn use_regions(&mut self, is_selected: impl Fn(&str) -> bool) {
-        self.replace_operators(is_selected, |alternatives| alternatives.region);
-    }
-
-    /// Removes the optional factors from the operators of some arrays.
-    fn omit_factors(&mut self, is_selected: impl Fn(&str) -> bool) {
-        self.replace_operators(is_selected, |Alternatives { kind, plain, region }| {
-            convert::with_operator(region, ArrayOperator { kind, sum: plain.clone(), plain })
-        });
-    }
-
-    /// Replaces the operator of each selected array with the line that `replace` makes of its alternatives.
-    fn replace_operators(
-        &mut self,
-        is_selected: impl Fn(&str) -> bool,
-        replace: impl Fn(Alternatives) -> InferredSpecification,
-    ) {
-        let mut lines = std::mem::take(&mut self.specifications);
-        let mut replacements = Vec::new();
-        for line in &mut lines {
-            let Some(operator) = &mut line.operator else { continue };
-            let selected = operator.alternatives.extract_if(.., |alternatives| is_selected(alternatives.array()));
-            replacements.extend(selected.map(&replace));
-            line.variables.retain(|name| !is_selected(name));
-            line.other_regions.retain(|name, _| !is_selected(name));
-        }
-        lines.retain(|line| !line.variables.is_empty());
-        lines.append(&mut replacements);
-        self.specifications = convert::merged_lines(lines);
+    /// Replaces the specifications of one array.
+    fn replace_specifications(&mut self, array: &str, replacements: Vec<InferredSpecification>) {
+        self.remove_specifications(|name| name == array);
+        let lines = std::mem::take(&mut self.specifications).into_iter().chain(replacements);
+        self.specifications = convert::merged_lines(lines.collect());
     }
 
     /// Removes the specifications of some arrays, and records these arrays as unspecified for the given reason.
@@ -147,13 +120,11 @@ impl InferredComputation {
 
     /// Removes the specifications of some arrays, and returns their names.
     fn remove_specifications(&mut self, is_removed: impl Fn(&str) -> bool) -> Vec<String> {
+        self.alternatives.retain(|alternative| !is_removed(&alternative.variables[0]));
         let mut names = Vec::new();
         self.specifications.retain_mut(|specification| {
             names.extend(specification.variables.extract_if(.., |name| is_removed(name)));
             specification.other_regions.retain(|name, _| !is_removed(name));
-            if let Some(operator) = &mut specification.operator {
-                operator.alternatives.retain(|alternatives| !is_removed(alternatives.array()));
-            }
             !specification.variables.is_empty()
         });
         names
@@ -181,10 +152,10 @@ pub struct BoundarySubscript {
 /// One specification.
 #[derive(Clone, Debug)]
 pub struct InferredSpecification {
-    /// The text before the list of arrays: `stencil readOnce, pointed(dim=1)`.
-    head: String,
-    /// Whether the text has `pointed` without arguments as its whole region.
-    is_plain_pointed: bool,
+    /// The text of the region or the operator.
+    body: String,
+    /// Whether the text says `readOnce`.
+    states_read_once: bool,
     /// The names of the arrays as spelt in the source, sorted.
     pub variables: Vec<String>,
     /// Whether this line is a `stencil` or an `access`.
@@ -201,48 +172,39 @@ pub struct InferredSpecification {
     /// The names of the constants that the region uses as fixed indices.
     pub constant_names: ConstantNames,
     /// The operator that the text states in place of the region.
-    pub operator: Option<InferredOperator>,
-}
-
-/// An inferred operator.
-#[derive(Clone, Debug)]
-pub struct InferredOperator {
-    pub sum: OperatorSum,
-    /// The alternatives for each array.
-    alternatives: Vec<Alternatives>,
-}
-
-/// The weaker specifications of one array, for preprocessor configurations that do not agree on its operator.
-#[derive(Clone, Debug)]
-struct Alternatives {
-    /// The kind of the specification that states `plain`.
-    kind: ComputationKind,
-    /// The operator without its optional factors.
-    plain: OperatorSum,
-    region: InferredSpecification,
-}
-
-impl Alternatives {
-    fn array(&self) -> &str {
-        &self.region.variables[0]
-    }
+    pub operator: Option<OperatorSum>,
 }
 
 impl InferredSpecification {
+    /// Returns the text before the list of arrays: `stencil readOnce, pointed(dim=1)`.
+    fn head(&self) -> String {
+        spec::head(self.kind, self.states_read_once, self.approximation, &self.body)
+    }
+
     /// Returns the specification without comment sign and marker: `stencil readOnce, pointed(dim=1) :: a`.
     pub fn text(&self) -> String {
-        format!("{} :: {}", self.head, self.variables.join(", "))
+        format!("{} :: {}", self.head(), self.variables.join(", "))
+    }
+
+    /// Returns the specification of each of its arrays.
+    fn by_array(&self) -> impl Iterator<Item = InferredSpecification> {
+        self.variables.iter().map(|name| InferredSpecification {
+            variables: vec![name.clone()],
+            region: self.other_regions.get(name).unwrap_or(&self.region).clone(),
+            other_regions: BTreeMap::new(),
+            ..self.clone()
+        })
     }
 
     /// Returns the key by which the specification lines above one statement are sorted.
     pub(super) fn sort_key(&self) -> (bool, String, Approximation, ComputationKind) {
         let first = self.variables.first().map_or(String::new(), |name| name.to_ascii_lowercase());
-        (self.is_plain_pointed, first, self.approximation, self.kind)
+        (self.body == "pointed", first, self.approximation, self.kind)
     }
 
     /// Returns the weights of the operator if every symbolic factor is 1, or `None` for a region.
     pub fn weights(&self) -> Option<Weights> {
-        let terms = self.operator.as_ref()?.sum.terms.iter().filter_map(|term| term.weights(self.region.rank()).ok());
+        let terms = self.operator.as_ref()?.terms.iter().filter_map(|term| term.weights(self.region.rank()).ok());
         Weights::sum(terms.flat_map(|weights| Vec::from_iter(weights.entries())))
     }
 

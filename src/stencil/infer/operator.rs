@@ -10,7 +10,7 @@ use camfort_math::operator::{Operator, OperatorSum, Term};
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 
 use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead, to_paper_model};
-use crate::formula::{MAX_WEIGHT_STEPS, NamedWeights, OperatorCache, StatedNames};
+use crate::formula::{ArrayWeights, Dependence, MAX_WEIGHT_STEPS, NamedWeights, OperatorCache, StatedNames};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
 /// The length, without named factors, up to which an operator is written, even if the region is shorter.
@@ -29,11 +29,60 @@ pub struct ArrayOperator {
 
 /// Returns the operator of the array at a position in a computation, if it has one. `access` is the description from
 /// which its region is inferred.
-pub fn operator_of(
+pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess) -> Option<ArrayOperator> {
+    derived_operator(computation, index, access, |weights| weights.operator())
+}
+
+/// Returns the operator that `infer` writes for an array: the result of [`operator_of`], unless that would suggest
+/// another formula. `shows_neighbour` is whether the statement itself names a neighbour of the array.
+pub(super) fn written_operator(
     computation: &Computation,
     index: usize,
     access: &ArrayAccess,
-    cache: Option<&OperatorCache>,
+    shows_neighbour: bool,
+    cache: &OperatorCache,
+) -> Option<ArrayOperator> {
+    derived_operator(computation, index, access, |weights| {
+        let named = cache.operator(weights)?;
+        if is_misleading(weights, &named.sum, access, shows_neighbour) {
+            return None;
+        }
+
+        // Without its coefficient, `f(k) + w*(f(k+1) - f(k))` would read as `value + diff`, which is `f(k+1)`.
+        let has_element = named.sum.terms.iter().any(Term::is_element);
+        if named.sum.terms.len() == 1 || shows_neighbour && !has_element {
+            return Some(named);
+        }
+        let sum = weights.with_coefficients(&named.sum).filter(|sum| sum.to_string().len() <= MAX_LENGTH)?;
+        Some(NamedWeights { plain: sum.clone(), sum })
+    })
+}
+
+/// Returns whether an operator has the weights of a formula, but does not say what the statement does.
+fn is_misleading(weights: &ArrayWeights<'_>, sum: &OperatorSum, access: &ArrayAccess, shows_neighbour: bool) -> bool {
+    let has_derivative = sum.terms.iter().any(|term| term.derivative() > 0);
+    if shows_neighbour {
+        // `(a(i) + a(i+1))**2` would read as `2*interp`.
+        let is_mean = !has_derivative && !sum.terms.iter().all(Term::is_element);
+        return is_mean && weights.dependence() == Some(Dependence::Nonlinear);
+    }
+    match weights.dependence() {
+        Some(Dependence::Linear) => false,
+        // `flux(i) = slope/rho(i)` is still a difference, but the mean in `total + q(i)*width` is only a coefficient.
+        // A mean of several scalars is formed here, so no other comment has its signs.
+        Some(Dependence::Scaled) => {
+            !has_derivative && access.reads.iter().all(|read| read.statement == access.reads[0].statement)
+        }
+        Some(Dependence::Coefficient | Dependence::Nonlinear) | None => true,
+    }
+}
+
+/// Derives the weights of an array, and completes the operator that `name` finds for them.
+fn derived_operator(
+    computation: &Computation,
+    index: usize,
+    access: &ArrayAccess,
+    name: impl FnOnce(&ArrayWeights<'_>) -> Option<NamedWeights>,
 ) -> Option<ArrayOperator> {
     let formula = computation.formula_for(index).ok()?;
     // The weight of a single element in place, such as `rho(i)`, is not part of a stencil.
@@ -45,8 +94,7 @@ pub fn operator_of(
     // `check` must accept the result, so the reads are measured as it measures them for an operator.
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
     let weights = formula.weights(measured, StatedNames::default()).ok()?;
-    let NamedWeights { mut sum, mut plain } =
-        cache.map_or_else(|| weights.operator(), |cache| cache.operator(&weights))?;
+    let NamedWeights { mut sum, mut plain } = name(&weights)?;
 
     // The region may take the numbers in a dimension for components. `v(i,2) - v(i,1)` is then not a derivative.
     let combines_components = |operator: &Operator| {
@@ -94,14 +142,18 @@ fn state_directions(
     access: &ArrayAccess,
     measured: &ArrayAccess,
 ) -> Option<()> {
+    let is_fixed = |dimension| offsets(access, dimension).iter().all(Option::is_none);
+    // `a(i+1,1,j)` would pass for `a(i+1,j,1)`, unless a second reference must agree with it.
+    let may_exchange = !has_two_references(access) && (0..access.default_dimensions.len()).any(is_fixed);
     for (dimension, pointed) in measured.pointed_components().into_iter().enumerate() {
         let number = dimension + 1;
         let indices = codes(measured, dimension);
         let is_named = sum.direction(number).is_some();
-        let is_fixed = offsets(access, dimension).iter().all(Option::is_none);
+        let is_fixed = is_fixed(dimension);
         // The region of `x - q(i+1,2)` does not state the component either.
         let is_unstated = is_fixed && !access.interpretation.dimension(dimension).uses_fixed;
-        if !is_named && (is_unstated || is_implied(access, dimension)) && allows_all(pointed, &indices) {
+        let is_implied = is_unstated || is_implied(access, dimension) && !may_exchange;
+        if !is_named && is_implied && allows_all(pointed, &indices) {
             continue;
         }
         // With `j` as an origin, `x - f(i+1,k)` would pass for `x - f(i+1,j)`. Outside loops, any name can be an
@@ -182,9 +234,15 @@ pub(super) fn implied_components(
     access: &ArrayAccess,
     names_fixed: bool,
 ) -> Vec<Option<Component<Interval>>> {
-    let short_form = ShortForm { access, names_fixed, names_retained: names_fixed };
-    let longer_form = ShortForm { names_retained: true, ..short_form };
-    short_form.components(computation, index).or_else(|| longer_form.components(computation, index)).unwrap_or_default()
+    // An array that is read in place shares one plain `pointed` with the others, whatever indices it leaves open.
+    let is_in_place = !names_fixed && !access.reads_neighbour() && !computation.boundary_arrays.contains(&index);
+    let namings = match (names_fixed, is_in_place) {
+        (true, _) => &[Naming::Retained][..],
+        (false, true) => &[Naming::Nothing, Naming::Needed, Naming::Retained],
+        (false, false) => &[Naming::Needed, Naming::Retained],
+    };
+    let components = |&naming: &Naming| ShortForm { access, names_fixed, naming }.components(computation, index);
+    namings.iter().find_map(components).unwrap_or_default()
 }
 
 /// A choice of the dimensions that a region names. `pointed` without arguments describes the others.
@@ -192,8 +250,17 @@ struct ShortForm<'a> {
     access: &'a ArrayAccess,
     /// Whether the full region retains every fixed index.
     names_fixed: bool,
-    /// Whether a retained index is named even if `pointed` would catch a slip in it.
-    names_retained: bool,
+    naming: Naming,
+}
+
+/// The dimensions that a short form names, although `pointed` would hold there.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Naming {
+    Nothing,
+    /// Those in which `pointed` would miss a slip.
+    Needed,
+    /// Also those with a retained index.
+    Retained,
 }
 
 impl ShortForm<'_> {
@@ -209,8 +276,11 @@ impl ShortForm<'_> {
     }
 
     fn is_named(&self, dimension: usize) -> bool {
+        if self.naming == Naming::Nothing {
+            return false;
+        }
         let needs_index = match self.fixed_index(dimension) {
-            Some(DecodedIndex::Named(_)) => self.names_retained,
+            Some(DecodedIndex::Named(_)) => self.naming == Naming::Retained,
             // `pointed` allows any numbers as fixed indices, so `a(i,2)` would pass for `a(i,1)`.
             Some(_) => true,
             None => false,
@@ -221,7 +291,8 @@ impl ShortForm<'_> {
     /// Returns the result of [`implied_components`], unless `check` would understand this form differently.
     fn components(&self, computation: &Computation, index: usize) -> Option<Vec<Option<Component<Interval>>>> {
         let rank = self.access.default_dimensions.len();
-        let mut interpretation = Interpretation::all_offsets(rank);
+        let ignores_frame = self.access.interpretation.ignores_frame;
+        let mut interpretation = Interpretation { ignores_frame, ..Interpretation::all_offsets(rank) };
         for dimension in (0..rank).filter(|&dimension| self.is_named(dimension)) {
             interpretation.dimensions[dimension].uses_offsets = self.fixed_index(dimension).is_none();
             interpretation.dimensions[dimension].uses_fixed = self.is_retained(dimension);

@@ -1,32 +1,70 @@
-//! Decides at which statements an array is specified, if its reads flow through scalars.
+//! Decides at which statements an array is specified, and records why it is left out at the others.
 //!
-//! A comment stands on the statement that has the subscripts. One region for all the scalars of a formula would be too
-//! loose to show a slip, and would name arrays that the reader cannot see:
+//! A comment stands on the statement that shows a neighbour. If scalars bring a difference or an interpolation to a
+//! later statement, the last one that has an operator states it too, because only that comment sees the sign in
+//! `dudx - dvdy`:
 //!
 //! ```fortran
-//! != access readOnce, centered(depth=1, dim=1) :: a
-//! peak = max(a(i-1), a(i), a(i+1))
-//! != access diff2(dim=1) :: a
-//! bend = a(i-1) - 2*a(i) + a(i+1)
-//! b(i) = peak + nu*bend
+//! != stencil centered(depth=1, dim=1) :: a; pointed :: w
+//! peak = max(a(i-1), a(i), a(i+1))*w(i)
+//! != stencil diff(dim=1, at=1/2) :: u
+//! slope = u(i+1) - u(i)
+//! != stencil -diff(dim=1, at=1/2) :: u
+//! b(i) = peak - slope
 //! ```
-//!
-//! A later statement specifies the array only if it shows weights or offsets that the earlier ones cannot show.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_math::operator::{Operator, OperatorSum, Term};
-use camfort_math::region::Direction;
+use camfort_math::operator::{Operator, Term};
 use camfort_syntax::{StatementId, Tree};
 
-use super::InferredComputation;
-use crate::computations::{
-    ArrayAccess, Computation, ComputationId, RelativeRead, specifiable_offsets, statements_on_line,
-};
+use super::{CoveredArrays, Inference, InferredComputation};
+use crate::StencilOptions;
+use crate::computations::{ArrayAccess, Computation, ComputationId, RelativeRead, statements_on_line, to_paper_model};
 
-/// The most terms that a comment repeats in order to show their relative signs. It admits a Laplacian, but not a whole
-/// equation such as `dudt = advection + diffusion`.
-const MAX_REPEATED_TERMS: usize = 3;
+/// The largest offset that is taken for a neighbour, outside a named scheme. `w(i+32)` selects a part of a table.
+const MAX_OFFSET: u64 = 4;
+
+/// The reason why an array is left out of the comment on a statement, although it could be specified there.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Omission {
+    /// The statement that names the array reads no neighbour.
+    NoNeighbour,
+    /// An offset is too large for a neighbour.
+    TableOffset,
+    /// The reads belong to the comment on another statement of the same formula.
+    Elsewhere,
+}
+
+impl Omission {
+    pub const ALL: [Omission; 3] = [Omission::NoNeighbour, Omission::TableOffset, Omission::Elsewhere];
+
+    /// Returns the name used in reports and JSON.
+    pub fn name(self) -> &'static str {
+        match self {
+            Omission::NoNeighbour => "no-neighbour",
+            Omission::TableOffset => "table-offset",
+            Omission::Elsewhere => "other-statement",
+        }
+    }
+
+    /// Returns a human-readable explanation.
+    pub fn explanation(self) -> &'static str {
+        match self {
+            Omission::NoNeighbour => "no subscript in its statement has a known offset (--all covers it)",
+            Omission::TableOffset => "an offset beyond 4 selects a part of a table (--all covers it)",
+            Omission::Elsewhere => "the reads belong to another statement of the same formula",
+        }
+    }
+}
+
+/// An array that is left out of the comment on a statement.
+#[derive(Clone, Debug)]
+pub struct OmittedArray {
+    /// The array as spelt in the source.
+    pub variable: String,
+    pub omission: Omission,
+}
 
 /// The places in which a computation reads one array.
 #[derive(Clone, Debug)]
@@ -34,188 +72,218 @@ pub(super) struct ArraySource {
     /// The name of the array, in lower case.
     pub name: String,
     /// The statements on other lines that read the array.
-    pub other_statements: BTreeSet<StatementId>,
+    other_statements: BTreeSet<StatementId>,
     /// Whether the line of the computation reads the array.
-    pub is_named: bool,
-    /// Whether the array is also the left side.
-    is_assigned: bool,
-    /// Whether one statement on that line has several reads of it.
-    is_combined: bool,
-    /// The number of different elements that are read, if components count as one.
-    pub element_count: usize,
+    is_named: bool,
     /// Whether the array is read at a neighbour, or as in a boundary rule.
     pub reads_neighbour: bool,
     /// Whether such a read is on the line of the computation.
-    pub names_neighbour: bool,
-    /// Whether a scalar carries a neighbour from an earlier iteration.
-    is_carried: bool,
-    /// Whether some read is not in the same preprocessor branch as the computation.
-    spans_branches: bool,
+    pub shows_neighbour: bool,
+    /// Whether some offset exceeds [`MAX_OFFSET`].
+    is_far: bool,
 }
 
 impl ArraySource {
-    /// Returns the sources of all described arrays of a computation.
-    pub(super) fn all(tree: &Tree, computation: &Computation) -> Vec<Self> {
-        let arrays = computation.arrays.iter().enumerate();
-        arrays.filter_map(|(index, array)| Some(Self::new(tree, computation, index, array.as_ref().ok()?))).collect()
-    }
-
-    fn new(tree: &Tree, computation: &Computation, index: usize, access: &ArrayAccess) -> Self {
+    /// Describes the array at a position in a computation.
+    pub(super) fn new(tree: &Tree, computation: &Computation, index: usize, access: &ArrayAccess) -> Self {
         let line = statements_on_line(tree, computation.statement);
         let (direct, others): (Vec<&RelativeRead>, Vec<_>) =
             access.reads.iter().partition(|read| line.contains(&read.statement));
-        let other_statements = BTreeSet::from_iter(others.iter().map(|read| read.statement));
-        let is_boundary_rule = computation.boundary_arrays.contains(&index);
+        // The `n+1` in `call define(names(n+1,:))` is not a row of a grid.
+        let is_boundary_rule = computation.is_assignment && computation.boundary_arrays.contains(&index);
         let is_neighbour = |read: &RelativeRead| computation.reads_neighbour && (read.is_neighbour || is_boundary_rule);
+        let mut offsets = access.reads.iter().flat_map(|read| to_paper_model(&read.offsets)).flatten();
         ArraySource {
             name: access.spelling.to_ascii_lowercase(),
+            other_statements: others.iter().map(|read| read.statement).collect(),
             is_named: !direct.is_empty(),
-            is_assigned: computation.left.array.as_ref() == Some(&access.array),
-            is_combined: direct.windows(2).any(|pair| pair[0].statement == pair[1].statement),
-            element_count: BTreeSet::from_iter(specifiable_offsets(&access.reads, |dimension| {
-                access.interpretation.dimension(dimension).uses_fixed
-            }))
-            .len(),
             reads_neighbour: access.reads.iter().any(is_neighbour),
-            names_neighbour: direct.into_iter().any(is_neighbour),
-            is_carried: others.iter().any(|read| read.is_carried && is_neighbour(read)),
-            spans_branches: other_statements.iter().any(|&other| {
-                let [part, whole] = [other, computation.statement].map(|statement| tree.statements[statement].span);
-                tree.source.leaves_conditional(part, whole) || tree.source.leaves_conditional(whole, part)
-            }),
-            other_statements,
+            shows_neighbour: direct.into_iter().any(is_neighbour),
+            is_far: offsets.any(|offset| offset.unsigned_abs() > MAX_OFFSET),
         }
     }
 }
 
-/// The arrays to specify, each as a computation and a lower-case name.
-pub(super) type Placement = BTreeSet<(ComputationId, String)>;
-
-/// Returns the arrays that the level `neighbours` specifies in a file without comments.
-pub(super) fn place_arrays(computations: &[InferredComputation]) -> Placement {
-    let assignments = Assignments::new(computations);
-    let mut placement = Placement::new();
-    let mut deferred = Placement::new();
-    for computation in computations {
-        let is_stencil = assignments.is_stencil(computation);
-        for source in &computation.sources {
-            let key = |computation: &InferredComputation| (computation.id(), source.name.clone());
-            if !source.reads_neighbour {
-                // A wrong offset or name of a coefficient is a typical slip too.
-                if source.is_named && is_stencil {
-                    placement.insert(key(computation));
-                }
-                continue;
-            }
-            if assignments.shows_neighbours(computation, source) {
-                placement.insert(key(computation));
-            }
-
-            let parts = source.other_statements.iter().filter_map(|&part| assignments.specifier(part, &source.name));
-            let fetches = Vec::from_iter(parts.filter(|part| only_fetches(part, &source.name)));
-            if assignments.shows_weights(computation, source) && !source.spans_branches {
-                // The operator says it all. But configurations that disagree on it would leave no comment anywhere.
-                deferred.extend(fetches.into_iter().map(key));
-            } else if fetches.iter().any(|part| part.names_neighbour_of(&source.name)) {
-                // Beside `west = a(i-1)`, `centre = a(i)` is a point of the stencil too.
-                placement.extend(fetches.into_iter().map(key));
-                placement.extend(source.is_named.then(|| key(computation)));
-            }
-        }
-    }
-    &placement - &deferred
+/// The statements that get a comment. Each value includes the earlier ones.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Coverage {
+    /// Those that show a neighbour.
+    Neighbours,
+    /// Also those to which scalars bring a difference or an interpolation.
+    Formulas,
+    /// Also the pointwise ones.
+    All,
 }
 
-/// Returns whether a part fetches one element of an array for a later formula, as `west = a(i-1)` does.
-fn only_fetches(part: &InferredComputation, array: &str) -> bool {
-    let has_scheme = part.operator_of(array).is_some_and(|sum| !sum.terms.iter().all(Term::is_element));
-    !has_scheme && part.source(array).is_some_and(|source| !source.is_combined)
+impl From<&StencilOptions> for Coverage {
+    fn from(options: &StencilOptions) -> Self {
+        if options.annotates_all { Coverage::All } else { Coverage::Formulas }
+    }
+}
+
+impl Inference {
+    /// Returns the computations with the specifications that `infer` writes. `lost_arrays` returns the lower-case names
+    /// of the arrays whose specifications an update has just deleted above a statement. These are always replaced.
+    pub(crate) fn selected(
+        mut self,
+        coverage: Coverage,
+        covered_arrays: &CoveredArrays,
+        lost_arrays: impl Fn(StatementId) -> BTreeSet<String>,
+    ) -> Self {
+        let placement = Placement::new(&self.computations, coverage, covered_arrays);
+        let omissions = Vec::from_iter(self.computations.iter().map(|computation| placement.omissions(computation)));
+        for (computation, omissions) in self.computations.iter_mut().zip(omissions) {
+            let requested = computation.replacements_for(lost_arrays(computation.insertion_statement));
+            for (name, omission) in omissions.into_iter().filter(|(name, _)| !requested.contains(name)) {
+                computation.omit(&name, omission);
+            }
+            computation.is_pointwise &= coverage != Coverage::All;
+            if !computation.is_root {
+                // The root accounts for the arrays that only pass through a part.
+                computation.omitted.clear();
+                computation.unspecified.retain(|array| computation.span.encloses(array.span));
+            }
+        }
+        self.computations.retain(|computation| computation.is_root || !computation.specifications.is_empty());
+        self
+    }
+}
+
+/// Pairs of an assignment and the lower-case name of an array.
+type AssignedArrays<'c> = BTreeSet<(StatementId, &'c str)>;
+
+/// The facts about a whole file that decide whether an array is specified at a statement.
+struct Placement<'c> {
+    coverage: Coverage,
+    /// The computation of each statement. Of the two in a one-line IF, it is the assignment.
+    by_statement: BTreeMap<StatementId, &'c InferredComputation>,
+    /// The arrays of parts that have no specification, while a later statement of their formula has one.
+    covered_later: AssignedArrays<'c>,
+    /// The arrays of parts for which a later statement of their formula has an operator.
+    weighed_later: AssignedArrays<'c>,
+    /// The arrays of roots and their parts that the root reads. The index array in `k = cell(i); b(k) = 0` is not one.
+    in_formulas: AssignedArrays<'c>,
+}
+
+impl<'c> Placement<'c> {
+    fn new(computations: &'c [InferredComputation], coverage: Coverage, covered_arrays: &'c CoveredArrays) -> Self {
+        let mut covered_later = AssignedArrays::new();
+        let mut weighed_later = AssignedArrays::new();
+        for computation in computations.iter().filter(|computation| computation.is_assignment) {
+            for name in covered_arrays.get(&computation.id()).into_iter().flatten() {
+                covered_later.extend(computation.parts.iter().map(|&part| (part, name.as_str())));
+            }
+            // A carried scalar makes a later statement a part too, but the last word is that of the root.
+            let parts = computation.parts.iter().filter(|&&part| computation.is_root || part < computation.statement);
+            for source in computation.sources.iter().filter(|source| computation.has_scheme(source)) {
+                weighed_later.extend(parts.clone().map(|&part| (part, source.name.as_str())));
+            }
+        }
+        covered_later.retain(|&(statement, name)| {
+            let id = ComputationId { statement, is_assignment: true };
+            !covered_arrays.get(&id).is_some_and(|names| names.contains(name))
+        });
+        let by_statement = computations.iter().map(|computation| (computation.statement, computation)).collect();
+        let mut in_formulas = AssignedArrays::new();
+        for root in computations.iter().filter(|computation| coverage == Coverage::All && computation.is_root) {
+            for source in &root.sources {
+                let statements = source.other_statements.iter().chain([&root.statement]);
+                in_formulas.extend(statements.map(|&statement| (statement, source.name.as_str())));
+            }
+        }
+        Placement { coverage, by_statement, covered_later, weighed_later, in_formulas }
+    }
+
+    /// Returns the arrays that are left out of the comment on a computation, each with the reason.
+    fn omissions(&self, computation: &InferredComputation) -> Vec<(String, Omission)> {
+        let shows_neighbour = |source: &ArraySource| source.shows_neighbour && self.needs_comment(computation, source);
+        let is_stencil = computation.sources.iter().any(shows_neighbour);
+        let omission =
+            |source: &ArraySource| Some((source.name.clone(), self.omission(computation, source, is_stencil)?));
+        computation.sources.iter().filter_map(omission).collect()
+    }
+
+    /// Returns the reason to leave an array out, if there is one. `is_stencil` is whether the statement shows a
+    /// neighbour.
+    fn omission(&self, computation: &InferredComputation, source: &ArraySource, is_stencil: bool) -> Option<Omission> {
+        if computation.is_assignment && self.covered_later.contains(&(computation.statement, &source.name)) {
+            return Some(Omission::Elsewhere);
+        }
+        if self.needs_comment(computation, source) {
+            return None;
+        }
+        if self.coverage == Coverage::All {
+            let is_in_formula = is_stencil || self.in_formulas.contains(&(computation.statement, &source.name));
+            let is_written = source.is_named && is_in_formula || self.stands_in_for_part(computation, source);
+            return (!is_written).then_some(Omission::Elsewhere);
+        }
+
+        if source.is_far {
+            Some(Omission::TableOffset)
+        } else if source.reads_neighbour {
+            Some(Omission::Elsewhere)
+        } else if source.is_named {
+            // A wrong offset or name of a coefficient is a typical slip too.
+            (!is_stencil).then_some(Omission::NoNeighbour)
+        } else {
+            let shows_neighbour = |part: &InferredComputation| part.sources.iter().any(|source| source.shows_neighbour);
+            let mut parts = source.other_statements.iter().filter_map(|part| self.by_statement.get(part));
+            Some(if parts.any(|part| shows_neighbour(part)) { Omission::Elsewhere } else { Omission::NoNeighbour })
+        }
+    }
+
+    /// Returns whether the neighbours of an array are a reason to comment on a computation.
+    fn needs_comment(&self, computation: &InferredComputation, source: &ArraySource) -> bool {
+        if !source.reads_neighbour || source.is_far && !computation.has_near_scheme(source) {
+            return false;
+        }
+        let is_last = || !self.weighed_later.contains(&(computation.statement, &source.name));
+        source.shows_neighbour || self.coverage != Coverage::Neighbours && computation.has_scheme(source) && is_last()
+    }
+
+    /// Returns whether a root has reads of an array from a statement that has no computation, such as a CALL that
+    /// gets the whole array.
+    fn stands_in_for_part(&self, root: &InferredComputation, source: &ArraySource) -> bool {
+        root.is_root && source.other_statements.iter().any(|part| !self.by_statement.contains_key(part))
+    }
 }
 
 impl InferredComputation {
-    /// Returns the source of an array, given by its name in any letter case.
-    pub(super) fn source(&self, array: &str) -> Option<&ArraySource> {
-        self.sources.iter().find(|source| source.name.eq_ignore_ascii_case(array))
+    /// Returns whether an array has an operator that is more than a copy of an element that another statement reads.
+    fn has_scheme(&self, source: &ArraySource) -> bool {
+        let sum = self.operator_of(&source.name);
+        sum.is_some_and(|sum| source.is_named || sum.terms.len() > 1 || !sum.terms.iter().all(Term::is_element))
     }
 
-    fn names_neighbour_of(&self, array: &str) -> bool {
-        self.source(array).is_some_and(|source| source.names_neighbour)
-    }
-}
-
-/// The described assignments of a file.
-struct Assignments<'c>(BTreeMap<StatementId, &'c InferredComputation>);
-
-impl<'c> Assignments<'c> {
-    fn new(computations: &'c [InferredComputation]) -> Self {
-        let assignments = computations.iter().filter(|computation| computation.is_assignment);
-        Assignments(assignments.map(|computation| (computation.statement, computation)).collect())
+    /// Returns whether an array has an operator whose far offsets all belong to differences and interpolations around
+    /// the assigned element, as those of `diff(dim=1, order=12)` do.
+    fn has_near_scheme(&self, source: &ArraySource) -> bool {
+        let is_near = |operator: &Operator| operator.at.to_integer().unsigned_abs() <= u128::from(MAX_OFFSET);
+        self.operator_of(&source.name).is_some_and(|sum| sum.operators().all(is_near))
     }
 
-    /// Returns the computation whose specification covers the reads of an array in an assignment. It is an earlier one
-    /// if several on one line read the array.
-    fn specifier(&self, statement: StatementId, array: &str) -> Option<&'c InferredComputation> {
-        let line = self.0.get(&statement)?.insertion_statement..=statement;
-        self.0.range(line).rev().map(|(_, part)| *part).find(|part| part.specification_of(array).is_some())
-    }
-
-    /// Returns whether the other arrays of a statement are the coefficients of a stencil.
-    fn is_stencil(&self, computation: &InferredComputation) -> bool {
-        // `f(i) = f(i) + slope*rdx(i)` completes a stencil, but `f(i) = f(i) + slope` only stores one.
-        let has_coefficient = computation.sources.iter().any(|source| source.is_named && !source.is_assigned);
-        computation.is_root && computation.reads_neighbour && has_coefficient
-            || computation
-                .sources
-                .iter()
-                .any(|source| source.reads_neighbour && self.shows_neighbours(computation, source))
-    }
-
-    /// Returns whether a statement shows something about the neighbours of an array that its parts do not.
-    fn shows_neighbours(&self, computation: &InferredComputation, source: &ArraySource) -> bool {
-        source.names_neighbour || self.shows_weights(computation, source) || self.shows_offsets(computation, source)
-    }
-
-    /// Returns whether the operator of an array is more than a multiple of that of an earlier part. `east - west` shows
-    /// a difference, and `bend_x + bend_y` the relative sign of its terms, but `-slope` would only repeat a comment.
-    fn shows_weights(&self, computation: &InferredComputation, source: &ArraySource) -> bool {
-        let Some(sum) = computation.operator_of(&source.name) else { return false };
-        if source.is_named {
-            // No earlier part knows the weight of `u(i)` in `u(i) + r*bend`.
-            return true;
+    /// Returns the arrays that replace those whose specifications were deleted. An array that is no longer read may
+    /// have been renamed to any other that the statement names.
+    fn replacements_for(&self, mut lost_arrays: BTreeSet<String>) -> BTreeSet<String> {
+        let is_read = |name: &String| self.sources.iter().any(|source| source.name == *name);
+        let named_arrays = self.sources.iter().filter(|source| source.is_named).map(|source| &source.name);
+        if !lost_arrays.iter().all(is_read) {
+            return named_arrays.cloned().collect();
         }
-        let earlier_parts = computation.parts.iter().filter(|&&part| part < computation.statement);
-        let earlier_sums = earlier_parts.filter_map(|part| self.0.get(part)?.operator_of(&source.name));
-        let earlier_schemes = Vec::from_iter(earlier_sums.map(schemes));
-        let mut shown = schemes(sum);
-        if shown.iter().any(|scheme| !earlier_schemes.iter().any(|earlier| earlier.contains(scheme))) {
-            return true;
-        }
-
-        // Means such as `k_east` and `k_west` are coefficients. Their signs belong to the differences that they weigh.
-        shown.retain(|scheme| scheme.iter().any(|operator| operator.derivative > 0));
-        shown.len() > 1
-            && sum.terms.len() <= MAX_REPEATED_TERMS
-            && !earlier_schemes.iter().any(|earlier| shown.is_subset(earlier))
+        lost_arrays.retain(|name| named_arrays.clone().any(|named| named == name));
+        lost_arrays
     }
 
-    /// Returns whether only a root can show which neighbours of an array are read. That is so if a part cannot have a
-    /// comment, or if the offsets arise later, as in `t = a(i); b(i+1) = t` and with a carried scalar.
-    fn shows_offsets(&self, root: &InferredComputation, source: &ArraySource) -> bool {
-        if !root.is_root {
-            return false;
-        }
-        let parts =
-            source.other_statements.iter().map(|&part| self.specifier(part, &source.name)?.source(&source.name));
-        let Some(parts) = parts.collect::<Option<Vec<_>>>() else { return true };
-        source.is_carried || !parts.iter().any(|part| part.names_neighbour)
+    /// Removes the specifications of an array, and records the reason.
+    fn omit(&mut self, array: &str, omission: Omission) {
+        let spelling = self.remove_specifications(|name| name.eq_ignore_ascii_case(array)).pop();
+        self.omitted.extend(spelling.map(|variable| OmittedArray { variable, omission }));
+        self.boundary_subscripts.retain(|subscript| !subscript.variable.eq_ignore_ascii_case(array));
     }
-}
 
-/// Returns the differences and interpolations of each term, without those properties that depend on the left side.
-fn schemes(sum: &OperatorSum) -> BTreeSet<Vec<Operator>> {
-    let scheme = |term: &Term| {
-        let operators = term.operators.iter().filter(|operator| !operator.is_shift());
-        operators.map(|operator| Operator { direction: Direction::Usual, ..operator.clone() }).collect()
-    };
-    sum.terms.iter().filter(|term| !term.is_element()).map(scheme).collect()
+    /// Returns whether the computation gets no comment because its own subscripts show no neighbour.
+    pub fn is_left_alone(&self) -> bool {
+        // The arrays of an evidently pointwise computation need not be listed.
+        self.specifications.is_empty() && (self.is_pointwise || !self.omitted.is_empty())
+    }
 }

@@ -14,7 +14,7 @@ use super::{
     Approximation, BoundarySubscript, ComputationKind, InferredComputation, InferredSpecification, ListedRead,
     Omission, UnspecifiedArray, without_covered,
 };
-use crate::check::weight_grid;
+use crate::drawing::weight_grid;
 use crate::index_record::{IndexRecord, RangeRecord, range_records};
 
 /// Which details of each computation the human-readable formats show.
@@ -50,7 +50,7 @@ impl ListedComputation<'_> {
         specifications.filter_map(|specification| without_covered(specification, self.covered)).collect()
     }
 
-    /// Returns a sentence for each reason why the level leaves out arrays that have no specification yet.
+    /// Returns a sentence for each reason why `infer` leaves out arrays that have no specification yet.
     fn omission_texts(&self) -> Vec<String> {
         let mut names = BTreeMap::<Omission, Vec<String>>::new();
         for array in self.computation.omitted.iter().filter(|array| !self.is_covered(&array.variable)) {
@@ -232,9 +232,10 @@ impl<'i> ComputationRecord<'i> {
                 .iter()
                 .map(|(name, region)| (name.as_str(), boxes(region, line)))
                 .collect(),
-            operator: line.operator.as_ref().map(|operator| {
-                operator.sum.terms.iter().map(|term| TermRecord::new(term, line.region.rank())).collect()
-            }),
+            operator: line
+                .operator
+                .as_ref()
+                .map(|operator| operator.terms.iter().map(|term| TermRecord::new(term, line.region.rank())).collect()),
         });
         let unspecified = unspecified.iter().map(|array| UnspecifiedRecord {
             variable: &array.variable,
@@ -330,7 +331,7 @@ struct UnspecifiedRecord<'i> {
     span: SpanRecord,
 }
 
-/// An array that could have a specification, but that the level of annotation leaves out.
+/// An array that could have a specification, but that `infer` leaves out.
 #[derive(Serialize, Debug)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "OmittedRecord"))]
 struct OmittedRecord<'i> {

@@ -34,7 +34,7 @@ fn inferred_with(language: Language, assignment: &str, cache: &DraftCache) -> In
     let mut inference = infer(
         view.tree(),
         &array_computations,
-        &StencilOptions { paper: language.paper, fixed: language.fixed, ..StencilOptions::default() },
+        &StencilOptions { paper: language.paper, fixed: language.fixed, regions: true, ..StencilOptions::default() },
         cache,
     );
     assert_eq!(inference.computations.len(), 1, "{text}");
@@ -45,9 +45,7 @@ fn lines(assignment: &str) -> Vec<String> {
     texts(inferred(assignment))
 }
 
-/// Returns the specifications of a computation, with regions in place of operators.
-fn texts(mut computation: InferredComputation) -> Vec<String> {
-    computation.use_regions(|_| true);
+fn texts(computation: InferredComputation) -> Vec<String> {
     computation.specifications.into_iter().map(|specification| specification.text()).collect()
 }
 

@@ -50,10 +50,12 @@ pub static MISSING_READ_ONCE: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a specification that has the right region but lacks `readOnce`, although every element is
-read only once. A specification without `readOnce` states that some element is read twice.
+read only once. In the paper, a specification without `readOnce` states that some element is read twice.
 
 **Why it matters.** The code may be at fault: two reads that were meant to access the same element may differ because
-of a wrong subscript. For this reason, adding `readOnce` is an unsafe fix.",
+of a wrong subscript. For this reason, adding `readOnce` is an unsafe fix.
+
+**Options.** This rule runs only with `--paper`. Otherwise a specification without `readOnce` does not count reads.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)
@@ -68,6 +70,7 @@ end subroutine
     ),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Replace the specification by the inferred one"),
+    options: &["--paper"],
     needs_all_configurations: true,
     ..Rule::DEFAULT
 };
@@ -104,8 +107,9 @@ pub static KIND_DIFFERS: Rule = Rule {
     name: "kind-differs",
     level: Level::Error,
     explanation: "\
-**What it does.** Reports a `stencil` specification on an assignment whose left side has no subscript that varies
-with the loop. It also reports an `access` specification on an assignment whose left side has such a subscript.
+**What it does.** Reports a region with `stencil` on an assignment whose left side has no subscript that varies with
+the loop, unless it assigns a scalar that feeds such a left side. It also reports a region with `access` on an
+assignment whose left side has such a subscript. An operator may have either word.
 
 **Why it matters.** Either the keyword is wrong, or the left side has lost or gained a subscript by mistake.",
     bad_example: Example::File(
@@ -260,7 +264,8 @@ found, a name without a declaration, a macro that the build chooses, a `!$` line
 an unknown earlier iteration, or a section whose length seems to differ from that of the left side. It also reports
 an operator whose weights are unknown, for example because they are arguments.
 
-**Why it matters.** The specification is neither verified nor refuted. `infer --update` leaves such an operator alone.
+**Why it matters.** The specification is neither verified nor refuted. `infer --update` rewrites it, unless the finding
+is silenced.
 
 **Options.** Add the missing module's file to the command line, or run inside its project. Modules are searched for
 below the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.",
@@ -307,19 +312,18 @@ pub static MISSING_SPECIFICATION: Rule = Rule {
     name: "missing-specification",
     level: Level::Off,
     explanation: "\
-**What it does.** Reports an array computation that could have a specification but has none. `camfort-rs infer`
-writes the missing specifications.
+**What it does.** Reports an array that has no specification, although `camfort-rs infer` would write one. It also
+reports an assignment that could not be parsed and may read an array.
 
 **Why it matters.** Without a specification, a later mistake in the subscripts goes unnoticed.
 
-**Options.** This rule is off by default. `--require LEVEL` reports the arrays that `infer --annotate LEVEL` would
-annotate, as errors. The levels are `schemes`, `neighbours`, which is the default, and `all`.",
+**Options.** This rule is off by default. `--require` makes it an error.",
     bad_example: Example::File(PLAIN_LOOP),
     good_example: Example::File(SPECIFIED_LOOP),
     fix: Some("Insert the inferred specification"),
     is_fix_safe: true,
     commands: &["check", "lint"],
-    options: &["--require", "all"],
+    options: &["--require"],
     needs_all_configurations: true,
     ..Rule::DEFAULT
 };

@@ -97,7 +97,8 @@ specification or a tighter bound.
 
 **Why it matters.** A loose bound accepts mistakes that an exact specification would catch.
 
-**Options.** This rule does not run with `--paper`.",
+**Options.** This rule does not run with `--paper`, or in a file with preprocessor conditionals, where another
+configuration may need the bound.",
     bad_example: Example::File(
         "\
 subroutine step(a, b, n)

@@ -136,28 +136,37 @@ impl RegionAttribute {
 }
 
 impl Attributes {
-    /// Returns the required attributes that are still missing.
+    /// Returns the required attributes that are still missing. Beside `along`, the dimension is 1 by default.
     pub(super) fn missing<'f>(&'f self, form: &'f ConstantForm) -> impl Iterator<Item = RegionAttribute> + 'f {
-        form.required.iter().copied().filter(|attribute| !self.present.contains(attribute))
+        let is_implied = |attribute| attribute == Dim && self.present.contains(&Along);
+        form.required
+            .iter()
+            .copied()
+            .filter(move |&attribute| !self.present.contains(&attribute) && !is_implied(attribute))
     }
 
     /// Returns the attributes that may still be added, in order. `allows_direction` is whether the attributes that
     /// refer to the left side are allowed.
     pub(super) fn possible(&self, form: &ConstantForm, allows_direction: bool) -> BTreeSet<RegionAttribute> {
         let has_direction = self.present.iter().any(|attribute| attribute.is_stencil_only());
-        let optional = form.optional.iter().copied().filter(|attribute| !self.present.contains(attribute));
+        let absent =
+            form.required.iter().chain(form.optional).copied().filter(|attribute| !self.present.contains(attribute));
         let is_allowed =
             |attribute: &RegionAttribute| !attribute.is_stencil_only() || allows_direction && !has_direction;
-        self.missing(form).chain(optional.filter(is_allowed)).collect()
+        absent.filter(is_allowed).collect()
     }
 
     /// Builds the region constant, or returns `None` if a required attribute is missing.
     pub(super) fn into_constant(self, form: &ConstantForm) -> Option<RegionConstant> {
         let interval = (form.interval)(&self)?.with_direction(self.direction)?;
         let (dimension, offset) = self.dimension?;
-        match self.index_name {
+        let mut constant = match self.index_name {
             Some(name) => RegionConstant::for_named_index(name, dimension, offset),
             None => RegionConstant::new(interval, dimension, offset),
+        }?;
+        if self.by.is_some() {
+            constant.abbreviate();
         }
+        Some(constant)
     }
 }

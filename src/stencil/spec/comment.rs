@@ -104,6 +104,24 @@ impl JoinedComment {
 }
 
 impl SpecificationText {
+    /// Returns whether the text is a specification, even a malformed one, and not prose such as
+    /// `!= region of interest`.
+    pub(crate) fn is_specification(&self) -> bool {
+        if super::parse(&self.text).is_ok() {
+            return true;
+        }
+        // Documentation uses the other markers too.
+        if self.marker != Marker::Equals {
+            return false;
+        }
+
+        // A malformed specification still has its `::`, and a word of the language that prose would not use so.
+        let text = String::from_utf8_lossy(&self.text).to_ascii_lowercase().replace(' ', "");
+        let Some((head, rest)) = text.split_once("::") else { return false };
+        let region = if head == "region" { rest } else { head };
+        ["dim=", "depth=", "readonce", "pointed"].iter().any(|mark| region.contains(mark))
+    }
+
     /// Returns the source offset of a byte of the text. The end of the text maps to the offset after its last byte, and
     /// a repeated keyword to the start of the specification.
     pub fn source_offset(&self, offset: usize) -> u32 {

@@ -39,10 +39,10 @@ use WordKind::{Attribute, Keyword, Modifier, Operator, OperatorAttribute, Region
 /// All words of the language.
 #[rustfmt::skip]
 pub const WORDS: [Word; 27] = [
-    word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns."),
-    word(Keyword, "access", "access", "Like `stencil`, for a condition, a CALL, or an assignment whose left side does not move with a loop. An operator may use `stencil` there too."),
+    word(Keyword, "stencil", "stencil", "Describes the arrays that the next statement reads, relative to the element that it assigns. A scalar counts as the element that it feeds."),
+    word(Keyword, "access", "access", "Like `stencil`, for a condition, a CALL or a reduction. It does not say which loop variable indexes which dimension. An operator may have either word."),
     word(Keyword, "region", "region :: name =", "Gives a region a name, for the rest of the program unit and for the users of a module."),
-    word(Modifier, "readOnce", "readOnce,", "No element is read twice. Without this word, a region states that some element is."),
+    word(Modifier, "readOnce", "readOnce,", "No element is read twice. `infer` writes this only with `--regions` or `--paper`."),
     word(Modifier, "atMost", "atMost,", "The code reads no element outside the region, but may omit some."),
     word(Modifier, "atLeast", "atLeast,", "The code reads every element of the region, and may read others."),
     word(Region, "pointed", "pointed", "Offset 0: `a(i,j)` for `b(i,j)`. With `dim=`, it concerns that dimension. Without arguments, it concerns every dimension that its product does not name."),
@@ -55,7 +55,7 @@ pub const WORDS: [Word; 27] = [
     word(Operator, "interp", "interp(dim=1, at=1/2)", "The value at the offset `at`: `0.5*(h(i) + h(i+1))`."),
     word(Operator, "diff", "diff(dim=1)", "The first derivative at the offset `at`: `(q(i+1) - q(i-1))/(2*dx)`."),
     word(Operator, "diff2", "diff2(dim=1)", "The second derivative: `(q(i-1) - 2*q(i) + q(i+1))/dx**2`. `diff3` is the third, and so on."),
-    word(Attribute, "dim", "dim=", "The dimension of the array, from 1."),
+    word(Attribute, "dim", "dim=", "The dimension of the array, from 1. Beside `along=`, the default is 1."),
     word(Attribute, "depth", "depth=", "The number of neighbours on each side that the region covers."),
     word(Attribute, "nonpointed", "nonpointed", "Offset 0 is not read."),
     word(Attribute, "along", "along=", "The dimension of the left side whose subscript this dimension follows, if it is not the next one in order: `along=3` for `rho(k)` under `b(i,j,k)`."),
@@ -91,7 +91,7 @@ A region states which elements of an array are read, as offsets from the assigne
 is the union, and `;` separates the specifications of several arrays.
 
 ```fortran
-!= stencil readOnce, forward(depth=1, dim=2)*pointed :: h; readOnce, pointed :: wet
+!= stencil forward(depth=1, dim=2)*pointed :: h; pointed :: wet
 top(i,j) = max(h(i,j), h(i,j+1))*wet(i,j)
 ```";
 

@@ -5,6 +5,8 @@
 //! dimension; a *region variable* is a name for a region; the function `union_to_region` turns a union of interval
 //! schemes into an expression.
 
+pub(crate) use print::head;
+
 mod attribute;
 mod comment;
 mod denote;

@@ -260,7 +260,7 @@ fn attributes<'a>(
             *highest = (operator.dimension, value);
         }
 
-        // Only `dim=` is required, and the commas between attributes are optional.
+        // Only `dim=` or `along=` is required, and the commas between attributes are optional.
         let may_end = operator.dimension > 0;
         if let (rest, Some(())) = opt(sign(")")).parse(input)?
             && may_end
@@ -293,6 +293,7 @@ fn set_attribute<'a>(operator: &mut Operator, attribute: &str, input: Remaining<
         "along=" => {
             (rest, value) = number(input, MAX_RANK as i64)?;
             operator.direction = Direction::Along(value as usize);
+            operator.dimension = operator.dimension.max(1);
         }
         "order=" => {
             (rest, value) = number(input, i64::MAX)?;

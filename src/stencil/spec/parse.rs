@@ -360,6 +360,7 @@ impl SpecificationParser {
                 // Unlike `dim`, this number is encoded with each offset, and the encoding has room for no higher one.
                 let (rest, dimension) = number(value(rest)?.0, MAX_RANK as i64)?;
                 attributes.direction = Direction::Along(usize::try_from(dimension).unwrap_or(MAX_RANK));
+                attributes.dimension.get_or_insert((1, self.offset(start)));
                 Ok((rest, ()))
             }
             At => {

@@ -1,5 +1,7 @@
 //! Prints specifications in a normal form: `readOnce` before the bound, attributes in alphabetical order, and only the
 //! necessary parentheses. The output parses back to the same tree.
+//!
+//! The alternate form of a region, `{:#}`, is for an array of rank 1. It omits `dim=1` beside `along`.
 
 use std::fmt::{Display, Formatter, Result};
 
@@ -21,37 +23,46 @@ impl Display for ComputationKind {
 impl Display for RegionConstant {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         let interval = self.interval();
-        let shape = interval.kind();
-        f.write_str(match shape {
-            IntervalKind::Pointed => "pointed(",
-            IntervalKind::Backward => "backward(",
-            IntervalKind::Forward => "forward(",
+        let shape = if self.is_brief { IntervalKind::Shifted } else { interval.kind() };
+        let keyword = match shape {
+            IntervalKind::Pointed => "pointed",
+            IntervalKind::Backward => "backward",
+            IntervalKind::Forward => "forward",
             // The constructor ensures that a constant is never asymmetric.
-            IntervalKind::Centered | IntervalKind::Asymmetric => "centered(",
-            IntervalKind::Shifted => "shifted(",
-            IntervalKind::Fixed => "fixed(",
-        })?;
+            IntervalKind::Centered | IntervalKind::Asymmetric => "centered",
+            IntervalKind::Shifted => "shifted",
+            IntervalKind::Fixed => "fixed",
+        };
+
+        let mut attributes = Vec::new();
         if let Some(Direction::Along(dimension)) = interval.direction() {
-            write!(f, "along={dimension}, ")?;
+            attributes.push(format!("along={dimension}"));
         }
+        let omits_dimension = f.alternate() && !attributes.is_empty() && self.dimension() == 1;
         match (self.index_name(), interval.fixed_index()) {
-            (Some(name), _) => write!(f, "at={}, ", name.text)?,
-            (None, Some(DecodedIndex::Fixed(value))) => write!(f, "at={value}, ")?,
+            (Some(name), _) => attributes.push(format!("at={}", name.text)),
+            (None, Some(DecodedIndex::Fixed(value))) => attributes.push(format!("at={value}")),
             _ => {}
         }
-        if shape == IntervalKind::Shifted {
-            write!(f, "by={}, ", interval.shift())?;
+        if self.is_brief {
+            attributes.push(format!("by={}", if interval.kind() == IntervalKind::Forward { 1 } else { -1 }));
+        } else if shape == IntervalKind::Shifted {
+            attributes.push(format!("by={}", interval.shift()));
         }
-        if interval.depth() > 0 {
-            write!(f, "depth={}, ", interval.depth())?;
+        if interval.depth() > 0 && !self.is_brief {
+            attributes.push(format!("depth={}", interval.depth()));
         }
-        write!(f, "dim={}", self.dimension())?;
+        if !omits_dimension {
+            attributes.push(format!("dim={}", self.dimension()));
+        }
         if interval.direction() == Some(Direction::Free) {
-            f.write_str(", free")?;
+            attributes.push("free".to_owned());
         }
-        let is_holed = matches!(shape, IntervalKind::Backward | IntervalKind::Forward | IntervalKind::Centered)
-            && !interval.contains_zero();
-        f.write_str(if is_holed { ", nonpointed)" } else { ")" })
+        let may_have_hole = matches!(shape, IntervalKind::Backward | IntervalKind::Forward | IntervalKind::Centered);
+        if may_have_hole && !interval.contains_zero() {
+            attributes.push("nonpointed".to_owned());
+        }
+        write!(f, "{keyword}({})", attributes.join(", "))
     }
 }
 
@@ -83,7 +94,9 @@ fn write_operation(
             f.write_str(operator)?;
         }
         if needs_parentheses(operand) {
-            write!(f, "({operand})")?;
+            f.write_str("(")?;
+            operand.fmt(f)?;
+            f.write_str(")")?;
         } else {
             operand.fmt(f)?;
         }
@@ -94,16 +107,21 @@ fn write_operation(
 impl Specification {
     /// Returns the text before `::` and the list of arrays.
     pub(crate) fn head(&self) -> String {
-        let multiplicity = if self.read_once { "readOnce, " } else { "" };
-        let bound = match self.approximation {
-            // The points of an operator are always an upper bound, so the language has no modifier for it.
-            _ if self.operator().is_some() => "",
-            Approximation::Exact => "",
-            Approximation::AtLeast => "atLeast, ",
-            Approximation::AtMost => "atMost, ",
-        };
-        format!("{} {multiplicity}{bound}{}", self.kind, self.region)
+        // The points of an operator are always an upper bound, so the language has no modifier for it.
+        let approximation = if self.operator().is_some() { Approximation::Exact } else { self.approximation };
+        head(self.kind, self.read_once, approximation, &self.region)
     }
+}
+
+/// Returns the text of a specification before `::`, given its region or operator.
+pub(crate) fn head(kind: ComputationKind, read_once: bool, approximation: Approximation, body: &dyn Display) -> String {
+    let multiplicity = if read_once { "readOnce, " } else { "" };
+    let bound = match approximation {
+        Approximation::Exact => "",
+        Approximation::AtLeast => "atLeast, ",
+        Approximation::AtMost => "atMost, ",
+    };
+    format!("{kind} {multiplicity}{bound}{body}")
 }
 
 impl Display for Specification {

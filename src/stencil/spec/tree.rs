@@ -3,7 +3,9 @@
 use std::cmp::Ordering;
 
 use camfort_math::operator::OperatorSum;
-use camfort_math::region::{Component, DecodedIndex, Direction, Interval, IntervalScheme, UnionNormalForm, split};
+use camfort_math::region::{
+    Component, DecodedIndex, Direction, Interval, IntervalKind, IntervalScheme, UnionNormalForm, split,
+};
 
 /// Whether a specification describes a stencil or an access.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -59,6 +61,8 @@ pub struct RegionConstant {
     interval: Interval,
     dimension: usize,
     index_name: Option<SpelledName>,
+    /// Whether a single offset of 1 or -1 is written with `shifted`, and not with `nonpointed`.
+    pub(super) is_brief: bool,
     /// Offset of the dimension's number in the specification's text.
     pub dimension_offset: usize,
 }
@@ -69,13 +73,25 @@ impl RegionConstant {
     pub fn new(interval: Interval, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let has_text = interval.is_printable() && !matches!(interval.fixed_index(), Some(DecodedIndex::Named(_)));
         let is_valid = has_text && dimension > 0;
-        is_valid.then_some(RegionConstant { interval, dimension, index_name: None, dimension_offset })
+        is_valid.then_some(RegionConstant { interval, dimension, index_name: None, is_brief: false, dimension_offset })
     }
 
     /// Creates a `fixed` constant whose index is a [`shifted_name`]. Returns `None` if the dimension is invalid.
     pub fn for_named_index(name: SpelledName, dimension: usize, dimension_offset: usize) -> Option<Self> {
         let interval = Interval::from_index(DecodedIndex::named(&name.text));
-        (dimension > 0).then_some(RegionConstant { interval, dimension, index_name: Some(name), dimension_offset })
+        (dimension > 0).then_some(RegionConstant {
+            interval,
+            dimension,
+            index_name: Some(name),
+            is_brief: false,
+            dimension_offset,
+        })
+    }
+
+    /// Spells the constant with `shifted`, if it is a single offset of 1 or -1.
+    pub(super) fn abbreviate(&mut self) {
+        let is_one_sided = matches!(self.interval.kind(), IntervalKind::Forward | IntervalKind::Backward);
+        self.is_brief = is_one_sided && self.interval.depth() == 1 && !self.interval.contains_zero();
     }
 
     /// Moves the constant to another dimension, counted from 1. Returns `None` if that dimension is invalid.
@@ -134,6 +150,32 @@ impl Region {
             Region::Constant(_) | Region::Pointed | Region::Operator { .. } => Vec::new(),
             Region::Variable(name) => vec![name],
             Region::Sum(operands) | Region::Product(operands) => operands.iter().flat_map(Region::variables).collect(),
+        }
+    }
+
+    /// Gives each constant its shortest spelling.
+    pub(crate) fn abbreviate(&mut self) {
+        match self {
+            Region::Constant(constant) => constant.abbreviate(),
+            Region::Pointed | Region::Operator { .. } | Region::Variable(_) => {}
+            Region::Sum(operands) | Region::Product(operands) => operands.iter_mut().for_each(Region::abbreviate),
+        }
+    }
+
+    /// Returns whether the expression may state offsets from the left side in a dimension (from 1), other than through
+    /// `pointed` without arguments.
+    pub(crate) fn names_offsets_in(&self, dimension: usize) -> bool {
+        let follows_left = |direction: Option<Direction>| direction.is_some_and(|found| found != Direction::Free);
+        match self {
+            Region::Constant(constant) => {
+                constant.dimension == dimension && follows_left(constant.interval.direction())
+            }
+            Region::Pointed => false,
+            Region::Operator { sum, .. } => follows_left(sum.direction(dimension)),
+            Region::Variable(_) => true,
+            Region::Sum(operands) | Region::Product(operands) => {
+                operands.iter().any(|operand| operand.names_offsets_in(dimension))
+            }
         }
     }
 

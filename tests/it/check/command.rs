@@ -68,7 +68,7 @@ fn every_solver_gives_the_same_answer() {
 fn only_safe_fixes_are_applied_by_default() {
     let text = specified("!= stencil readOnce, reflexive(dim=1) :: a");
     let folder = Folder::with(&[("a.f90", &text), ("b.f90", &specified("!= stencil backward(depth=1, dim=1) :: a"))]);
-    let outcome = folder.run(&["check", "--fix", "."]);
+    let outcome = folder.run(&["check", "--paper", "--fix", "."]);
     assert!(outcome.notes.contains("2 errors; 1 file fixed\nhelp: if the code is right"), "{}", outcome.notes);
     // Only the safe part of a comment's fixes is applied.
     assert_eq!(folder.text("a.f90"), specified("!= stencil readOnce, pointed(dim=1) :: a"));
@@ -129,10 +129,7 @@ fn missing_specifications_are_inserted_as_infer_inserts_them() {
         folder.text("a.f90")
     };
     for group in ["", "!= stencil readOnce, pointed :: c ! mine\n", "include 'c.inc'\n"] {
-        assert_eq!(
-            after(group, &["check", "--require", "all", "--fix", "a.f90"]),
-            after(group, &["infer", "--all", "a.f90"])
-        );
+        assert_eq!(after(group, &["check", "--require", "--fix", "a.f90"]), after(group, &["infer", "a.f90"]));
     }
 }
 
@@ -191,30 +188,28 @@ fn standard_input_is_filtered() {
 fn missing_specifications_can_be_required_and_inserted() {
     let folder = Folder::with(&[("a.f90", KERNEL), ("plain.f90", &KERNEL.replace("a(i) + a(i-1)", "a(i)"))]);
     assert_eq!(folder.run(&["check", "."]).status, 0);
-    let require_all_run = folder.run(&["check", "--require", "all", "--format", "concise", "."]);
-    let messages: Vec<&str> = require_all_run.output.lines().map(|line| line.split_once("; ").unwrap().0).collect();
-    let expected = "S020 error: No specification for 'a'";
-    assert_eq!(messages, [format!("./a.f90:5:5: {expected}"), format!("./plain.f90:5:5: {expected}")]);
-    let neighbours_run = folder.run(&["check", "--require", "neighbours", "--format", "concise", "."]);
-    assert!(neighbours_run.status == 1 && neighbours_run.output.lines().count() == 1, "{}", neighbours_run.output);
-    assert_eq!(folder.run(&["check", "--require", "all", "--fix", "."]).status, 0);
+    let required = folder.run(&["check", "--require", "--format", "concise", "."]);
+    let messages: Vec<&str> = required.output.lines().map(|line| line.split_once("; ").unwrap().0).collect();
+    assert_eq!((required.status, messages), (1, vec!["./a.f90:5:5: S020 error: No specification for 'a'"]));
+
+    assert_eq!(folder.run(&["check", "--require", "--fix", "."]).status, 0);
     assert_eq!(folder.text("a.f90"), specified(RIGHT));
 }
 
 #[test]
 fn severities_are_a_matter_of_configuration() {
-    let comment = "!= stencil backward(depth=1, dim=1) :: a";
-    let folder = Folder::with(&[("a.f90", &specified(comment)), ("camfort.toml", "[rules]\nS011 = \"warning\"\n")]);
+    let folder = Folder::with(&[("a.f90", &specified(WRONG)), ("camfort.toml", "[rules]\nS010 = \"warning\"\n")]);
     let outcome = folder.run(&["check", "a.f90"]);
-    assert!(outcome.status == 0 && outcome.output.starts_with("warning[S011]"), "{}", outcome.output);
+    assert!(outcome.status == 0 && outcome.output.starts_with("warning[S010]"), "{}", outcome.output);
     assert_eq!(folder.run(&["check", "--error-on-warning", "a.f90"]).status, 1);
-    fs::write(folder.path("camfort.toml"), "require = \"all\"\n[rules]\nmissing-read-once = \"off\"\n").unwrap();
+    fs::write(folder.path("camfort.toml"), "require = true\n[rules]\nregion-differs = \"off\"\n").unwrap();
     assert_eq!(folder.run(&["check", "a.f90"]).output, "");
+
     let table = folder.run(&["check", "--statistics", "--config", "none.toml", "a.f90"]);
     assert_eq!(table.status, 2);
     fs::remove_file(folder.path("camfort.toml")).unwrap();
     let table = folder.run(&["check", "--statistics", "a.f90"]);
-    assert!(table.notes.contains("1  S011  missing-read-once"), "{}", table.notes);
+    assert!(table.notes.contains("1  S010  region-differs"), "{}", table.notes);
 }
 
 #[test]

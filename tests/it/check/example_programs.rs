@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use camfort_project::analysis::{Analysis, analyse};
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_stencil::infer::Annotation;
+
 use camfort_stencil::{Check, CheckOptions, Verdict};
 
 use crate::common::{fortran_files, root};
@@ -26,8 +26,7 @@ pub fn analyse_alone<A: Analysis>(path: &Path, options: A::Options) -> A::Outcom
 #[test]
 fn the_inferred_specifications_hold_and_none_is_missing() {
     for path in [files_in("corpus/examples"), files_in("tests/fixtures/infer/specifications")].concat() {
-        let outcome =
-            analyse_alone::<Check>(&path, CheckOptions { require: Some(Annotation::All), ..CheckOptions::default() });
+        let outcome = analyse_alone::<Check>(&path, CheckOptions { require: true, ..CheckOptions::default() });
         let stencil_findings: Vec<_> =
             outcome.findings.iter().filter(|finding| finding.rule.code.starts_with('S')).collect();
         assert!(stencil_findings.is_empty(), "{stencil_findings:#?}");

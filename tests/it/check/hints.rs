@@ -28,7 +28,7 @@ fn is_undone(body: &str, right: &str, faulty_text: &str) {
 
 #[test]
 fn a_variable_that_the_slip_took_out_of_the_statement_is_brought_back() {
-    is_undone("x(i) = f(i,j,k)", "f(i,j,k)", "f(i,i,k)");
+    is_undone("x(i) = f(i+1,j,k)", "f(i+1,j,k)", "f(i+1,i,k)");
 }
 
 #[test]
@@ -145,7 +145,7 @@ fn nor_where_a_read_is_of_a_form_that_no_change_is_tried_in() {
     for (body, right, faulty_text) in [
         ("y(i) = sum(x(i-1:i+1))", "i-1:i+1", "i:i+2"),
         ("y(1:n-1) = x(1:n-1) + 1", "x(1:n-1)", "x(2:)"),
-        ("t = x(i+1)\ny(i) = t\nz(i) = t", "forward(depth=1, dim=1, nonpointed) :: x\ny", "pointed(dim=1) :: x\ny"),
+        ("t = abs(x(i+1))\ny(i) = t", "\ny(i)", "\n!= stencil pointed(dim=1) :: x\ny(i)"),
     ] {
         let output = checked(body, right, faulty_text);
         assert!(output.contains("S010") && !output.contains("matches the specification if"), "{output}");

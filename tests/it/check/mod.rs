@@ -1,6 +1,7 @@
 //! The tests of `check`.
 
 mod command;
+mod daily_loop;
 pub mod example_programs;
 mod formulas;
 mod hints;

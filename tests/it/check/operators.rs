@@ -108,7 +108,7 @@ fn no_comment_has_a_name_with_two_meanings() {
     let with_macro = format!("#define diff(x) (x(i+1) - x(i))\n{}", procedure("d(i) = diff(q)"));
     for text in [shadowed, with_macro] {
         let ran = Folder::with(&[("a.F90", &text)]).run(&["infer", "--all", "--report", "--why", "a.F90"]);
-        assert!(ran.output.contains("name-clash") && !ran.output.contains(":: q"), "{}", ran.output);
+        assert!(ran.output.contains("name-clash") && !ran.output.contains("stencil diff"), "{}", ran.output);
     }
 }
 
@@ -120,8 +120,8 @@ fn a_symbolic_factor_leaves_no_number_or_sign_in_the_comment() {
     };
     let advection = comment("nu = 0.5", "d(i) = (q(i) + q(i+1))/2 - nu*(q(i+1) - q(i))/2");
     assert!(advection.ends_with(" interp(dim=1, at=1/2) - 1/2*nu*diff(dim=1, at=1/2) :: q\n"), "{advection}");
-    let table = comment("nu = 0.5", "t = (dx - d(i))/(d(i+1) - d(i))\ne(i,j) = q(i) + t*(q(i+1) - q(i))/(4 - dy)");
-    assert!(table.contains(" value + diff(dim=1, at=1/2) :: q\n"), "{table}");
+    let table = comment("nu = 0.5", "t = (dx - d(i))/(d(i+1) - d(i))\ne(i,j) = q(i) + t*(q(i+1) - q(i))");
+    assert!(table.contains(" value + t*diff(dim=1, at=1/2) :: q\n"), "{table}");
     let difference = comment("c1 = 9./8, c2 = -1./24", "d(i) = c1*(q(i+1) - q(i)) + c2*(q(i+2) - q(i-1))");
     assert!(difference.ends_with(" diff(dim=1, at=1/2, order=4) :: q\n"), "{difference}");
 }

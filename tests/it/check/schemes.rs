@@ -1,4 +1,4 @@
-//! Tests operators that are written before the code, the gallery, and the level `schemes` of `infer`.
+//! Tests operators that are written before the code, the gallery, and the operators of `infer`.
 
 use std::fs;
 
@@ -161,33 +161,30 @@ fn a_wrong_factor_or_grid_is_explained() {
 }
 
 #[test]
-fn the_level_schemes_selects_two_elements_with_an_operator_or_three() {
+fn infer_names_the_scheme_of_a_statement() {
     for (body, expected) in [
         ("d(i) = k(i)*(q(i+1) - q(i))/dx", "diff(dim=1, at=1/2)/dx :: q"),
         ("r = 1/dx\nd(i) = r*r*(q(i+1) - 2*q(i) + q(i-1))", "diff2(dim=1)/dx**2 :: q"),
         ("d(i) = (q(i+1) - q(i))/(c*dx)", "diff(dim=1, at=1/2) :: q"),
         ("d(i) = c*(q(i+1) + q(i))", "2*c*interp(dim=1, at=1/2) :: q"),
-        ("d(i) = max(q(i-1), q(i), q(i+1))", "readOnce, centered(depth=1, dim=1) :: q"),
+        ("d(i) = max(q(i-1), q(i), q(i+1))", "centered(depth=1, dim=1) :: q"),
         ("d(i) = q(i)*(q(i+1) - q(i-1))", "2*diff(dim=1) :: q"),
         ("d(i) = k(i)*(q(i+1) - q(i)) - k(i-1)*(q(i) - q(i-1))", "diff2(dim=1) :: q"),
         (
             "e = (k(i+1) + k(i))/2\nw = (k(i) + k(i-1))/2\nd(i) = e*(q(i+1) - q(i)) - w*(q(i) - q(i-1))",
             "diff2(dim=1) :: q",
         ),
-        ("d(i) = (q(i+1) - q(i))**2", ""),
+        ("d(i) = (q(i+1) - q(i))**2", "forward(depth=1, dim=1) :: q"),
         ("d(i) = d(i) + d(i-1)", "value + value(dim=1, at=-1) :: d"),
         ("d(i) = (q(i+1) + q(i))/(k(i) + c)", "2*interp(dim=1, at=1/2) :: q"),
         ("d(i) = q(i+1) + q(i)", "2*interp(dim=1, at=1/2) :: q"),
-        ("d(i) = q(i+1)", ""),
-        ("d(i) = c - q(i+1)", ""),
-        ("if (q(i+1) - 2*q(i) > q(i-1)) call f(k(i+1) - k(i))", ""),
     ] {
         let folder = Folder::with(&[("a.f90", &procedure("", body))]);
-        assert_eq!(folder.run(&["check", "--require", "schemes"]).status, i32::from(!expected.is_empty()), "{body}");
-        folder.run(&["infer", "--annotate", "schemes"]);
+        assert_eq!(folder.run(&["check", "--require"]).status, 1, "{body}");
+        folder.run(&["infer"]);
         let text = folder.text("a.f90");
-        assert_eq!(String::from_iter(text.lines().filter_map(|line| line.strip_prefix("!= stencil "))), expected);
-        assert_eq!(folder.run(&["check", "--require", "schemes"]).status, 0, "{text}");
+        assert!(["!= stencil ", "; "].iter().any(|start| text.contains(&format!("{start}{expected}"))), "{text}");
+        assert_eq!(folder.run(&["check", "--require"]).status, 0, "{text}");
     }
 }
 

@@ -239,7 +239,7 @@ fn services_get_findings_alone() {
 fn completions_are_made_for_every_shell() {
     for shell in ["bash", "zsh", "fish", "elvish", "powershell"] {
         let outcome = Folder::with(&[]).run(&["completions", shell]);
-        assert!(outcome.status == 0 && outcome.output.contains("annotate"), "{shell}");
+        assert!(outcome.status == 0 && outcome.output.contains("regions"), "{shell}");
     }
 }
 
@@ -319,7 +319,7 @@ fn only_regular_files_are_read() {
 #[test]
 fn without_a_path_the_current_directory_is_meant() {
     let folder = Folder::with(&[("src/kernel.f90", KERNEL)]);
-    for arguments in [&["infer", "--report"][..], &["check", "--require", "all"], &["survey"]] {
+    for arguments in [&["infer", "--report"][..], &["check", "--require"], &["survey"]] {
         let (without_path, with_path) = (folder.run(arguments), folder.run(&[arguments, &["."]].concat()));
         assert_eq!((&without_path.output, without_path.status), (&with_path.output, with_path.status), "{arguments:?}");
         assert!(!without_path.output.is_empty() && without_path.status < 2, "{}", without_path.notes);

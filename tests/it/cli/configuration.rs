@@ -170,7 +170,7 @@ fn some_files_are_read_in_another_form() {
         folder.run(&[&["infer", "--all", "--report", "--format", "concise"], arguments].concat()).output
     };
     let expected = "free.f:5:5: stencil 2*interp(dim=1, at=-1/2) :: a\n\
-                    old/wide.f:5:4: stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\n";
+                    old/wide.f:5:4: stencil value(dim=1, at=-1) :: a\n";
     assert_eq!(report_for(&["free.f", "old"]), expected);
     // `debug` reads the files with the same settings as `infer`.
     let statements =

@@ -289,7 +289,7 @@ fn an_array_that_shares_its_specification_is_specified_alone() {
     let shared = KERNEL.replace("a(i) + a(i-1)", "a(i) + c(i)").replace("b(n)", "b(n), c(n)");
     let folder = Folder::with(&[("a.f90", &shared)]);
     let outcome = folder.run(&["infer", "--all", "--report", "--format", "concise", "--array", "c", "a.f90"]);
-    assert_eq!(outcome.output, "a.f90:5:5: stencil readOnce, pointed :: c\n");
+    assert_eq!(outcome.output, "a.f90:5:5: stencil pointed :: c\n");
 }
 
 #[test]

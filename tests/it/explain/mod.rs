@@ -1,4 +1,5 @@
 //! The tests of `explain`.
 
 mod rules;
+mod stencils;
 mod terms;

@@ -26,10 +26,10 @@ fn the_terms_of_the_output_are_explained() {
 #[test]
 fn a_whole_specification_is_explained() {
     let comment = "!= stencil diff(dim=1, at=-1/2, order=4)/dx :: p; readOnce, forward(depth=1, dim=2)*pointed :: u, v";
-    assert_explains(comment, 0, "`1/dx`: ```text offset in dim 1 -2 -1 0 +1 weight 1/24 -9/8 9/8 -1/24");
+    assert_explains(comment, 0, "`1/dx`: ```text 1/24 -9/8 9/8 -1/24 dim 1: -2 -1 0 +1");
     assert_explains(comment, 0, "`u` and `v` cover exactly the offsets (0, 0..1), if the rank is 2. No element");
     assert_explains(comment, 0, "`order=`: The order of accuracy");
-    assert_explains("value - 2*diff2(dim=3)", 0, "offset in dim 3 -1 0 +1 weight -2 4 -2");
+    assert_explains("value - 2*diff2(dim=3)", 0, "-2 4 -2 dim 3: -1 0 +1");
     assert_explains("c= access atMost, centered(depth=2, dim=2) :: h", 0, "at most the offsets (any, -2..2)");
     assert_explains("region :: up = backward(depth=1, dim=1)", 0, "`up` stands for the offsets -1..0");
 }
@@ -41,7 +41,7 @@ fn every_line_of_a_comment_is_explained() {
         "c= stencil diff(dim=1) + &\r\nc= & diff2(dim=2) :: a",
         "!= stencil pointed :: b\n\t!= stencil diff2(dim=2) :: a",
     ] {
-        assert_explains(comment, 0, "offset in dim 2 -1 0 +1 weight 1 -2 1");
+        assert_explains(comment, 0, "1 -2 1 dim 2: -1 0 +1");
     }
 }
 

@@ -93,7 +93,7 @@ fn unparsed_code_in_another_file_may_do_anything() {
         let folder = Folder::with(&[("step.f90", user), ("f.F90", &function(body))]);
         inferred(&folder, &["."])
     };
-    assert!(inferred("").contains("backward(depth=1, dim=1, nonpointed) :: a"));
+    assert!(inferred("").contains("value(dim=1, at=-1) :: a"));
     for body in
         ["  TRACE(x)\n", "  x ?= 1\n", "  write (*, *) x\n", "  call trace(x)\n", "#define T call trace\n  T(x)\n"]
     {

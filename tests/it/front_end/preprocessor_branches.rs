@@ -151,7 +151,7 @@ subroutine step(a, b, c, n)
 #else
     t = a(i-1)
 #endif
-    b(i) = t
+    b(i) = t - a(i)
   end do
 #ifdef SMOOTH
 #include \"smooth.h\"
@@ -165,12 +165,16 @@ fn infer_annotates_the_statements_on_which_all_configurations_agree() {
     let report = folder.run(&["infer", "--all", "--report", "--why"]);
     assert_eq!(report.output.matches("configurations-differ").count(), 1, "{}", report.output);
     assert_eq!(folder.run(&["infer", "--all"]).status, 0);
-    let comment = "    != stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
-    assert_eq!(folder.text("s.F90"), SCHEMES.replace("    c(i)", &format!("{comment}    c(i)")));
+    let mut expected = SCHEMES.to_owned();
+    for (statement, offset) in [("c(i) = a(i+1)", 1), ("t = a(i+1)", 1), ("t = a(i-1)", -1)] {
+        expected = expected.replace(statement, &format!("!= stencil value(dim=1, at={offset}) :: a\n    {statement}"));
+    }
+    assert_eq!(folder.text("s.F90"), expected);
+
     assert!(folder.text("smooth.h").contains("(dim=1, at=-1/2) :: a"));
-    let checked = folder.run(&["check", "--require", "all"]);
+    let checked = folder.run(&["check", "--require"]);
     assert_eq!((checked.output.as_str(), checked.status), ("", 0));
-    assert!(checked.notes.contains("2 specifications, all hold"), "{}", checked.notes);
+    assert!(checked.notes.contains("4 specifications, all hold"), "{}", checked.notes);
     assert!(folder.run(&["infer", "--all"]).notes.contains("nothing to insert"));
     let primary = folder.run(&["check", "--primary-only"]);
     assert_eq!((primary.output.as_str(), primary.status), ("", 0));

@@ -198,8 +198,8 @@ fn two_bounds_are_rewritten_together() {
         "-!= stencil readOnce, atLeast, backward(depth=1, dim=1, nonpointed)*pointed(dim=2) :: t\n\
          -!= stencil readOnce, atMost, backward(depth=3, dim=1, nonpointed)*pointed(dim=2) :: t\n\
          +!= stencil readOnce, pointed(along=2, dim=1)* &\n\
-         +!= & backward(along=1, depth=1, dim=2, nonpointed) + &\n\
-         +!= & pointed(along=2, dim=1)*shifted(along=1, by=-3, dim=2) :: t\n"
+         +!= & shifted(along=1, by=-1, dim=2) + pointed(along=2, dim=1)* &\n\
+         +!= & shifted(along=1, by=-3, dim=2) :: t\n"
     );
 }
 

@@ -77,8 +77,7 @@ fn branches_that_a_file_does_not_compile_do_not_count() {
     let body = format!("#ifdef ONE\n{BODY}#endif\n    b(i) = 2 * b(i)\n");
     let folder = Folder::with(&[("one.F90", &first), ("two.F90", &second), ("body.inc", &body)]);
     folder.run(&["infer", "--all", "."]);
-    let expected =
-        format!("#ifdef ONE\n{ANNOTATED}#endif\n    != stencil readOnce, pointed :: b\n    b(i) = 2 * b(i)\n");
+    let expected = format!("#ifdef ONE\n{ANNOTATED}#endif\n    != stencil pointed :: b\n    b(i) = 2 * b(i)\n");
     assert_eq!(folder.text("body.inc"), expected);
     let faulty_includer = second.replace("  do i", "  != region :: nonsense = centre(1)\n  do i");
     let folder = Folder::with(&[("one.F90", &first), ("two.F90", &faulty_includer), ("body.inc", &body)]);
@@ -95,7 +94,7 @@ fn a_named_file_must_agree_with_its_includers() {
     let including_source = "#define SHIFT 2\n#define WORK work_by_two\n#include \"work.F90\"\n";
     let folder = Folder::with(&[("work.F90", work), ("twice.F90", including_source)]);
     folder.run(&["infer", "--all", "."]);
-    let expected = work.replace("    b(i) = 2", "    != stencil readOnce, pointed :: b\n    b(i) = 2");
+    let expected = work.replace("    b(i) = 2", "    != stencil pointed :: b\n    b(i) = 2");
     assert_eq!(folder.text("work.F90"), expected);
     assert_eq!(folder.run(&["check", "."]).output, "");
     assert!(folder.run(&["infer", "--all", "."]).notes.contains("nothing to insert"));

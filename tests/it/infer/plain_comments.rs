@@ -23,37 +23,76 @@ fn assert_inferred(options: &[&str], body: &str) {
 }
 
 #[test]
-fn a_comment_stands_on_the_statement_that_has_the_subscripts() {
+fn a_comment_stands_on_the_statement_that_shows_a_neighbour() {
     for body in [
-        "!= access diff(dim=1, at=1/2) :: a\nt = a(i+1) - a(i)\nb(i) = b(i) - t",
-        "!= access diff(dim=1, at=1/2) :: a\nt = a(i+1) - a(i)\n!= stencil readOnce, pointed :: c\nb(i) = c(i)*t",
-        "!= access diff(dim=1, at=1/2) :: p\nx = p(i+1,j) - p(i,j)\n\
-         != access diff(dim=2, at=1/2) :: p\ny = p(i,j+1) - p(i,j)\nq(i,j) = max(x, y)",
-        "!= access readOnce, backward(depth=1, dim=1, nonpointed) :: a\nx = a(i-1)\n\
-         != access readOnce, pointed(dim=1) :: a\ny = a(i)\nb(i) = max(x, y)",
-        "#ifdef A\n!= access diff(dim=1, at=1/2) :: a\nt = a(i+1) - a(i)\n\
-         #else\n!= access diff(dim=1, at=1/2) :: c\nt = c(i+1) - c(i)\n#endif\nb(i) = -t",
-        "#ifdef A\n!= access readOnce, forward(depth=1, dim=1, nonpointed) :: a\nt = a(i+1)\n\
-         #else\n!= access readOnce, backward(depth=1, dim=1, nonpointed) :: a\nt = a(i-1)\n#endif\nb(i) = t - a(i)",
+        "!= stencil backward(depth=1, dim=1)*pointed :: p; pointed :: c\n\
+         t = max(p(i-1,j), p(i,j))*c(i)\nq(i,j) = t*b(i)",
+        "!= stencil diff(dim=1, at=1/2) :: p\nx = p(i+1,j) - p(i,j)\n\
+         != stencil diff(dim=2, at=1/2) :: p\ny = p(i,j+1) - p(i,j)\nq(i,j) = max(x, y)",
+        "!= stencil value(dim=1, at=-1) :: a\nx = a(i-1)\ny = a(i)\nb(i) = max(x, y)",
+        "!= stencil value(dim=1, at=1) :: a\nt = a(i+1)\nb(i) = t",
+        "!= access diff(dim=1, at=1/2) :: a\ntotal = total + a(i+1) - a(i)",
+        "b(i) = a(i+32)",
+        "call whole(a, i, t)\nb(i) = t",
     ] {
         assert_inferred(&[], body);
     }
 }
 
 #[test]
-fn a_later_statement_gets_the_comment_if_only_it_shows_the_weights_or_the_offsets() {
+fn the_last_statement_repeats_a_difference_or_an_interpolation() {
     for body in [
-        "x = a(i-1)\ny = a(i+1)\n!= stencil diff(dim=1) :: a\nb(i) = (y - x)/2",
-        "x = a(i-1); y = a(i+1)\n!= access diff(dim=1) :: a\nt = (y - x)/2\nb(i) = max(t, 0.0)",
-        "t = a(i)\n!= stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a\nb(i+1) = t",
+        "!= stencil diff(dim=1, at=1/2) :: a\nt = a(i+1) - a(i)\n!= stencil -diff(dim=1, at=1/2) :: a\nb(i) = b(i) - t",
+        "!= stencil diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)\ny = 2*x\n\
+         != stencil 2*diff(dim=1, at=1/2) :: a\nb(i) = y",
+        "!= stencil value(dim=1, at=-1) :: a\nx = a(i-1)\n!= stencil value(dim=1, at=1) :: a\ny = a(i+1)\n\
+         != stencil diff(dim=1) :: a\nb(i) = (y - x)/2",
         "x = a(i)\n!= stencil diff(dim=1, at=-1/2) :: a\nb(i) = x - y\ny = x",
-        "!= access diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)\n!= access diff(dim=1, at=-1/2) :: a\n\
+        "!= stencil diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)\n!= stencil diff(dim=1, at=-1/2) :: a\n\
          y = a(i) - a(i-1)\n!= stencil diff2(dim=1) :: a\nb(i) = x - y",
-        "!= access diff(dim=1, at=1/2) :: p\nx = p(i+1,j) - p(i,j)\n!= access diff(dim=2, at=1/2) :: p\n\
-         y = p(i,j+1) - p(i,j)\n!= stencil diff(dim=1, at=1/2) + diff(dim=2, at=1/2) :: p\nq(i,j) = x + y",
+        // This mean is only a coefficient.
+        "!= stencil interp(dim=1, at=1/2) :: a\nx = (a(i) + a(i+1))/2\nb(i) = x*c(i)",
     ] {
         assert_inferred(&[], body);
     }
+}
+
+#[test]
+fn a_comment_suggests_no_other_formula() {
+    for (specification, statement) in [
+        ("value + w*diff(dim=1, at=1/2) :: a", "b(i) = a(i) + w*(a(i+1) - a(i))"),
+        ("backward(depth=1, dim=1) :: a", "b(i) = (1 - w - v)*a(i) + (w + v)*a(i-1) + u*(a(i) - a(i-1))"),
+        ("forward(depth=1, dim=1) :: a", "b(i) = (a(i) + a(i+1))**2"),
+    ] {
+        assert_inferred(&[], &format!("!= stencil {specification}\n{statement}"));
+    }
+}
+
+#[test]
+fn check_accepts_the_comments_on_a_line_with_several_interpretations() {
+    for body in [
+        "q(:,1) = p(:,1); q(:,n+1) = p(:,n)",
+        "t = a(i+1) - a(i)\nif (a(i-1) > 0) t = t + c(i)\nb(i) = t",
+        "#ifdef X\nt = 0\n#else\nt = p(i+1,j+1)\n#endif\nq(i,1) = t - p(i,j) + p(i-1,j)",
+    ] {
+        let folder = Folder::with(&[("a.F90", &procedure(body))]);
+        assert_eq!(folder.run(&["infer"]).status, 0);
+        assert_eq!(folder.run(&["check", "--require"]).output, "");
+    }
+}
+
+#[test]
+fn a_written_pointed_relates_the_constants_of_two_arrays() {
+    for (statement, status) in [("b(1) = a(1)", 0), ("b(1) = a(2)", 1)] {
+        let text = procedure(&format!("!= stencil pointed :: a\n{statement}"));
+        assert_eq!(Folder::with(&[("a.f90", &text)]).run(&["check"]).status, status, "{statement}");
+    }
+}
+
+#[test]
+fn along_needs_no_dimension_for_an_array_of_rank_one() {
+    assert_inferred(&[], "!= stencil diff(along=2, at=1/2) :: a\nq(i,j) = a(j+1) - a(j)");
+    assert_inferred(&[], "!= stencil forward(along=2, depth=1) :: a\nq(i,j) = max(a(j+1), a(j))");
 }
 
 #[test]
@@ -69,12 +108,12 @@ fn an_operator_is_written_unless_its_name_would_be_contrived() {
     for (specification, statement) in [
         ("-value(dim=1, at=1) :: a", "b(i) = h - a(i+1)"),
         ("value + value(dim=1, at=-1) :: b", "b(i) = b(i) + b(i-1)"),
-        ("(value + diff2(dim=1))*value(dim=2, at=-1) :: p", "p(i,j+1) = p(i,j) + h*(p(i-1,j) - 2*p(i,j) + p(i+1,j))"),
+        ("(value + h*diff2(dim=1))*value(dim=2, at=-1) :: p", "p(i,j+1) = p(i,j) + h*(p(i-1,j) - 2*p(i,j) + p(i+1,j))"),
         ("interp(dim=1, order=2, points=-2..-1) :: a", "b(i) = 2*a(i-1) - a(i-2)"),
-        ("readOnce, pointed(dim=1) + shifted(by=2, dim=1) :: a", "b(i) = (a(i) + a(i+2))/2"),
-        ("readOnce, forward(depth=1, dim=1, nonpointed) :: a", "b(i) = a(i+1)"),
-        ("readOnce, forward(depth=1, dim=1, nonpointed) :: a", "b(i) = 1 + h/a(i+1)"),
-        ("readOnce, backward(depth=2, dim=1) :: a", "b(i) = -2*a(i-2) + 3*a(i-1) - a(i)"),
+        ("pointed(dim=1) + shifted(by=2, dim=1) :: a", "b(i) = (a(i) + a(i+2))/2"),
+        ("value(dim=1, at=1) :: a", "b(i) = a(i+1)"),
+        ("shifted(by=1, dim=1) :: a", "b(i) = 1 + h/a(i+1)"),
+        ("backward(depth=2, dim=1) :: a", "b(i) = -2*a(i-2) + 3*a(i-1) - a(i)"),
     ] {
         assert_inferred(&[], &format!("!= stencil {specification}\n{statement}"));
     }
@@ -154,11 +193,8 @@ fn outside_loops_a_comment_keeps_the_names_and_the_offsets_that_the_statement_sh
 fn regions_replace_all_operators_on_request() {
     for options in [&["--regions"][..], &["--config", "regions = true"]] {
         assert_inferred(options, "!= stencil readOnce, forward(depth=1, dim=1) :: a\nb(i) = a(i+1) - a(i)");
-        assert_inferred(options, "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\nb(i) = -a(i+1)");
-        assert_inferred(
-            options,
-            "x = a(i)\ny = a(i+1)\n!= stencil readOnce, forward(depth=1, dim=1) :: a\nb(i) = y - x",
-        );
+        assert_inferred(options, "!= stencil readOnce, shifted(by=1, dim=1) :: a\nb(i) = -a(i+1)");
+        assert_inferred(options, "x = a(i)\n!= stencil readOnce, shifted(by=1, dim=1) :: a\ny = a(i+1)\nb(i) = y - x");
     }
 }
 
@@ -175,9 +211,9 @@ fn check_says_if_comments_hold_only_as_in_the_paper() {
 
 #[test]
 fn every_array_that_is_left_out_has_a_reason_and_is_counted() {
-    let folder = Folder::with(&[("a.f90", &procedure("t = p(i,j)\nb(i) = t*min(c(i), c(i+1))*(a(i+1) - a(i))"))]);
-    let ran = folder.run(&["infer", "--report", "--why", "--statistics", "--annotate", "schemes"]);
-    for part in ["'c' left alone: no-scheme", "'p' left alone: no-neighbour"] {
+    let folder = Folder::with(&[("a.f90", &procedure("t = p(i,j)\nb(i) = t*c(i+32)*(a(i+1) - a(i))"))]);
+    let ran = folder.run(&["infer", "--report", "--why", "--statistics"]);
+    for part in ["'c' left alone: table-offset", "'p' left alone: no-neighbour"] {
         assert!(ran.output.contains(part), "{}", ran.output);
     }
     assert!(ran.notes.contains("2 arrays without a specification"), "{}", ran.notes);

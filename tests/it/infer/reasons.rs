@@ -75,5 +75,5 @@ fn a_statement_that_is_not_understood_leaves_its_neighbours_alone() {
         .flat_map(|computation| &computation.specifications)
         .map(|specification| specification.text())
         .collect();
-    assert_eq!(specifications, ["stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"]);
+    assert_eq!(specifications, ["stencil value(dim=1, at=1) :: a"]);
 }

@@ -17,7 +17,8 @@ fn specified_arrays(files: &[(&str, &str)], builds: &[&str]) -> String {
     }
     let text = folder.text(files[0].0);
     let comments = text.lines().filter(|line| line.trim_start().starts_with("!= "));
-    comments.filter_map(|line| Some(line.split_once(" :: ")?.1)).collect::<Vec<_>>().join("; ")
+    let claims = comments.flat_map(|line| line.split(';'));
+    claims.filter_map(|claim| Some(claim.split_once(" :: ")?.1)).collect::<Vec<_>>().join("; ")
 }
 
 /// Returns the output of `check` for a kernel that is specified to read `a(i)` and `a(i+1)`.
@@ -82,7 +83,7 @@ fn a_statement_meets_the_branches_that_it_depends_on() {
     let before = "#ifdef A\nprint *\n#endif\nt = 0\n#ifndef A\nt = a(i+2)\n#endif\n#ifdef B";
     let statement = "b(i) = a(i) + a(i+1) + t * m(i)\n#endif";
     let text = kernel("", &format!("{before}\n{statement}"));
-    assert_eq!(specified_arrays(&[("s.F90", &text)], &["-DA", "-DB"]), "m");
+    assert_eq!(specified_arrays(&[("s.F90", &text)], &["-DA", "-DB"]), "a; a; m; a");
     let output = check("", before, statement, ("h.h", ""));
     assert!(output.contains("S010") && output.contains("when B is defined"), "{output}");
 }
@@ -127,7 +128,7 @@ fn a_file_that_free_form_can_compile_gets_comments_for_both_forms() {
 fn the_branches_of_an_included_file_change_no_verdict() {
     let includer = kernel("", "#include \"body.h\"");
     let body = "do j = 1, 2\n#ifdef A\nt = a(i+1)\n#else\nt = m(i+1)\n#endif\nb(i) = t*b(i-1) + a(i)\nend do\n";
-    assert_eq!(specified_arrays(&[("body.h", body), ("s.F90", &includer)], &["-DA"]), "b");
+    assert_eq!(specified_arrays(&[("body.h", body), ("s.F90", &includer)], &["-DA"]), "a; m; b");
     // Only one build declares the constant, and its value in `i` ends with the loop.
     let sizes =
         "#ifdef A\n#ifdef B\ninteger, parameter :: top = 2\n#else\ninteger, parameter :: top = 3\n#endif\n#endif\n";

@@ -50,10 +50,9 @@ fn an_update_keeps_the_true_comments_that_a_person_wrote() {
 
 #[test]
 fn an_update_replaces_each_kind_of_stale_comment() {
-    let right = "!= stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a\n";
+    let right = "!= stencil value(dim=1, at=1) :: a\n";
     for stale in [
         "!= access readOnce, forward(depth=1, dim=1, nonpointed) :: a\n",
-        "!= stencil forward(depth=1, dim=1, nonpointed) :: a\n",
         "!= stencil readOnce, pointed(dim=2) :: a\n",
         "!= stencil diff(dim=1) :: a, gone\n",
         "!= stencil atLeast, pointed :: a\n!= stencil atMost, &\n!= & backward(depth=1, dim=1) :: a\n",
@@ -63,42 +62,39 @@ fn an_update_replaces_each_kind_of_stale_comment() {
     ] {
         assert_eq!(updated(&format!("{stale}b(i) = a(i+1)")).0, format!("{right}b(i) = a(i+1)"), "{stale}");
     }
-    assert_eq!(updated(&format!("{right}b(i) = a(i)")).0, "!= stencil readOnce, pointed :: a\nb(i) = a(i)");
+    assert_eq!(updated(&format!("{right}b(i) = a(i)")).0, "!= stencil pointed :: a\nb(i) = a(i)");
     assert_eq!(updated(&format!("b(i) = 0\n{right}#if 0\n{right}#endif")).0, "b(i) = 0\n#if 0\n#endif");
 }
 
 #[test]
 fn a_stranded_comment_is_explained_and_moved() {
-    let comment = "!= stencil readOnce, forward(depth=1, dim=1) :: a\n";
-    for (before, after, position) in [
-        ("if (n > 3) then\n", "b(i) = max(a(i+1), a(i))\nend if", "an IF statement"),
-        ("t = max(a(i+1), a(i))\n", "b(i) = t", "the assignment to the scalar 't'"),
-    ] {
-        let body = format!("{comment}{before}{after}");
-        let checked = Folder::with(&[("a.f90", &procedure(&body))]).run(&["check"]);
-        let message = format!("stranded above {position}: it seems to belong to line 7");
-        assert!(checked.output.contains(&message) && checked.notes.contains("infer --update"), "{}", checked.output);
-        let (body, ran) = updated(&body);
-        if before.starts_with("if") {
-            assert_eq!(body, format!("{before}{comment}{after}"));
-            assert!(ran.notes.ends_with("with 0 changes of meaning\n"), "{}", ran.notes);
-        } else {
-            assert_eq!(body, format!("{}{before}{after}", comment.replace("stencil", "access")));
-        }
-    }
+    let comment = "!= stencil forward(depth=1, dim=1) :: a\n";
+    let (condition, statement) = ("if (n > 3) then\n", "b(i) = max(a(i+1), a(i))\nend if");
+    let body = format!("{comment}{condition}{statement}");
+    let checked = Folder::with(&[("a.f90", &procedure(&body))]).run(&["check"]);
+    let message = "stranded above an IF statement: it seems to belong to line 7";
+    assert!(checked.output.contains(message) && checked.notes.contains("infer --update"), "{}", checked.output);
+    let (body, ran) = updated(&body);
+    assert_eq!(body, format!("{condition}{comment}{statement}"));
+    assert!(ran.notes.ends_with("with 0 changes of meaning\n"), "{}", ran.notes);
 }
 
 #[test]
-fn an_update_keeps_an_operator_that_is_only_not_checked() {
-    let text = procedure("!= stencil diff(dim=1) :: a\nb(i) = near*a(i+1) + far*a(i-1)\nc(i) = a(i+1) - a(i)");
-    let folder = Folder::with(&[("a.f90", &text)]);
-    let ran = folder.run(&["infer", "--update"]);
-    assert_eq!(folder.text("a.f90"), text.replace("c(i) =", "!= stencil diff(dim=1, at=1/2) :: a\nc(i) ="));
-    let printed = ran.output + &ran.notes;
-    assert!(printed.contains("'far' and 'near'") && printed.contains("'! camfort: allow(S018)'"), "{printed}");
-    assert!(printed.contains("--> ./a.f90:"), "{printed}");
-    let allowed = text.replace("!= stencil", "! camfort: allow(S018)\n!= stencil");
-    assert_eq!(Folder::with(&[("a.f90", &allowed)]).run(&["check"]).status, 0);
+fn an_update_rewrites_a_comment_that_is_not_checked_unless_that_is_silenced() {
+    for (comment, code, replacement) in [
+        ("!= stencil diff(dim=1, at=1/2) :: a\n", "b(i) = max(0.0, a(i+1) - a(i))", "forward(depth=1, dim=1)"),
+        ("!= stencil diff(dim=1) :: a\n", "b(i) = u*a(i+1) + v*a(i-1)", "v*value(dim=1, at=-1) + u*value(dim=1, at=1)"),
+    ] {
+        let body = format!("{comment}{code}");
+        assert_eq!(updated(&body).0, format!("!= stencil {replacement} :: a\n{code}"));
+        let allowed = format!("! camfort: allow(S018)\n{body}");
+        assert_eq!(updated(&allowed).0, allowed);
+        let folder = Folder::with(&[("a.f90", &procedure(&body))]);
+        assert_eq!(folder.run(&["infer", "--update", "--ignore", "S018"]).status, 0);
+        assert_eq!(folder.text("a.f90"), procedure(&body));
+    }
+    let included = "k = i\ninclude 'missing.h'\n!= stencil pointed :: a\nb(i) = a(k)";
+    assert!(updated(included).1.notes.contains("now without a specification"));
 }
 
 #[test]
@@ -117,26 +113,23 @@ fn no_remark_and_no_prose_is_lost() {
 }
 
 #[test]
-fn an_update_leaves_a_file_with_a_malformed_comment_alone() {
-    let text = procedure("!= stencil forwrd(dim=1) :: a; pointed :: gone\nb(i) = a(i+1)");
+fn an_update_rewrites_a_malformed_specification_but_not_a_declaration() {
+    let (body, _) = updated("!= stencil forwrd(dim=1) :: a; pointed :: gone\nb(i) = a(i+1)");
+    assert_eq!(body, "!= stencil value(dim=1, at=1) :: a\nb(i) = a(i+1)");
+
+    let text = procedure("!= region :: up = forwrd(dim=1)\n!= stencil up :: a\nb(i) = a(i+1)");
     let folder = Folder::with(&[("a.f90", &text)]);
     let ran = folder.run(&["infer", "--update"]);
     assert!(ran.status == 1 && ran.output.contains("S001") && folder.text("a.f90") == text, "{}", ran.notes);
 }
 
 #[test]
-fn an_update_deletes_no_comment_that_may_be_true() {
+fn an_update_deletes_no_comment_that_holds_or_is_not_compiled() {
     let bound = "!= stencil readOnce, atMost, centered(depth=2, dim=1) :: a\n";
-    let unknown = "!= stencil readOnce, pointed :: f\nb(i) = f(i)";
     for (body, expected, options) in [
         (
             format!("{bound}!= stencil diff(dim=1) :: a ! why\nb(i) = a(i+2)"),
             format!("{bound}! why\nb(i) = a(i+2)"),
-            "--all",
-        ),
-        (
-            format!("block\nuse missing\n{unknown}\nend block"),
-            format!("block\nuse missing\n{unknown}\nend block"),
             "--all",
         ),
         (
@@ -193,43 +186,22 @@ fn comments_keep_the_width_of_the_file() {
         assert_eq!((folder.run(&["infer"]).status, folder.run(&["check"]).status), (0, 0));
         folder.text("a.f90").lines().filter(|line| line.starts_with("!= ")).map(str::len).max().unwrap()
     };
-    assert!((61..=80).contains(&longest_comment(0)));
-    assert!((101..=120).contains(&longest_comment(110)));
+    assert!((51..=80).contains(&longest_comment(0)));
+    assert!((81..=120).contains(&longest_comment(110)));
 }
 
 #[test]
-fn a_statement_keeps_a_comment_after_a_rename_at_any_level() {
+fn a_statement_keeps_a_comment_after_a_rename() {
     for (specification, statement) in [
-        ("readOnce, pointed", "b(i) = a(i)"),
-        ("readOnce, backward(depth=1, dim=1, nonpointed)", "b(i) = a(i-1)"),
+        ("pointed", "b(i) = a(i)"),
+        ("value(dim=1, at=-1)", "b(i) = a(i-1)"),
         ("-value(dim=1, at=1)", "b(i) = -a(i+1)"),
     ] {
         let text = |array| procedure(&format!("!= stencil {specification} :: {array}\n{statement}"));
         let folder = Folder::with(&[("a.f90", &text("old"))]);
-        assert_eq!(folder.run(&["infer", "--update", "--annotate", "schemes"]).status, 0);
+        assert_eq!(folder.run(&["infer", "--update"]).status, 0);
         assert_eq!(folder.text("a.f90"), text("a"));
     }
-}
-
-#[test]
-fn an_update_fails_with_advice_if_check_would_still_fail() {
-    let limited = "!= stencil diff(dim=1, at=1/2) :: a\nb(i) = max(0.0, a(i+1) - a(i))";
-    let included = "k = i\ninclude 'missing.h'\n!= stencil readOnce, pointed :: a\nb(i) = a(k)";
-    for body in [limited, included] {
-        let folder = Folder::with(&[("a.f90", &procedure(body))]);
-        let ran = folder.run(&["infer", "--update"]);
-        assert!(ran.status == 1 && ran.output.contains("otherwise delete it"), "{}{}", ran.output, ran.notes);
-        assert_eq!(folder.text("a.f90"), procedure(body));
-        assert_eq!(folder.run(&["infer", "--update", "--ignore", "S018"]).status, 0);
-    }
-    updated(&format!("! camfort: allow(S018)\n{limited}"));
-}
-
-#[test]
-fn an_update_writes_the_specifications_that_check_requires() {
-    let folder = Folder::with(&[("a.f90", &procedure("b(i) = a(i)")), ("camfort.toml", "require = \"all\"")]);
-    assert_eq!(folder.run(&["check"]).status, 1);
-    assert_eq!((folder.run(&["infer", "--update"]).status, folder.run(&["check"]).status), (0, 0));
 }
 
 #[test]

@@ -135,8 +135,8 @@ fn guard_follows_each_kind_of_layout_change() {
     let mut count = 0;
     for section in read("tests/fixtures/guard/sessions.md").split("\n## ").filter(|section| section.contains("```diff"))
     {
-        let name = section.split("`corpus/examples/").nth(1).and_then(|rest| rest.split('`').next());
-        count += run_session(section, "corpus/examples", name.expect("a program is named"));
+        let name = section.split("`tests/fixtures/guard/").nth(1).and_then(|rest| rest.split('`').next());
+        count += run_session(section, "tests/fixtures/guard", name.expect("a program is named"));
     }
     assert!(count >= 9, "{count} commands");
 }

@@ -50,7 +50,7 @@ fn outside_text_is_in_no_output() {
     let commands: [&[&str]; 6] = [
         &["infer", "--report", "--why"],
         &["infer", "--diff"],
-        &["check", "--require", "all"],
+        &["check", "--require"],
         &["check", "-v"],
         &["guard", "--base", "pkg"],
         &["survey"],
@@ -62,7 +62,7 @@ fn outside_text_is_in_no_output() {
         assert!(text.contains("symbolic link"), "{command:?}: {text}");
     }
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit"] {
-        let outcome = folder.run(&["check", "--require", "all", "pkg", "-v", "--format", format]);
+        let outcome = folder.run(&["check", "--require", "pkg", "-v", "--format", format]);
         let text = printed(&outcome);
         assert!(!text.contains("hunter2"), "{format}: {text}");
         assert!(format == "full" || text.contains("outside the input paths"), "{format}: {text}");

@@ -33,7 +33,7 @@ fn many_statements_on_a_line_and_deep_blocks() {
 #[test]
 fn deep_brackets() {
     let printed = run_text("deep.f90", large_sources::deep_brackets(20_000));
-    assert!(printed.contains("stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"), "{printed}");
+    assert!(printed.contains("stencil value(dim=1, at=1) :: a"), "{printed}");
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn many_labels() {
 fn values_that_flow_around_a_loop() {
     for text in [large_sources::ring(100), large_sources::accumulations(100)] {
         let printed = run_text("around.f90", &text);
-        assert!(printed.contains(" backward(depth=1, dim=1) :: a") && !printed.contains("search-limit"), "{printed}");
+        assert!(printed.contains("at=-1) :: a") && !printed.contains("search-limit"), "{printed}");
     }
 }
 
@@ -90,7 +90,7 @@ fn function_chain(count: usize, expression: &str) -> String {
 #[test]
 fn a_long_chain_of_functions() {
     let printed = run_text("chain.f90", function_chain(500, "0.5 * g(a, i)"));
-    assert!(printed.contains("stencil readOnce, backward(depth=1, dim=1) :: a"), "{printed}");
+    assert!(printed.contains("stencil backward(depth=1, dim=1) :: a"), "{printed}");
 }
 
 /// Each scalar is evaluated once, even if its chain is too long to follow to the end. The rest of the unit keeps its
@@ -102,7 +102,7 @@ fn scalars_that_use_the_one_before_twice() {
         "real a(99), b(99), c(99)\ndo i = 2, 98\nk0 = i\n{links}c(i) = c(k100)\nip = k40 + 1\nb(i) = a(ip)\nend do\nend\n"
     );
     let printed = run_text("chain.f90", text);
-    assert!(printed.contains("stencil readOnce, forward(depth=1, dim=1, nonpointed) :: a"), "{printed}");
+    assert!(printed.contains("stencil value(dim=1, at=1) :: a"), "{printed}");
 }
 
 #[cfg(feature = "long-tests")]

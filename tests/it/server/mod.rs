@@ -309,8 +309,8 @@ end subroutine
     editor.open(&path, text);
     let hover = editor.at("textDocument/hover", &path, (6, 25));
     let value = hover["contents"]["value"].as_str().unwrap();
-    assert!(value.contains("**a** is read at offsets (-1, 0), (0, -1), (0, 1), (1, 0), each once"), "{value}");
-    assert!(value.contains("dim 2: +1   ·   1   ·\ndim 2:  0   1   ·   1\n"), "{value}");
+    assert!(value.contains("`a` is read at offsets (-1, 0), (0, -1), (0, 1), (1, 0)"), "{value}");
+    assert!(value.contains("dim 2: +1   ·   1   ·\n  dim 2:  0   1   ·   1\n"), "{value}");
     assert!(value.contains("`stencil 4*value + diff2(dim=1) + diff2(dim=2) :: a`"), "{value}");
     // A reference that reaches the statement through a scalar counts as one of its reads.
     let scalar_hover = editor.at("textDocument/hover", &path, (5, 14));

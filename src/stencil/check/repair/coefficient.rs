@@ -9,7 +9,9 @@ use camfort_math::operator::{OperatorSum, Weights};
 use super::{CheckedStatement, MAX_REPAIR_STEPS};
 use crate::check::input::CheckInput;
 use crate::computations::GridFormula;
-use crate::formula::{ArrayWeights, Comparison, Disagreement, Formula, Reading, TokenEdit};
+use crate::formula::{
+    ArrayWeights, CoefficientChange, Comparison, Disagreement, ElementId, Formula, Reading, TokenEdit,
+};
 
 /// The maximum number of readings in which a changed formula is compared with an operator. One sign or number changes
 /// few weights, so the repaired code agrees in a reading that was already close.
@@ -55,8 +57,18 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
     let (formula, source) = (&grid_formula.formula, &input.scopes.tree.source);
 
     let error = |formula: &Formula| first_error(&requirements, formula, budget);
-    let mut edits: Vec<TokenEdit> =
-        formula.repairs(error).into_iter().filter_map(|change| formula.edit(change, source)).collect();
+    let has_operator = |element: ElementId| {
+        let array = grid_formula.samples[element].array.as_deref().unwrap_or_default();
+        let mut groups = statement.groups.iter().filter(|group| group.name.eq_ignore_ascii_case(array));
+        groups.any(|group| group.claims.iter().any(|claim| claim.specification.operator().is_some()))
+    };
+    let edit = |change: CoefficientChange| {
+        let mut edit = formula.edit(change, source)?;
+        // The slip in `-h*(x(i) - x(i+1) + w(i))` may be the order of `x`. Another sign would then make `w` wrong too.
+        edit.replacement.take_if(|_| formula.scales_other_term(change.node, has_operator));
+        Some(edit)
+    };
+    let mut edits = Vec::from_iter(formula.repairs(error).into_iter().filter_map(edit));
     // No sign or number helps, so the slip may be a name or its power: `/dy` for `/dx`, or `/dx` for `/dx**2`.
     if edits.is_empty() {
         let terms = requirements.iter().flat_map(|requirement| &requirement.operator.terms);
@@ -91,14 +103,12 @@ fn first_error(requirements: &[Requirement<'_>], formula: &Formula, budget: &mut
     Some(Weights::default())
 }
 
-/// Attaches an edit to a finding that it would remove. It is only advice: a sign may also govern terms that no operator
-/// describes.
+/// Attaches an edit to a finding that it would remove.
 pub(crate) fn attach_coefficient_hint(input: CheckInput<'_>, edit: &TokenEdit, finding: &mut Finding) {
     let location = Location::from_span(&input.scopes.tree.source.texts, edit.span);
     let place =
         if finding.location.encloses(&location) { String::new() } else { format!(" in line {}", location.start.line) };
     finding.blame(location.clone(), format!("should {}", edit.correction));
     finding.suggestions.extend(edit.replacement.clone().map(|replacement| Suggestion { location, replacement }));
-    finding.has_other_repairs = true;
     finding.add_remark(format!("The code matches the specification if {}{place}", edit.clause));
 }

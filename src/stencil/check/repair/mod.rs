@@ -27,7 +27,7 @@ use camfort_source::{Span, limits};
 
 use super::input::CheckInput;
 use super::notation;
-use crate::computations::{ClassifiedRead, Coordinate, WrittenForm, WrittenSubscript};
+use crate::computations::{ClassifiedRead, ComputationId, Coordinate, WrittenForm, WrittenSubscript};
 use crate::formula::TokenEdit;
 use crate::rules;
 use change::{Change, ChangeSite, Mistake};
@@ -105,6 +105,15 @@ impl<'j, 's> Repairs<'j, 's> {
         coefficient::repair(input, self.checked)
     }
 
+    pub(super) fn computation(&self) -> ComputationId {
+        self.checked.computation.id()
+    }
+
+    /// Returns whether some change of one array reference would repair the statement.
+    pub(super) fn has_candidates(&self) -> bool {
+        !self.candidates.is_empty()
+    }
+
     pub(super) fn finding_indices(&self) -> impl Iterator<Item = usize> {
         self.checked.groups.iter().filter_map(|group| group.finding)
     }
@@ -137,7 +146,7 @@ impl<'j, 's> Repairs<'j, 's> {
     /// specification, and the bug could no longer be found.
     ///
     /// The mistake may also be in a statement that has no candidates: one that sets an index or carries a value, the
-    /// loop, or the assignment that a mask controls.
+    /// loop, the assignment that a mask controls, or the one that gives a scalar its frame.
     pub(super) fn is_only_repair(&self, change: &Change, counts: &RepairCounts) -> bool {
         let count = |change: &Change| counts.get(&(change.span, change.replacement.clone()));
         let is_rival = |candidate: &Change| !std::ptr::eq(candidate, change) && count(candidate) >= count(change);
@@ -146,7 +155,10 @@ impl<'j, 's> Repairs<'j, 's> {
         let mut left_subscripts = self.checked.computation.left.written.iter().flat_map(|left| &left.subscripts);
         let is_left_computed = change.site == ChangeSite::LeftSide
             && left_subscripts.any(|subscript| subscript.form == WrittenForm::Computed);
+        let may_be_in_frame =
+            self.checked.computation.left.has_frame && matches!(change.mistake, Mistake::Variable | Mistake::Swap);
         !is_left_computed
+            && !may_be_in_frame
             && !self.checked.all_reads().any(is_doubtful)
             && !self.may_be_shifted(change)
             && !self.candidates.iter().any(|(_, candidate)| is_rival(candidate))
@@ -275,8 +287,12 @@ fn candidate_changes(
 
     // A wrong name, such as `u(i)` for `v(i)`, can make two arrays fail.
     let read = (0..statement.computation.arrays.len()).map(ArrayId::Read);
-    let arrays: Vec<ArrayId> =
-        read.chain(failing_arrays.iter().copied().filter(|array| matches!(array, ArrayId::Missing(_)))).collect();
+    // After a deliberate rename, the array of the specification no longer exists.
+    let is_unread = |array: &ArrayId| {
+        matches!(array, ArrayId::Missing(_))
+            && !input.is_absent(statement.computation.statement, statement.spelling(*array))
+    };
+    let arrays: Vec<ArrayId> = read.chain(failing_arrays.iter().copied().filter(is_unread)).collect();
     for &old_array in &arrays {
         for &new_array in arrays.iter().filter(|candidate| **candidate != old_array) {
             if failing_arrays.iter().all(|array| [old_array, new_array].contains(array)) {

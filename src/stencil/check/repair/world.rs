@@ -231,7 +231,8 @@ fn relative_reads(
     if input.paper {
         return relate_as_in_paper(&array, "", left, reads).ok();
     }
-    relate(&array, "", &[(left, reads)], &interpretation(input, claims, rank, budget)).ok()
+    let access = relate(&array, "", &[(left, reads)], &interpretation(input, claims, rank, budget)).ok()?;
+    Some(ArrayAccess { classified: reads.to_vec(), ..access })
 }
 
 /// Whether specifications hold for the given reads of an array.
@@ -249,7 +250,7 @@ fn specifications_hold(
         let specification = &attachment.specification;
         let Ok(region) = claim::evaluate_region(input, attachment, rank, Some(&relation), budget) else { return false };
         let has_reads =
-            region_violation(&relation, specification, &region.union, &mut Native::within(budget)).is_none();
+            region_violation(input, &relation, specification, &region.union, &mut Native::within(budget)).is_none();
         let has_weights =
             |operator| weights_violation(computation.formula.as_deref(), &relation, operator, budget).is_none();
         has_reads && specification.operator().is_none_or(has_weights)

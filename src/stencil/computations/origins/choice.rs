@@ -11,7 +11,7 @@ use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Argument, ArgumentValue, Expression, ExpressionKind, Name, Tree};
 use rustc_hash::FxHashSet;
 
-use super::measure::{common_level, origin_on_left};
+use super::measure::{common_level, has_unrelated_constants, origin_on_left};
 use super::{BaseKind, BasedIndex, DimensionUse, Interpretation};
 use crate::computations::{ClassifiedRead, LeftSide};
 use crate::indices::{IndexSum, MAX_BOUNDARY_WIDTH};
@@ -136,8 +136,9 @@ impl<'t> GridDimensions<'t> {
             let is_small = self.is_small(array, dimension);
             let has_neighbours =
                 !is_small && (!common_parts_in(reads, dimension).is_empty() || common_level(&indices).is_some());
-            let uses_offsets =
-                has_neighbours || reads.iter().any(|read| self.follows_row(left, rows, array, read, dimension));
+            let may_be_row = left.array.as_ref() == Some(array) || !has_unrelated_constants(left, reads, dimension);
+            let follows_row = |read| self.follows_row(left, rows, array, read, dimension);
+            let uses_offsets = has_neighbours || may_be_row && reads.iter().any(follows_row);
 
             // A boundary rule may read another row, as `u(1,j) = u(n,j)` does, or several, as `u(1,j) + u(n,j)` does.
             let is_at_other_row = |(left_dimension, row): (usize, &BasedIndex)| {
@@ -155,17 +156,17 @@ impl<'t> GridDimensions<'t> {
             let is_on_grid = is_point || (0..reads[0].coordinates.len()).any(|other| reads[0].moves_in(other));
             let is_shifted = !uses_offsets && is_on_grid && indices.iter().any(is_shifted);
             let is_boundary = !is_small && (has_several || is_shifted || left.bases().any(is_at_other_row));
-            is_boundary_rule |= is_boundary;
+            is_boundary_rule |= is_boundary && (may_be_row || has_several || is_shifted);
 
             let is_described = uses_offsets || is_boundary || is_point;
             dimensions.push(DimensionUse {
                 uses_offsets,
                 uses_fixed: is_described,
                 uses_names: is_described,
-                listed_indices: Vec::new(),
+                ..DimensionUse::default()
             });
         }
-        (Interpretation { dimensions, has_free_origin: false }, is_boundary_rule)
+        (Interpretation { dimensions, ..Interpretation::default() }, is_boundary_rule)
     }
 }
 
@@ -180,7 +181,7 @@ impl Interpretation {
             };
             DimensionUse { uses_offsets: reads.iter().any(is_offset), ..DimensionUse::default() }
         };
-        Interpretation { dimensions: (0..reads[0].coordinates.len()).map(usage).collect(), has_free_origin: false }
+        Interpretation { dimensions: (0..reads[0].coordinates.len()).map(usage).collect(), ..Interpretation::default() }
     }
 }
 

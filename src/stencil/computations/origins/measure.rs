@@ -1,7 +1,7 @@
 //! Measures the subscripts in one dimension of an array from their origins. This step is pure arithmetic, so it can be
 //! repeated for a candidate repair.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_math::region::DecodedIndex;
 
@@ -25,22 +25,76 @@ pub(crate) enum Measure {
     Open(Option<Reason>),
 }
 
-/// Returns the measure of each read in one dimension (from 0).
+/// Returns the measure of each read in one dimension (from 0). `is_related` is whether its constants are offsets from
+/// those of the left side in any case, as they are if that is the same array.
 pub(crate) fn measure(
     left: &LeftSide,
     reads: &[ClassifiedRead],
     dimension: usize,
     usage: &DimensionUse,
+    is_related: bool,
 ) -> Vec<Measure> {
-    let measures = measure_as_used(left, reads, dimension, usage);
+    // On a line with several statements, a specification may have offsets for one and fixed indices for another.
+    let is_listed = |index| matches!(index, Measure::Fixed(code, _) if usage.listed_indices.contains(&code));
+    let relates_constants =
+        usage.relates_constants && !reads.iter().map(|read| fixed_index(read, dimension, usage)).all(is_listed);
+    let follows_left = is_related || relates_constants || !has_unrelated_constants(left, reads, dimension);
+    let measures = measure_as_used(left, reads, dimension, usage, follows_left);
     // An open read may absorb the offsets of the others. A specification could then not show that it uses an origin.
     if usage.uses_offsets && measures.iter().any(|measure| matches!(measure, Measure::Open(_))) {
-        return measure_as_used(left, reads, dimension, &DimensionUse { uses_offsets: false, ..usage.clone() });
+        return measure_as_used(
+            left,
+            reads,
+            dimension,
+            &DimensionUse { uses_offsets: false, ..usage.clone() },
+            follows_left,
+        );
     }
     measures
 }
 
-fn measure_as_used(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize, usage: &DimensionUse) -> Vec<Measure> {
+/// Returns whether all subscripts in a dimension (from 0) are constants that nothing relates to those of another array
+/// on the left side. In `work(i,5) = face(i,1)`, the numbers are near each other by chance.
+pub(crate) fn has_unrelated_constants(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize) -> bool {
+    let is_unrelated = |read: &ClassifiedRead| {
+        let Some(index) = read.based_index(dimension) else { return false };
+        let origin = origin_on_left(left, read, dimension, true).map(|(left_dimension, _)| left_dimension);
+        let is_related = |(left_dimension, row): (usize, &BasedIndex)| {
+            origin == Some(left_dimension)
+                && (left.numbered_rows.contains(&left_dimension) || has_same_name(index, row))
+        };
+        index.form.as_constant().is_some() && !left.bases().any(is_related)
+    };
+    reads.iter().all(is_unrelated)
+}
+
+/// Returns the dimensions of the left side (from 0) whose constant is among, or next to, several at which an array is
+/// read.
+pub(crate) fn numbered_rows(left: &LeftSide, reads: &[ClassifiedRead]) -> Vec<usize> {
+    let mut extents: BTreeMap<(usize, usize), (i64, i64)> = BTreeMap::new();
+    for read in reads.iter().filter(|read| read.has_base()) {
+        for dimension in 0..read.coordinates.len() {
+            let Some((left_dimension, offset)) = origin_on_left(left, read, dimension, true) else { continue };
+            let (first, last) = extents.entry((dimension, left_dimension)).or_insert((offset, offset));
+            (*first, *last) = (offset.min(*first), offset.max(*last));
+        }
+    }
+    extents.retain(|_, &mut (first, last)| first < last && first <= 1 && last >= -1);
+    extents.into_keys().map(|(_, left_dimension)| left_dimension).collect()
+}
+
+fn has_same_name(index: &BasedIndex, other: &BasedIndex) -> bool {
+    index.name.as_ref().zip(other.name.as_ref()).is_some_and(|(name, other)| name.eq_ignore_ascii_case(other))
+}
+
+/// Like [`measure`], but only DO variables and sections are origins on the left side unless `follows_left` is set.
+fn measure_as_used(
+    left: &LeftSide,
+    reads: &[ClassifiedRead],
+    dimension: usize,
+    usage: &DimensionUse,
+    follows_left: bool,
+) -> Vec<Measure> {
     // Beside a subscript that moves, an invariant one is a fixed index.
     let any_moves = reads.iter().any(|read| read.moves_in(dimension));
     let may_be_offset = |read: &&ClassifiedRead| usage.uses_offsets && read.moves_in(dimension) == any_moves;
@@ -49,7 +103,7 @@ fn measure_as_used(left: &LeftSide, reads: &[ClassifiedRead], dimension: usize, 
             let left_dimension = left.subscripts.iter().position(|candidate| *candidate == Some(axis))?;
             return Some(Measure::Left(left_dimension, offset.saturating_sub(left.origin(axis))));
         }
-        if !may_be_offset(&read) {
+        if !follows_left || !may_be_offset(&read) {
             return None;
         }
         let (left_dimension, offset) = origin_on_left(left, read, dimension, !usage.uses_fixed)?;
@@ -164,7 +218,7 @@ pub(crate) fn origin_on_left(
             _ if index.form.as_constant().is_none() => true,
             // In `d(j,1) = f(j,2,3)`, the row belongs to the 2 alone.
             _ if left_dimension != dimension && read.based_index(left_dimension).is_some() => false,
-            (Some(name), Some(origin_name)) if name.eq_ignore_ascii_case(origin_name) => true,
+            _ if has_same_name(index, origin) => true,
             (None, None) => is_close,
             _ => is_close && ignores_names,
         };

@@ -12,7 +12,7 @@ mod choice;
 mod measure;
 
 pub(super) use choice::{GridDimensions, common_parts, is_shifted};
-pub(super) use measure::{Measure, measure, origin_on_left};
+pub(super) use measure::{Measure, has_unrelated_constants, measure, numbered_rows, origin_on_left};
 
 use super::coordinate::encode_fixed_index;
 use super::{AbsoluteIndex, Coordinate, Reason};
@@ -26,6 +26,11 @@ pub struct Interpretation {
     pub dimensions: Vec<DimensionUse>,
     /// Whether an array that does not follow the left side is still part of a `stencil`.
     pub has_free_origin: bool,
+    /// Whether the reads for a scalar are an `access`, although it has a frame.
+    pub ignores_frame: bool,
+    /// Whether constants are offsets from the left side if the array has no other subscripts. A bare `pointed` can mean
+    /// nothing else for `u(1)` in `slope(1) = u(1)`.
+    pub relates_lone_constants: bool,
 }
 
 /// The regions that may describe one dimension of an array.
@@ -33,6 +38,8 @@ pub struct Interpretation {
 pub struct DimensionUse {
     /// Whether a subscript is an offset if it has an origin.
     pub uses_offsets: bool,
+    /// Whether a constant is an offset from a nearby constant on the left side, even if nothing else relates them.
+    pub relates_constants: bool,
     /// Whether the dimension is described even if all its subscripts are fixed.
     pub uses_fixed: bool,
     /// Whether a fixed index such as `m-1` is distinguished by its name.
@@ -45,13 +52,18 @@ impl Interpretation {
     /// Returns the interpretation of an operator, or of `pointed` without arguments, for an array of the given rank.
     pub fn all_offsets(rank: usize) -> Self {
         let usage = DimensionUse { uses_offsets: true, uses_names: true, ..DimensionUse::default() };
-        Interpretation { dimensions: vec![usage; rank], has_free_origin: false }
+        Interpretation { dimensions: vec![usage; rank], ..Interpretation::default() }
     }
 
     /// Returns the use of a dimension (from 0).
     pub fn dimension(&self, dimension: usize) -> &DimensionUse {
-        static UNUSED: DimensionUse =
-            DimensionUse { uses_offsets: false, uses_fixed: false, uses_names: false, listed_indices: Vec::new() };
+        static UNUSED: DimensionUse = DimensionUse {
+            uses_offsets: false,
+            relates_constants: false,
+            uses_fixed: false,
+            uses_names: false,
+            listed_indices: Vec::new(),
+        };
         self.dimensions.get(dimension).unwrap_or(&UNUSED)
     }
 

@@ -138,12 +138,17 @@ impl<'a, 't> FlowSearch<'a, 't> {
     pub(super) fn contributions(&mut self, position: FlowPosition) -> Root {
         let node = self.nodes.statement(position);
         let target = self.target(position);
-        let result = self.search(node, target);
+        let result = self.search(node, target, None);
         if target.is_none() {
             // It flows to nothing, so no other search will need it.
             (self.statement_reads[node], self.reaching[node]) = (None, None);
         }
         result
+    }
+
+    /// Like [`Self::contributions`], but omits the reads that reach the assignment through its `accumulator`.
+    pub(super) fn increment(&mut self, position: FlowPosition, accumulator: VariableId) -> Root {
+        self.search(self.nodes.statement(position), Some(accumulator), Some(accumulator))
     }
 
     /// Returns the reads that flow into the value that a variable has when the procedure returns at `position`.
@@ -163,7 +168,7 @@ impl<'a, 't> FlowSearch<'a, 't> {
         self.reaching.push(None);
         self.is_plain_cache.push(None);
         self.state.add_node();
-        self.search(node, None)
+        self.search(node, None, None)
     }
 
     /// Sorts assignments, given in source order, so that each assignment precedes the assignments whose values it uses.
@@ -197,10 +202,10 @@ impl<'a, 't> FlowSearch<'a, 't> {
     }
 
     /// Returns the root at a node that defines `variable`. The path is explicit, so no chain can overflow the stack.
-    fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>) -> Root {
+    fn search(&mut self, node: FlowNodeId, variable: Option<VariableId>, accumulator: Option<VariableId>) -> Root {
         let position = self.nodes.get(node).position();
         let statement = Rc::clone(&self.statement_reads(node).statement);
-        let mut root = Root { position, statement, is_root: true, is_assignment: true, ..Root::default() };
+        let mut root = Root { position, statement, is_root: true, is_assignment: true, accumulator, ..Root::default() };
         let mut visited = Vec::new();
         self.state.record_visit(node, SAME_ITERATION);
         self.enter(&mut root, node, variable, SAME_ITERATION);
@@ -212,6 +217,9 @@ impl<'a, 't> FlowSearch<'a, 't> {
             step.pending = next;
             let edge = step.reaching.edges[next];
             let distance = step.distance;
+            if self.state.path.len() == 1 && Some(edge.variable) == accumulator {
+                continue;
+            }
             let Some(distance) = self.follow(&mut root, edge, distance) else { continue };
             if self.is_plain(edge.node) {
                 self.gather_plain(&mut root, &mut visited, edge.node, distance);

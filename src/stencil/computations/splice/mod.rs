@@ -68,12 +68,14 @@ enum Detail {
 
 /// Returns the formula of a statement at a position, unless it is too large. A procedure that is being summarised has a
 /// formula only if each of its scalars has one definition, because a caller could not tell two of its choices apart.
+/// The `accumulator` of the statement stays a symbol.
 pub(super) fn splice(
     unit: &UnitContext<'_>,
     root: FlowPosition,
     statement: &LoweredStatement,
+    accumulator: Option<VariableId>,
 ) -> Option<SplicedFormula> {
-    let mut splice = Splice::new(unit, root, Detail::Plain);
+    let mut splice = Splice { accumulator, ..Splice::new(unit, root, Detail::Plain) };
     splice.statement(statement, root, &Distance::new())?;
     Some(splice.finish())
 }
@@ -156,6 +158,8 @@ struct Splice<'a, 't> {
     /// The number of array definitions through which the root was reached.
     nesting: usize,
     detail: Detail,
+    /// The scalar that is not replaced in the root's own statement.
+    accumulator: Option<VariableId>,
     definitions: FxHashMap<ArrayKey, Option<ArrayDefinition>>,
     nodes: IndexVec<NodeId, Node>,
     facts: IndexVec<NodeId, NodeFacts>,
@@ -198,6 +202,7 @@ impl<'a, 't> Splice<'a, 't> {
             reader: root,
             nesting: 0,
             detail,
+            accumulator: None,
             definitions: FxHashMap::default(),
             nodes: IndexVec::new(),
             facts: IndexVec::new(),

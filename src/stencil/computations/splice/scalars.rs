@@ -92,6 +92,10 @@ impl Splice<'_, '_> {
 
         let is_outdated = self.is_outdated(symbol, name.path().unwrap_or_default(), position, distance);
         let node = Node { is_outdated: node.is_outdated || is_outdated, ..node };
+        if position == self.root && self.accumulator.is_some() && variable == self.accumulator {
+            return self.push(Node { operation: Operation::Symbol(name.clone()), identity: identity(), ..node });
+        }
+
         let use_index = variable.and_then(|variable| values.use_index(position, variable));
         let sources = use_index.and_then(|index| self.sources(index)).unwrap_or_default();
         if let Some(value) = self.scalar_value(name, scalar, &sources, &node, distance)? {

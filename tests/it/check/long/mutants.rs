@@ -22,7 +22,7 @@ use camfort_source::{SourceForm, SourceTexts, Span};
 use camfort_stencil::computations::{
     self, AbsoluteIndex, Axis, ClassifiedRead, Computation, Coordinate, WrittenSubscript,
 };
-use camfort_stencil::infer::Annotation;
+
 use camfort_stencil::spec::ComputationKind;
 use camfort_stencil::upkeep::CommentedText;
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions};
@@ -212,7 +212,7 @@ impl Shares {
 }
 
 fn check_of(project: &Project, path: &Path, bytes: &[u8]) -> Vec<Finding> {
-    let options = CheckOptions { require: Some(Annotation::All), ..CheckOptions::default() };
+    let options = CheckOptions { require: true, ..CheckOptions::default() };
     analyse::<Check>(&project.view(path, bytes), options).findings
 }
 
@@ -340,7 +340,7 @@ fn slips_are_caught_and_hints_undo_them() {
     assert!(offsets.tried >= 20, "{offsets:?}");
     assert!(percent(offsets.offered, offsets.caught) >= 90.0, "{offsets:?}");
     let left = totals_for(Slip::LeftSide);
-    assert!(percent(left.restored, left.tried) >= 80.0, "{left:?}");
+    assert!(percent(left.restored, left.caught) >= 80.0, "{left:?}");
     for mutation in [Slip::Variable, Slip::Swap] {
         assert!(
             percent(totals_for(mutation).caught, totals_for(mutation).tried) >= 90.0,

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use camfort_project::analysis::analyse;
 use camfort_project::workspace::{Project, SourceOptions};
-use camfort_stencil::infer::Annotation;
+
 use camfort_stencil::{Check, CheckOptions, Infer, InferOptions, StencilOptions, Verdict};
 use regex::Regex;
 
@@ -58,7 +58,7 @@ fn is_valid(folder: &Folder) -> bool {
 fn guard_reports_every_edit_that_check_rejects() {
     let (project, tokens) = (Project::load(&[], SourceOptions::default()), Regex::new(r"\w+|\*\*|[-+*]").unwrap());
     let (mut candidates, options) = (Vec::new(), || InferOptions {
-        stencils: StencilOptions { annotation: Annotation::Neighbours, ..StencilOptions::default() },
+        stencils: StencilOptions { annotates_all: false, ..StencilOptions::default() },
         ..InferOptions::default()
     });
     for path in ["infer/slips", "guard/slips", "infer/specifications"]

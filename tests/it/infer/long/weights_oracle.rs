@@ -59,7 +59,8 @@ enum Form {
     BlendedMask,
 }
 
-/// The forms. Those up to `IntegerDivision` suit sections and single elements too.
+/// The forms. Those up to `IntegerDivision` suit sections and single elements too, and those up to `Subroutine`
+/// suit an increment.
 const FORMS: [Form; 19] = [
     Form::Fractions,
     Form::CommonDenominator,
@@ -97,21 +98,37 @@ struct Term {
     divisor: Option<(usize, i32)>,
 }
 
+/// The left side of the statement that adds the terms.
+#[derive(Clone, Copy, PartialEq)]
+enum Left {
+    Element,
+    Section,
+    /// A scalar that feeds an element.
+    Scalar,
+    /// A scalar that has another stencil of the array in one branch, and gets the terms as its increment.
+    Accumulator,
+}
+
 #[derive(Clone)]
 struct Kernel {
     terms: Vec<Term>,
-    uses_sections: bool,
+    left: Left,
 }
 
 /// For each term, the weights that are not 0.
 type Measurement = Vec<BTreeMap<[i64; 2], f64>>;
 
 fn random_kernel(random: &mut Random) -> Kernel {
-    let (uses_sections, first_dimension) = (random.chance(20), random.below(2) as usize);
+    let left = *random.pick(&[Left::Element, Left::Element, Left::Section, Left::Scalar, Left::Accumulator]);
+    let first_dimension = random.below(2) as usize;
     let has_divisors = random.chance(50);
     let terms = (0..1 + random.below(2) as usize).map(|number| {
         let factor = *random.pick(&[1, 1, -1, 2, -3]);
-        let form = *random.pick(if uses_sections { &FORMS[..6] } else { &FORMS });
+        let form = *random.pick(match left {
+            Left::Section => &FORMS[..6],
+            Left::Accumulator => &FORMS[..11],
+            Left::Element | Left::Scalar => &FORMS,
+        });
         let divisor = has_divisors.then(|| (number, random.between(1, 2) as i32));
         let mut term =
             Term { operator: format!("{factor:+}"), reads: vec![([0, 0], factor)], denominator: 1, form, divisor };
@@ -137,7 +154,7 @@ fn random_kernel(random: &mut Random) -> Kernel {
         }
         term
     });
-    Kernel { terms: terms.collect(), uses_sections }
+    Kernel { terms: terms.collect(), left }
 }
 
 /// Returns a kernel with one changed sign, number, offset or divisor, or with two numerators exchanged, which may
@@ -297,20 +314,28 @@ fn source(kernel: &Kernel, name: &str, comment: &str) -> String {
     let term = |(number, term): (usize, &Term)| {
         let divisor = if term.form == Form::WorkArray { String::new() } else { format!("/{}", divisor_text(term)) };
 
-        format!("s{number}*{}{divisor}", term_text(term, number, kernel.uses_sections, &mut code))
+        format!("s{number}*{}{divisor}", term_text(term, number, kernel.left == Left::Section, &mut code))
     };
     let value = kernel.terms.iter().enumerate().map(term).collect::<Vec<_>>().join(" + ");
     let Surroundings { constants, statement_functions, before_loop, before, after, procedures } = code;
-    let body = match kernel.uses_sections {
-        true => format!("{comment}d(-1:1,-1:1) = {value}\n"),
-        false => format!(
-            "do j = -1, 1\n{before_loop}do i = -1, 1\n{before}{comment}d(i,j) = {value}\n{after}end do\nend do\n"
-        ),
+    let in_loops = |statements: String| {
+        format!("do j = -1, 1\n{before_loop}do i = -1, 1\n{before}{statements}\n{after}end do\nend do\n")
     };
+    let body = match kernel.left {
+        Left::Section => format!("{comment}d(-1:1,-1:1) = {value}\n"),
+        Left::Element => in_loops(format!("{comment}d(i,j) = {value}")),
+        Left::Scalar => in_loops(format!("{comment}total = {value}\nd(i,j) = max(total, -9d9)")),
+        // The weights are measured at i = 0.
+        Left::Accumulator => in_loops(format!(
+            "if (i < 0) then\n!= stencil diff(dim=1, at=1/2) :: q\ntotal = q(i+1,j) - q(i,j)\n\
+             else\ntotal = 0\nend if\n{comment}total = total + {value}\nd(i,j) = max(total, -9d9)"
+        )),
+    };
+
     format!(
         "subroutine {name}(q, c, d, s0, s1, h0, h1, e, z, wall)\nreal(8) :: e(-6:6), z\nlogical :: wall(-6:6)\n\
          real(8) :: q(-6:6,-6:6), c(-1:1,-1:1), d(-1:1,-1:1), s0, s1, h0, h1\n\
-         real(8) :: t0, t1, g0, g1\ninteger :: i, j, l, m\n{constants}{statement_functions}{body}contains\n{procedures}end subroutine\n"
+         real(8) :: t0, t1, g0, g1, total\ninteger :: i, j, l, m\n{constants}{statement_functions}{body}contains\n{procedures}end subroutine\n"
     )
 }
 
@@ -372,9 +397,11 @@ fn records(sources: &[String], arguments: &[&str], list: &str) -> Vec<Vec<Value>
     records
 }
 
-/// Returns the weights of each term of the operator that `infer` found for the last computation, if it found one.
-fn inferred_weights(computations: &[Value]) -> Option<Vec<BTreeMap<[i64; 2], f64>>> {
-    let specifications = computations.last()?["specifications"].as_array()?;
+/// Returns the weights of each term of the operator that `infer` found for the sum of the terms, if it found one.
+fn inferred_weights(source: &str, computations: &[Value]) -> Option<Vec<BTreeMap<[i64; 2], f64>>> {
+    let line = source.lines().position(|line| line.contains("s0*"))? + 1;
+    let computation = computations.iter().find(|computation| computation["span"]["start"]["line"] == line)?;
+    let specifications = computation["specifications"].as_array()?;
     let is_of_q = |specification: &&Value| specification["variables"].as_array().unwrap().contains(&"q".into());
     let terms = specifications.iter().filter(is_of_q).find_map(|specification| specification["operator"].as_array())?;
     let entry = |(offsets, weight): (&Value, &Value)| {
@@ -418,8 +445,8 @@ fn operators_have_the_weights_that_kernels_compute() {
 
     let plain: Vec<String> = kernels.iter().map(|kernel| source(kernel, "k", "")).collect();
     let mut inferred_count = 0;
-    for (number, computations) in records(&plain, &["infer", "--all", "--report"], "computations").iter().enumerate() {
-        let Some(terms) = inferred_weights(computations) else { continue };
+    for (number, computations) in records(&plain, &["infer", "--report"], "computations").iter().enumerate() {
+        let Some(terms) = inferred_weights(&plain[number], computations) else { continue };
         // The weights of an operator do not include its divisor.
         let measured = measurements[number].iter().zip(&kernels[number].terms).flat_map(|(weights, term)| {
             let divisor = term.divisor.map_or(1.0, |(spacing, power)| SPACINGS[spacing].powi(power));

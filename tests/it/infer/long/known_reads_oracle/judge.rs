@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use camfort_diagnostics::Rule;
 use camfort_math::region::{Component, DecodedIndex, Direction};
-use camfort_project::analysis::analyse;
-use camfort_project::workspace::{Project, SourceOptions};
-use camfort_stencil::infer::{Approximation, ComputationKind, InferredSpecification};
-use camfort_stencil::{Infer, InferOptions};
+use camfort_project::analysis::{Analysis, Context, analyse};
+use camfort_project::workspace::{FileView, Project, SourceOptions, SummaryLookup};
+use camfort_stencil::computations::FileReadSummaries;
+use camfort_stencil::infer::{Approximation, ComputationKind, Inference, InferredSpecification};
+use camfort_stencil::{AnalysisDepth, StencilOptions, Stencils, rules, summarise};
 use tempfile::TempDir;
 
 use super::kernel::{Index, Kernel, Read};
@@ -91,6 +93,29 @@ fn project_of(other_files: &[String]) -> (Project, Option<TempDir>) {
     (Project::load(&paths, SourceOptions::default()), Some(directory))
 }
 
+/// Infers the specifications of all reads that flow to each statement, before `infer` chooses those that it writes.
+struct AllSpecifications(Stencils);
+
+impl Analysis for AllSpecifications {
+    const NAME: &'static str = "infer";
+    const RULES: &'static [&'static Rule] = rules::ALL;
+    type Options = StencilOptions;
+    type Summary = FileReadSummaries;
+    type Outcome = Inference;
+
+    fn new(options: StencilOptions) -> Self {
+        AllSpecifications(Stencils::new(options))
+    }
+
+    fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
+        summarise(view, summaries)
+    }
+
+    fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Inference {
+        self.0.analyse_file(view, context, AnalysisDepth::Inference).inference
+    }
+}
+
 /// Checks that the specifications inferred for a kernel match its reads.
 pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     let (project, _directory) = project_of(&kernel.others);
@@ -98,14 +123,14 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
     let kernel_source = source.split("! in another file:\n").next().unwrap_or(source);
     let view = project.view(Path::new(name), kernel_source.as_bytes());
     assert!(view.unparsed_statements().is_empty(), "{:?}\n{source}", view.unparsed_statements());
-    let result = analyse::<Infer>(&view, InferOptions::default());
+    // Only these specifications count reads.
+    let inference = analyse::<AllSpecifications>(&view, StencilOptions { regions: true, ..StencilOptions::default() });
     let mut specifications_by_array: BTreeMap<String, Vec<&InferredSpecification>> = BTreeMap::new();
     // The functions and the masks of a kernel have specifications of their own.
-    let roots = result
-        .inference
+    let roots = inference
         .computations
         .iter()
-        .filter(|root| root.is_assignment && root.unit.eq_ignore_ascii_case("kernel"));
+        .filter(|root| root.is_root && root.is_assignment && root.unit.eq_ignore_ascii_case("kernel"));
     for specification in roots.flat_map(|root| &root.specifications) {
         for variable in &specification.variables {
             specifications_by_array.entry(variable.to_lowercase()).or_default().push(specification);
@@ -138,7 +163,7 @@ pub fn judge(kernel: &Kernel, source: &str, name: &str) {
             assert!(specifications.is_empty(), "nothing to say of {array}:\n{source}");
             continue;
         }
-        assert!(!specifications.is_empty(), "no specification of {array}:\n{source}\n{:?}", result.inference);
+        assert!(!specifications.is_empty(), "no specification of {array}:\n{source}\n{inference:?}");
         let is_read_once = reads.iter().collect::<BTreeSet<_>>().len() == reads.len();
         for specification in specifications {
             let context = || format!("{array} in\n{source}\n{}", specification.text());

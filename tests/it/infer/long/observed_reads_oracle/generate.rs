@@ -104,6 +104,11 @@ impl Edit {
         !matches!(self, Self::Route(_) | Self::Name(_) | Self::Axis(_) | Self::AssociateLeft)
     }
 
+    /// Returns whether the edit adds or removes a term.
+    pub fn changes_terms(self) -> bool {
+        matches!(self, Self::Drop | Self::AddSentinelTerm)
+    }
+
     /// Returns the kernel with this edit at a random position, if a few attempts find a suitable one.
     pub fn apply(self, kernel: &Kernel, random: &mut Random) -> Option<Kernel> {
         (0..20).find_map(|_| {

@@ -123,6 +123,13 @@ pub enum Route {
     },
 }
 
+impl Route {
+    /// Returns whether the element is named in an assignment to a scalar, and not in the root.
+    pub fn assigns_scalar(self) -> bool {
+        matches!(self, Self::Temporary | Self::AssociatedExpression | Self::Carried { .. })
+    }
+}
+
 /// The part of a subscript that has a name.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Name {
@@ -184,7 +191,17 @@ impl Kernel {
         let is_pointwise = |read: &Read| read.array != 0 && read.offsets == [0; 3];
         let is_specified =
             |read: &Read| read.route != Route::Sentinel && !(self.root == Root::SharedLine && is_pointwise(read));
-        !self.is_stale() && self.reads.iter().all(is_specified)
+        !self.is_stale() && self.reads.iter().all(is_specified) && !self.has_open_row()
+    }
+
+    /// Returns whether the number of a row may be left unspecified. In `d(1) = f(3)`, it is not an offset.
+    pub fn has_open_row(&self) -> bool {
+        let has_several = |dimension: usize, read: &Read| {
+            let mut others = self.reads.iter().filter(|other| other.array == read.array);
+            self.root != Root::SharedLine && others.any(|other| other.offsets[dimension] != read.offsets[dimension])
+        };
+        let mut rows = (0..self.axes.len()).filter(|&dimension| self.axes[dimension] == Axis::FirstRow);
+        rows.any(|dimension| !self.reads.iter().all(|read| has_several(dimension, read)))
     }
 
     /// Returns whether the idioms combine to a valid program that is entitled to a complete specification.

@@ -21,7 +21,7 @@ use serde_json::Value;
 use crate::common::random::Random;
 use crate::common::{Folder, setting};
 use generate::{Edit, REWRITES, SLIPS, random_kernel};
-use kernel::{ARRAYS, Kernel};
+use kernel::{ARRAYS, Axis, Kernel};
 use observe::{Observation, compare, observe};
 use source::Source;
 
@@ -33,6 +33,9 @@ const BATCH: u64 = 100;
 /// The maximum number of slips, and of rewrites, for one kernel.
 const MAX_EDITS: usize = 3;
 
+/// The specification comments above each line of a kernel. The numbers of the lines do not count such comments.
+type Comments = BTreeMap<usize, String>;
+
 /// A kernel in a file of its own, so that a finding's path identifies the kernel.
 struct Case {
     seed: u64,
@@ -43,8 +46,14 @@ struct Case {
 }
 
 impl Case {
-    fn new(seed: u64, name: String, kernel: Kernel, comments: &[String]) -> Self {
-        Case { seed, source: Source::new(&kernel, &name, comments), name, kernel }
+    fn new(seed: u64, name: String, kernel: Kernel) -> Self {
+        Case { seed, source: Source::new(&kernel, &name), name, kernel }
+    }
+
+    /// Inserts comments above the lines with the given numbers, which count from 0.
+    fn insert(&mut self, comments: &Comments) {
+        let with_comments = |(number, line)| format!("{}{line}\n", comments.get(&number).map_or("", String::as_str));
+        self.source.text = self.source.text.lines().enumerate().map(with_comments).collect();
     }
 
     fn file(&self) -> String {
@@ -67,8 +76,9 @@ impl Case {
 /// A kernel whose specification is right.
 struct Original {
     case: Case,
-    /// The specification comments above the root.
-    comments: Vec<String>,
+    comments: Comments,
+    /// Whether the comment on the root names every array that flows to it.
+    is_root_complete: bool,
     observation: Observation,
 }
 
@@ -110,46 +120,57 @@ fn specifications_match_the_elements_that_kernels_read() {
 
 /// Tests `infer` and the round trip. Returns the kernels that pass and have an exact specification.
 fn try_inference(seeds: Range<u64>, figures: &mut Figures) -> Vec<Original> {
-    let new_case = |seed| Case::new(seed, format!("kernel_{seed}"), random_kernel(&mut generator(seed)), &[]);
+    let new_case = |seed| Case::new(seed, format!("kernel_{seed}"), random_kernel(&mut generator(seed)));
     let cases: Vec<Case> = seeds.map(new_case).collect();
     let (folder, observations) = write_and_observe(&cases);
-    // At this level, the comment on the root describes all reads, also those of its scalars.
     let inferred = report(&folder, &["infer", "--all"], &cases);
     let checked = report(&folder, &["check"], &cases);
     let mut originals = Vec::new();
     for (case, observation) in cases.into_iter().zip(observations) {
         let text = folder.text(&case.file());
-        let comments = comments_above(&text, case.source.root.start);
-        let is_exact = case.kernel.is_known();
-        let mismatch = if comments.is_empty() {
-            is_exact.then(|| "the root has no comment".to_owned())
-        } else {
-            mismatch(&case, &inferred, &observation)
-        };
+        let specifications = root_specifications(&case, &inferred);
+        let mismatch = mismatch(&case, &specifications, &observation);
+
         let error = case.error(&checked);
         let is_right = mismatch.is_none() && error.is_none();
         figures.record("infer", &case, &text, mismatch);
         figures.record("round trip", &case, &text, error);
-        if is_right && is_exact {
-            originals.push(Original { case, comments, observation });
+        if is_right && case.kernel.is_known() {
+            let is_root_complete = case.kernel.reads.iter().all(|read| !region(&specifications, read.array).is_empty());
+            originals.push(Original { case, comments: comments_of(&text), is_root_complete, observation });
         }
     }
     originals
 }
 
-/// Returns the first difference between the specifications of the root and the elements that it reads.
-fn mismatch(case: &Case, inferred: &Value, observation: &Observation) -> Option<String> {
+/// Returns the specifications that a JSON report has for the root.
+fn root_specifications<'r>(case: &Case, inferred: &'r Value) -> Vec<&'r Value> {
     let line = |computation: &Value| computation["span"]["start"]["line"].as_u64().unwrap() as usize - 1;
-    let specifications: Vec<&Value> = (case.records(&inferred["computations"]))
+    (case.records(&inferred["computations"]))
         .filter(|computation| case.source.root.contains(&line(computation)))
         .flat_map(|computation| computation["specifications"].as_array().unwrap())
-        .collect();
-    for (array, probes) in ARRAYS.iter().zip(&observation.elements) {
-        let region: Vec<&Value> = (specifications.iter())
-            .filter(|specification| specification["variables"].as_array().unwrap().iter().any(|name| name == array))
-            .flat_map(|specification| specification["region"].as_array().unwrap())
-            .collect();
-        for (probe, elements) in probes.iter().enumerate().filter(|_| !region.is_empty() || case.kernel.is_known()) {
+        .collect()
+}
+
+/// Returns the parts of the region that some specifications give to one of [`ARRAYS`].
+fn region<'r>(specifications: &[&'r Value], array: usize) -> Vec<&'r Value> {
+    (specifications.iter())
+        .filter(|specification| specification["variables"].as_array().unwrap().contains(&ARRAYS[array].into()))
+        .flat_map(|specification| specification["region"].as_array().unwrap())
+        .collect()
+}
+
+/// Returns the first difference between the specifications of the root and the elements that it reads.
+fn mismatch(case: &Case, specifications: &[&Value], observation: &Observation) -> Option<String> {
+    for (number, (array, probes)) in ARRAYS.iter().zip(&observation.elements).enumerate() {
+        let region = region(specifications, number);
+        // The comments on the scalars suffice for an array that the root does not name.
+        let mut reads = case.kernel.reads.iter().filter(|read| read.array == number).peekable();
+        let is_in_scalars = reads.peek().is_some() && reads.all(|read| read.route.assigns_scalar());
+        if region.is_empty() && (is_in_scalars || !case.kernel.is_known()) {
+            continue;
+        }
+        for (probe, elements) in probes.iter().enumerate() {
             if let Err(difference) = compare(&case.kernel, &region, probe, elements) {
                 return Some(format!("the specification of '{array}' is wrong: {difference}"));
             }
@@ -196,15 +217,29 @@ fn try_repairs(folder: &Folder, mut repaired: Vec<(&Case, &Original)>, figures: 
     }
 }
 
-/// Returns some slips and some rewrites of a kernel, each with the original comments.
+/// Returns some slips and some rewrites of a kernel, each with the original comments. An edit that may move
+/// lines keeps only those on the root.
 fn edited_cases(original: &Original) -> Vec<((Edit, &Original), Case)> {
-    let Case { seed, name, kernel, .. } = &original.case;
+    let Case { seed, name, kernel, source } = &original.case;
     let (mut random, mut cases) = (generator(!seed), Vec::new());
     for mut edits in [SLIPS, REWRITES] {
         random.shuffle(&mut edits);
-        let edited = edits.into_iter().filter_map(|edit| Some((edit, edit.apply(kernel, &mut random)?)));
+        // A comment on a scalar knows only the DO variables, and not whether its statement is deleted or skipped.
+        let has_plain_loops = kernel.axes.iter().all(|axis| [Axis::Loop, Axis::Reversed, Axis::Shifted].contains(axis));
+        let is_noticed = |edit: &Edit| {
+            original.is_root_complete
+                || !edit.is_slip()
+                || has_plain_loops && !edit.changes_terms() && !matches!(edit, Edit::SkipRefresh)
+        };
+        let edits = edits.into_iter().filter(is_noticed);
+        let edited = edits.filter_map(|edit| Some((edit, edit.apply(kernel, &mut random)?)));
         for (edit, kernel) in edited.take(MAX_EDITS) {
-            let case = Case::new(*seed, format!("{name}_{}", cases.len()), kernel, &original.comments);
+            let mut case = Case::new(*seed, format!("{name}_{}", cases.len()), kernel);
+            if edit.is_slip() && !edit.changes_terms() {
+                case.insert(&original.comments);
+            } else if let Some(comments) = original.comments.get(&source.root.start) {
+                case.insert(&Comments::from([(case.source.root.start, comments.clone())]));
+            }
             cases.push(((edit, original), case));
         }
     }
@@ -233,8 +268,9 @@ fn report<'c>(folder: &Folder, arguments: &[&str], cases: impl IntoIterator<Item
     serde_json::from_str(&ran.output).unwrap()
 }
 
-/// Returns the specification comments directly above a line, whose number does not count such comments.
-fn comments_above(text: &str, line: usize) -> Vec<String> {
-    let lines: Vec<String> = text.lines().map(str::to_owned).collect();
-    lines.split(|line| !line.starts_with("!=")).nth(line).unwrap().to_vec()
+/// Returns the specification comments of a text.
+fn comments_of(text: &str) -> Comments {
+    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    let groups = lines.split(|line| !line.starts_with("!=")).map(<[&str]>::concat);
+    groups.enumerate().filter(|(_, comments)| !comments.is_empty()).collect()
 }

@@ -115,6 +115,7 @@ pub fn compare(kernel: &Kernel, region: &[&Value], probe: usize, elements: &BTre
             let indices = match allowed_indices(range, dimension, origin) {
                 Some(indices) => indices,
                 None if dimension == 0 && kernel.is_stale() => return Ok(()),
+                None if kernel.axes[dimension] == Axis::FirstRow && kernel.has_open_row() => return Ok(()),
                 None => return Err(format!("dimension {} is specified as {range}", dimension + 1)),
             };
             let with_index = |mut element: Indices, index: i64| {

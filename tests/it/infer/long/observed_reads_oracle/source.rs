@@ -34,8 +34,8 @@ struct Body {
 }
 
 impl Source {
-    /// Writes a kernel, with `comments` directly above its root.
-    pub fn new(kernel: &Kernel, name: &str, comments: &[String]) -> Self {
+    /// Writes a kernel without comments.
+    pub fn new(kernel: &Kernel, name: &str) -> Self {
         let mut body = Body::default();
         for (dimension, &axis) in kernel.axes.iter().enumerate().rev() {
             if dimension == 0 {
@@ -52,7 +52,7 @@ impl Source {
             format!("real, intent(inout) :: d({bounds}), total"),
             "integer, parameter :: zero = 0, one = 1, two = 2, three = 3, four = 4".to_owned(),
         ];
-        lines.extend([&body.hoisted, &body.before, comments].concat());
+        lines.extend([body.hoisted, body.before].concat());
         let start = lines.join("\n").lines().count();
         let root_lines = start..start + root.lines().count();
         lines.push(root);

@@ -1,0 +1,88 @@
+//! The frames of scalars. A scalar has no subscripts, so it takes the loop variables of the array that it feeds:
+//!
+//! ```fortran
+//! force = (p(i+1,j) - p(i,j))/gap(i)
+//! v(i,j) = v(i,j) - force
+//! ```
+//!
+//! The frame of `force` is `(i,j)`, so a specification can tell `gap(i)` from `gap(j)`. A frame has no constants: the
+//! offsets in a comment are those that its statement shows.
+
+use std::cmp::Reverse;
+use std::rc::Rc;
+
+use camfort_semantics::flow::{FlowPosition, LoopId, canonical_symbol};
+use camfort_syntax::forms::ShiftedExpression;
+use camfort_syntax::{Argument, StatementId};
+use fixedbitset::FixedBitSet;
+use rustc_hash::FxHashMap;
+
+use super::Axis;
+use super::lines::is_only_assignment;
+use super::unit::UnitContext;
+
+/// The loop variable of each subscript of an assigned array element, or `None` for a subscript without one.
+pub(super) type Frame = Rc<[Option<Axis>]>;
+
+/// The frame of each assignment to a scalar that has one.
+pub(super) type Frames = FxHashMap<FlowPosition, Frame>;
+
+/// Returns the frame of the assignment at a position, if that assigns a scalar which flows to an array in its loops.
+pub(super) fn frame_of(unit: &UnitContext<'_>, position: FlowPosition) -> Option<Frame> {
+    let (tree, flow) = (unit.values.tree, unit.values.flow);
+    let nest = flow.loops.self_and_ancestors(flow.loops.innermost(position)).last()?;
+    if !unit.uses_origins || !unit.defines_scalar(position) {
+        return None;
+    }
+
+    // In `t = a(i+1); b(i) = a(i)`, only the word `access` tells the comment on the scalar from the other one.
+    if !is_only_assignment(tree, flow.statements[position]) {
+        return None;
+    }
+    unit.memo.frames.get_or_compute(nest, || Rc::new(frames_in(unit, nest))).get(&position).cloned()
+}
+
+/// Returns the frames in an outermost loop. A scalar that feeds several arrays follows one with the most loop
+/// variables. The choice does not depend on the order of the statements.
+fn frames_in(unit: &UnitContext<'_>, nest: LoopId) -> Frames {
+    let flow = unit.values.flow;
+    let (header, last) = (flow.loops.loops[nest].header, flow.loops.loops[nest].last_statement);
+    let positions = (header.raw()..=last.raw()).filter_map(|number| flow.position(StatementId::from_raw(number)));
+    let mut consumers = Vec::from_iter(positions.filter_map(|position| Some((position, left_frame(unit, position)?))));
+    consumers.sort_by_key(|(_, frame)| (Reverse(frame.iter().flatten().count()), Rc::clone(frame)));
+
+    let mut frames = Frames::default();
+    let mut visited_values = FixedBitSet::with_capacity(flow.values.all.len());
+    for (consumer, frame) in consumers {
+        let mut pending = vec![consumer];
+        while let Some(user) = pending.pop() {
+            for index in flow.uses_at(user) {
+                flow.for_each_unvisited_definition(index, &mut visited_values, |definition| {
+                    let source = flow.effects.definitions[definition].position;
+                    // The result of an inner loop is a reduction, and not a part of this formula.
+                    let is_part = flow.loops.innermost(source).is_some() && unit.values.is_in_nest_of(user, source);
+                    if is_part && unit.defines_scalar(source) && !frames.contains_key(&source) {
+                        frames.insert(source, Rc::clone(&frame));
+                        pending.push(source);
+                    }
+                });
+            }
+        }
+    }
+    frames
+}
+
+/// Returns the frame of an assignment to an array, if some subscript is a loop variable plus a constant.
+fn left_frame(unit: &UnitContext<'_>, position: FlowPosition) -> Option<Frame> {
+    let values = &unit.values;
+    let (target, _) = values.assignment(position)?;
+    let axis = |subscript: &Argument| {
+        let name = ShiftedExpression::new(subscript.expression()?).name?;
+        let symbol =
+            canonical_symbol(values.resolved, values.resolved.symbol_at(values.flow.statements[position], name)?);
+        values.is_loop_counter(position, symbol).then_some(Axis::Variable(symbol))
+    };
+    let subscripts = target.parts.iter().filter_map(|part| part.lists.first()).flat_map(|list| &list.items);
+    let frame: Frame = subscripts.map(axis).collect();
+    frame.iter().any(Option::is_some).then_some(frame)
+}

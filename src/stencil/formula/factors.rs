@@ -1,0 +1,130 @@
+//! The symbolic factors of an array's weights, as far as an operator must show them.
+//!
+//! An operator holds for any factors that it does not name. But its reader takes it for the formula, and
+//! `value + diff(dim=1, at=1/2)` is `f(k+1)`, not `f(k) + w*(f(k+1) - f(k))`.
+
+use std::collections::BTreeSet;
+
+use camfort_math::Budget;
+use camfort_math::operator::{OperatorSum, Variable, Vocabulary, WeightGroup};
+
+use super::derivatives::{Factor, Setting};
+use super::weights::Groups;
+use super::{ArrayWeights, FactoredGroup, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Operation, StatedNames};
+use crate::spec::is_factor_name;
+
+/// The way in which a formula depends on an array.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Dependence {
+    /// The formula adds multiples of the elements, and no other array is among the factors.
+    Linear,
+    /// The formula adds the elements, multiplied or divided by those of other arrays.
+    Scaled,
+    /// The elements multiply the differences of another array, as those of `k` do in `k(i)*(t(i+1) - t(i))`.
+    Coefficient,
+    /// The weights depend on the array itself, as those of `a(i)**2` do.
+    Nonlinear,
+}
+
+impl<'f> ArrayWeights<'f> {
+    /// Returns how the formula depends on the array once its scalars and sums are replaced, unless it is then too
+    /// large.
+    pub fn dependence(&self) -> Option<Dependence> {
+        let groups = self.groups(self.readings().pop()?, &mut Budget::new(MAX_SEARCH_STEPS))?;
+        Some(if groups.iter().any(|group| self.is_nonlinear(group)) {
+            Dependence::Nonlinear
+        } else if groups.iter().any(|group| group.has_gradient) {
+            Dependence::Coefficient
+        } else if groups.iter().any(|group| !group.fields.is_empty()) {
+            Dependence::Scaled
+        } else {
+            Dependence::Linear
+        })
+    }
+
+    pub(super) fn is_nonlinear(&self, group: &FactoredGroup) -> bool {
+        group.fields.iter().any(|&field| self.is_field_of_array(field))
+    }
+
+    /// Returns the weights as a reader of the code would group them, if the formula is linear in the array.
+    pub fn linear_groups(&self) -> Option<Vec<WeightGroup>> {
+        if !matches!(self.dependence()?, Dependence::Linear | Dependence::Scaled) {
+            return None;
+        }
+        let groups = match self.shortest_candidate(Vocabulary::Schemes, &mut Budget::new(MAX_SEARCH_STEPS)) {
+            Some(candidate) => candidate.weights.groups,
+            None => self.groups(self.structure.numerals(), &mut Budget::new(MAX_SEARCH_STEPS))?,
+        };
+        (!groups.is_empty()).then(|| groups.into_iter().map(|group| group.merged).collect())
+    }
+
+    /// Returns an inferred operator with the coefficients by which its terms differ, as in `value + w*diff(dim=1)`.
+    /// Returns `None` if one of them has no name.
+    pub fn with_coefficients(&self, sum: &OperatorSum) -> Option<OperatorSum> {
+        // The definition of `r = k*dt/dx**2` shows the spacing, but that of `w = mod(x, 1.0)` has only the name `w`.
+        let scalars = self.scalar_coefficients();
+        let whole_scalars =
+            StatedNames { by_direction: [scalars.clone(), Vec::new()], factors: scalars, grids: Vec::new() };
+        [sum.into(), whole_scalars].into_iter().find_map(|names| self.with_stated_names(names).name_terms(sum))
+    }
+
+    /// Returns the names of the scalars that have a definition, which is not a number and does not read the array.
+    fn scalar_coefficients(&self) -> Vec<&'f str> {
+        let mut names = BTreeSet::new();
+        for (id, node) in self.formula.used_nodes() {
+            let role = self.structure.roles[id];
+            if let Operation::Named(symbol, _) = &node.operation
+                && !(role.varies || role.is_number || node.is_foreign)
+            {
+                names.extend(symbol.as_variable().filter(|name| is_factor_name(name)));
+            }
+        }
+        Vec::from_iter(names)
+    }
+
+    /// Like [`Self::with_coefficients`], but replaces each scalar whose name is not among the stated ones.
+    fn name_terms(&self, sum: &OperatorSum) -> Option<OperatorSum> {
+        let budget = &mut Budget::new(MAX_SEARCH_STEPS);
+        let unnamed = sum.without_names();
+        for reading in self.readings() {
+            let weights = self.groups_in(reading, &Setting::default(), budget).ok()?;
+            let Some(mut names) = differing_names(&weights) else { continue };
+            names.extend(sum.names());
+
+            let names = Vec::from_iter(names);
+            let groups = Vec::from_iter(weights.groups.iter().map(|group| &group.merged));
+            let vocabularies = [Vocabulary::Schemes, Vocabulary::Elements].into_iter();
+            let mut named = vocabularies.filter_map(|vocabulary| OperatorSum::from_groups(&groups, &names, vocabulary));
+            if let Some(named) = named.next().filter(|named| named.without_names() == unnamed) {
+                // `check` tries other readings before this one, and must not run out of steps on them.
+                return self.agrees_with(&named, &mut Budget::new(MAX_WEIGHT_STEPS / 10)).then_some(named);
+            }
+        }
+        None
+    }
+}
+
+/// Returns the names of the factors that the groups do not share, unless one of these is not a variable.
+fn differing_names<'f>(Groups { groups, factors, .. }: &Groups<'f>) -> Option<BTreeSet<&'f str>> {
+    // An operator does not state the term `theta*L` beside `L`.
+    if groups.iter().any(|group| group.merged.is_optional) {
+        return None;
+    }
+    let differs = |&variable: &Variable| {
+        groups.windows(2).any(|pair| pair[0].monomial.exponent(variable) != pair[1].monomial.exponent(variable))
+    };
+    let name = |variable: Variable| match &factors[variable as usize] {
+        Factor::Named(symbol, _) | Factor::Symbol(symbol, _) => symbol.path(),
+        &Factor::Field(_, array) => array,
+        Factor::Argument(..)
+        | Factor::Element(_)
+        | Factor::Literal(_)
+        | Factor::Rounded(..)
+        | Factor::Slope(..)
+        | Factor::Opaque(..)
+        | Factor::WholeSum(..)
+        | Factor::Sum(_) => None,
+    };
+    let variables = groups.iter().flat_map(|group| group.monomial.variables()).filter(differs);
+    variables.map(|variable| name(variable).filter(|name| is_factor_name(name))).collect()
+}
