@@ -157,7 +157,7 @@ fn withdraw_disputed(
         statements.extend(annotated_spans(primary, view, &outcome.inference));
     }
 
-    statements.retain(|&span| !paper_mode && primary.texts().is_in_root(span));
+    statements.retain(|&span| primary.texts().is_in_root(span));
     // Two `#if` branches may change the reads only together, so their combinations vote too.
     let Combinations { views: combinations, untested } = Combinations::new(primary, &statements);
     votes.extend(combinations.iter().map(|view| (view, proposals(view, &analyse(view).inference))));
