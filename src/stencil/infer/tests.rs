@@ -81,7 +81,7 @@ fn loop_variables_and_fixed_indices_are_specified() {
     assert_eq!(lines("d(i,j) = c(j,i)"), ["stencil readOnce, pointed(along=2, dim=1)*pointed(along=1, dim=2) :: c"]);
     assert_eq!(lines("b(i) = a(j)"), ["stencil readOnce, pointed(dim=1, free) :: a"]);
     assert_eq!(lines("b(i) = a(i) - a(1)"), ["stencil readOnce, pointed(dim=1) + fixed(at=1, dim=1) :: a"]);
-    assert_eq!(lines("b(i) = c(i,3)"), ["stencil readOnce, pointed(dim=1) :: c"]);
+    assert_eq!(lines("b(i) = c(i,3)"), ["stencil readOnce, pointed :: c"]);
     let computation = inferred_in(Language { fixed: true, ..Language::default() }, "b(i) = c(i,3)");
     assert_eq!(texts(computation), ["stencil readOnce, fixed(at=3, dim=2)*pointed :: c"]);
 }
@@ -93,8 +93,8 @@ fn lines_are_sorted_by_first_name_and_terms_by_dimension() {
     assert_eq!(
         inferred_lines,
         [
-            "stencil readOnce, pointed(along=2, dim=1) :: b",
-            "stencil readOnce, (backward(depth=1, dim=1, nonpointed) + backward(depth=1, dim=2, nonpointed))*pointed :: c",
+            "stencil readOnce, pointed(along=2) :: b",
+            "stencil readOnce, (shifted(by=-1, dim=1) + shifted(by=-1, dim=2))*pointed :: c",
             "stencil readOnce, pointed :: a, E",
         ]
     );
