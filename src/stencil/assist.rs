@@ -17,8 +17,7 @@ use camfort_syntax::{Tree, UnitId, UnitKind};
 
 use super::attach::{AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, whole_span};
 use super::check::{CheckInput, CheckOptions, offsets_text};
-use super::computations::{ArrayAccess, Computation, FileReadSummaries};
-use super::computations::{RelativeRead, to_paper_model};
+use super::computations::{ArrayAccess, Computation, FileReadSummaries, RelativeRead, to_paper_model};
 use super::drawing::{Canvas, point_grid};
 use super::formula::StatedNames;
 use super::infer::{CommentStyle, Coverage, CoveredArrays, InferredComputation};
@@ -292,7 +291,6 @@ fn assisted_array(
     AssistedArray {
         name: name.clone(),
         reads: reads.collect(),
-
         specifications: lines.map(|line| line.text()).collect(),
         drawing: drawing(computation, index, access),
         reason: unspecified.find(|array| array.variable == *name).map(|array| array.reason.explanation()),

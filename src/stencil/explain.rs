@@ -4,17 +4,14 @@
 use std::collections::BTreeSet;
 
 use camfort_math::Budget;
-use camfort_math::operator::Point;
-use camfort_math::operator::{OperatorError, OperatorSum, Term, Weights};
-use camfort_math::region::MAX_RANK;
-use camfort_math::region::{Component, DecodedIndex};
+use camfort_math::operator::{OperatorError, OperatorSum, Point, Term, Weights};
+use camfort_math::region::{Component, DecodedIndex, MAX_RANK};
 
 use crate::assist::{AssistedArray, AssistedComputation};
 use crate::check::union_phrase;
 use crate::drawing::{point_grid, weight_grid};
-use crate::spec::Denotation;
 use crate::spec::{
-    Approximation, CommentText, DenoteError, MAX_EXPANSION_STEPS, Region, RegionEnvironment, Specification,
+    Approximation, CommentText, Denotation, DenoteError, MAX_EXPANSION_STEPS, Region, RegionEnvironment, Specification,
     SpecificationLine, SyntaxError, WORDS, denote, find_word, parse, recognise, specification_texts,
 };
 
@@ -122,7 +119,7 @@ fn meaning(specification: &Specification) -> Result<Vec<String>, ExplainError> {
     let mut paragraphs = vec![format!("The reads of {arrays} cover {bound} {offsets}.{repetition}")];
     let drawing = points(&evaluated(&specification.region)?).map_or_else(Vec::new, |points| point_grid(&points));
     if !drawing.is_empty() {
-        paragraphs.push(format!("```text\n{}\n```", drawing.join("\n")));
+        paragraphs.push(text_block(&drawing));
     }
     Ok(paragraphs)
 }
@@ -158,7 +155,7 @@ pub fn computation_page<'c>(computations: impl Iterator<Item = &'c AssistedCompu
 pub fn array_text(array: &AssistedArray) -> String {
     let mut paragraphs = vec![reads_sentence(array)];
     if !array.drawing.is_empty() {
-        paragraphs.push(format!("```text\n{}\n```", array.drawing.join("\n")));
+        paragraphs.push(text_block(&array.drawing));
     }
     paragraphs.extend(array.specifications.iter().map(|specification| format!("`{specification}`")));
     paragraphs.extend(array.reason.map(|reason| format!("No specification: {reason}")));
@@ -194,7 +191,12 @@ fn term_heading(term: &Term) -> String {
 }
 
 fn grid_paragraph(heading: &str, weights: &Weights) -> String {
-    format!("{heading}:\n\n```text\n{}\n```", weight_grid(weights).join("\n"))
+    format!("{heading}:\n\n{}", text_block(&weight_grid(weights)))
+}
+
+/// Returns some lines as a block of preformatted Markdown.
+fn text_block(lines: &[String]) -> String {
+    format!("```text\n{}\n```", lines.join("\n"))
 }
 
 /// Describes the offsets of a region in an array of the least possible rank.

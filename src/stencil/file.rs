@@ -346,7 +346,6 @@ impl StencilFile<'_> {
             AnalysisDepth::Specified => Selection::SpecifiedUnits,
             AnalysisDepth::Computations => Selection::Roots,
             AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
-
             AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
         }
     }

@@ -49,7 +49,7 @@ pub struct ChangedClaim {
     pub change: ClaimChange,
 }
 
-/// What has become of a claim.
+/// The change that an update makes to a claim.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ClaimChange {
     /// The array has this specification now.

@@ -262,8 +262,9 @@ impl InferredComputation {
         self.operator_of(&source.name).is_some_and(|sum| sum.operators().all(is_near))
     }
 
-    /// Returns the arrays that replace those whose specifications were deleted. An array that is no longer read may
-    /// have been renamed to any other that the statement names.
+    /// Returns the arrays that need a new specification after an update has deleted the specifications of
+    /// `lost_arrays`. If a lost array is no longer read, it may have been renamed, so all arrays that the statement
+    /// names need one.
     fn replacements_for(&self, mut lost_arrays: BTreeSet<String>) -> BTreeSet<String> {
         let is_read = |name: &String| self.sources.iter().any(|source| source.name == *name);
         let named_arrays = self.sources.iter().filter(|source| source.is_named).map(|source| &source.name);
