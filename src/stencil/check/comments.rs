@@ -4,8 +4,8 @@
 use std::cell::LazyCell;
 
 use camfort_diagnostics::{Finding, Note};
-use camfort_source::{Span, is_name_byte};
-use camfort_syntax::{StatementKind, Tree};
+use camfort_source::Span;
+use camfort_syntax::Tree;
 
 use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
@@ -152,9 +152,7 @@ pub(super) fn missing_specification_findings(
 /// Returns an S020 finding for each statement that could not be parsed, and may be a stencil.
 fn unread_stencil_findings(tree: &Tree) -> impl Iterator<Item = AttributedFinding> {
     tree.statements.iter_enumerated().filter_map(|(id, statement)| {
-        let StatementKind::Unparsed(_) = statement.kind else { return None };
-        let logical_statement = &tree.source.statements[id.index()];
-        if !may_assign_elements(&tree.source.cooked[logical_statement.start as usize..logical_statement.end as usize]) {
+        if !tree.is_unparsed_array_read(id) {
             return None;
         }
         let message = "This statement may be a stencil, but it could not be parsed";
@@ -163,24 +161,4 @@ fn unread_stencil_findings(tree: &Tree) -> impl Iterator<Item = AttributedFindin
             .set_help("define the macros of your build with -D, or write '! camfort: allow(S020)' above the statement");
         Some(AttributedFinding::for_statement(finding, id, &[]))
     })
-}
-
-/// Returns whether the text of a statement looks like an assignment whose right side has a name with subscripts.
-fn may_assign_elements(text: &[u8]) -> bool {
-    let mut depth = 0;
-    let mut characters = text.iter().copied().filter(|byte| !byte.is_ascii_whitespace());
-    while let Some(byte) = characters.next() {
-        match byte {
-            b'(' => depth += 1,
-            b')' => depth -= 1,
-            // These occur before the `=` of a declaration, or of output such as `PRINT 'x=', x(1)`.
-            b':' | b',' | b'\'' | b'"' if depth <= 0 => return false,
-            b'=' if depth <= 0 => {
-                let value = Vec::from_iter(characters);
-                return value.windows(2).any(|pair| is_name_byte(pair[0]) && pair[1] == b'(');
-            }
-            _ => {}
-        }
-    }
-    false
 }

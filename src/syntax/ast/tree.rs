@@ -69,6 +69,29 @@ impl Tree {
         })
     }
 
+    /// Returns whether a statement could not be parsed, and looks like an assignment whose right side has a name with
+    /// subscripts.
+    pub fn is_unparsed_array_read(&self, id: StatementId) -> bool {
+        let StatementKind::Unparsed(_) = self.statements[id].kind else { return false };
+        let text = self.source.text(&self.source.statements[id.index()]);
+        let mut depth = 0;
+        let mut characters = text.iter().copied().filter(|byte| !byte.is_ascii_whitespace());
+        while let Some(byte) = characters.next() {
+            match byte {
+                b'(' => depth += 1,
+                b')' => depth -= 1,
+                // These occur before the `=` of a declaration, or of output such as `PRINT 'x=', x(1)`.
+                b':' | b',' | b'\'' | b'"' if depth <= 0 => return false,
+                b'=' if depth <= 0 => {
+                    let value = Vec::from_iter(characters);
+                    return value.windows(2).any(|pair| is_name_byte(pair[0]) && pair[1] == b'(');
+                }
+                _ => {}
+            }
+        }
+        false
+    }
+
     /// Returns whether the fypp preprocessor generates part of a statement, so that the statement's effect is unknown.
     pub fn is_fypp_generated(&self, id: StatementId) -> bool {
         self.source.statements.get(id.index()).is_some_and(|statement| statement.is_fypp_generated)
