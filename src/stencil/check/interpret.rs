@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use camfort_math::Budget;
 use camfort_math::region::{Component, DecodedIndex, Direction};
-use camfort_solve::Solver;
+use camfort_solve::{Native, Solver};
 use camfort_syntax::StatementId;
 
 use super::checked_claim::holds;
@@ -30,23 +30,27 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
         return Descriptions::new();
     }
 
-    let mut groups: BTreeMap<(ComputationId, usize), (&Computation, Vec<&AttachedSpecification>)> = BTreeMap::new();
+    let mut groups: BTreeMap<(ComputationId, usize), Vec<Claim<'_>>> = BTreeMap::new();
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
         for name in &attachment.specification.variables {
-            let Ok(Claim { computation, array, .. }) = locate_claim(input, number, attachment, name) else { continue };
+            let Ok(claim) = locate_claim(input, number, attachment, name) else { continue };
+            let Claim { computation, array, .. } = claim;
             if computation.is_detailed == is_detailed && computation.has_interpretations(array.index) {
-                groups.entry((computation.id(), array.index)).or_insert((computation, Vec::new())).1.push(attachment);
+                groups.entry((computation.id(), array.index)).or_default().push(claim);
             }
         }
     }
 
     let mut descriptions = Descriptions::new();
     let mut budget = Budget::new(MAX_EXPANSION_STEPS);
-    for ((id, index), (computation, claims)) in groups {
+    for ((id, index), claims) in groups {
+        let computation = claims[0].computation;
         let (.., reads) = parts_of(&computation.arrays[index]);
         // The budget is shared by the file, and one huge region must not leave the later arrays unchecked.
         budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
-        let interpretation = interpretation(input, &claims, reads[0].coordinates.len(), &mut budget);
+        let attachments = Vec::from_iter(claims.iter().map(|claim| claim.attached));
+        let mut interpretation = interpretation(input, &attachments, reads[0].coordinates.len(), &mut budget);
+        interpretation.selects_stencils = describes_part_of_line(input, &claims, &interpretation, &mut budget);
         let mut description = computation.describe(index, &interpretation);
         if budget.is_exhausted() {
             // The interpretation lacks a region, so a verdict on these reads could be wrong.
@@ -60,6 +64,27 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
         descriptions.insert((id, index), description);
     }
     descriptions
+}
+
+/// Returns whether the claims on one array hold for only the stencils among several assignments on a line.
+///
+/// Both assignments in `c(2) = h(1); d = h(1)` are an `access`, so their reads are joined. But a `stencil` that relates
+/// the 1 to the 2 can only describe the first.
+fn describes_part_of_line(
+    input: CheckInput<'_>,
+    claims: &[Claim<'_>],
+    interpretation: &Interpretation,
+    budget: &mut Budget,
+) -> bool {
+    let Claim { computation, array: ComputationArray { index, .. }, .. } = claims[0];
+    let is_joined_access =
+        computation.shared_arrays.contains_key(&index) && computation.kind_of(index) == ComputationKind::Access;
+    if !is_joined_access || claims.iter().any(|claim| claim.attached.specification.kind == ComputationKind::Access) {
+        return false;
+    }
+    let description = computation.describe(index, &Interpretation { selects_stencils: true, ..interpretation.clone() });
+    let array = ComputationArray { index, access: description.as_ref() };
+    claims.iter().all(|&claim| holds(input, Claim { array, ..claim }, &mut Native::default(), budget))
 }
 
 /// Returns the interpretation that the specifications of an array use.
@@ -88,8 +113,8 @@ pub(super) fn interpretation(
             claims.iter().filter(is_stencil).any(|claim| claim.specification.region.names_offsets_in(number));
     }
     let ignores_frame = claims.iter().find(is_stencil).is_none();
-    let relates_lone_constants = claims.iter().filter(is_stencil).any(|claim| claim.specification.region.has_pointed());
-    Interpretation { dimensions, has_free_origin, ignores_frame, relates_lone_constants }
+    let has_short_form = claims.iter().filter(is_stencil).any(|claim| claim.specification.region.has_short_form());
+    Interpretation { dimensions, has_free_origin, ignores_frame, has_short_form, selects_stencils: false }
 }
 
 /// Returns the indices of the computations whose specifications describe the total of a sum, and not the increment.

@@ -10,7 +10,7 @@ use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId};
 
 use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
-use super::relative::relate;
+use super::relative::{StatementReads, relate};
 use super::{GridFormula, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
@@ -289,6 +289,15 @@ impl Computation {
                 (.., []) => return description.clone(),
                 (.., reads) => parts.push((left, reads)),
             }
+        }
+        if interpretation.selects_stencils {
+            // A stencil that reads a neighbour ranks above one that does not, and that above an `access`.
+            let rank = |part: &StatementReads<'_>| {
+                let access = relate(array, spelling, &[*part], interpretation).ok()?;
+                Some((access.kind == ComputationKind::Stencil, access.reads_neighbour()))
+            };
+            let highest_rank = parts.iter().filter_map(rank).max();
+            parts.retain(|part| rank(part) == highest_rank);
         }
         let mut description = relate(array, spelling, &parts, interpretation);
         set_classified(&mut description, classified.to_vec());

@@ -90,6 +90,42 @@ fn a_written_pointed_relates_the_constants_of_two_arrays() {
 }
 
 #[test]
+fn a_short_form_relates_the_constants_beside_a_time_level() {
+    for (specification, value, status) in [
+        ("diff(dim=1, at=-1/2)", "z(i,1) - z(i-1,1)", 0),
+        ("diff(dim=1, at=-1/2)", "z(i,1) - z(i-1,2)", 1),
+        ("pointed", "z(i,1)", 0),
+        ("pointed", "z(i,2)", 1),
+        ("fixed(at=2, dim=2)*pointed", "z(i,2)", 0),
+    ] {
+        let text = format!(
+            "subroutine s(w, z)\ncommon /time/ new\nreal :: w(9,9,9), z(9,9)\ndo i = 2, 9\n\
+             != stencil {specification} :: z\nw(i,1,new) = {value}\nend do\nend\n"
+        );
+        assert_eq!(Folder::with(&[("a.f90", &text)]).run(&["check"]).status, status, "{specification}: {value}");
+    }
+}
+
+#[test]
+fn a_stencil_that_relates_constants_need_not_cover_the_accesses_on_its_line() {
+    let previous = "stencil readOnce, backward(depth=1, dim=1, nonpointed) :: a";
+    let east = "stencil forward(depth=1, dim=1, free, nonpointed)*shifted(along=1, by=-4, dim=2) :: p";
+    for (specification, line, status) in [
+        (previous, "c(2) = a(1); d = a(1)", 0),
+        (previous, "d = a(1); c(2) = a(1)", 0),
+        (previous, "c(2) = a(3); d = a(1)", 1),
+        (previous, "c(2) = a(1); b(2) = a(3)", 1),
+        (previous, "c(i) = a(i-1); b(i) = a(i)", 1),
+        (east, "c(1) = p(i,1); c(5) = p(i+1,1)", 0),
+        (east, "c(1) = p(i-1,1); c(5) = p(i+1,1)", 1),
+        (east, "c(1) = p(i,1); c(5) = p(i,1)", 1),
+    ] {
+        let text = procedure(&format!("!= {specification}\n{line}"));
+        assert_eq!(Folder::with(&[("a.f90", &text)]).run(&["check"]).status, status, "{line}");
+    }
+}
+
+#[test]
 fn along_needs_no_dimension_for_an_array_of_rank_one() {
     assert_inferred(&[], "!= stencil diff(along=2, at=1/2) :: a\nq(i,j) = a(j+1) - a(j)");
     assert_inferred(&[], "!= stencil forward(along=2, depth=1) :: a\nq(i,j) = max(a(j+1), a(j))");

@@ -28,9 +28,10 @@ pub struct Interpretation {
     pub has_free_origin: bool,
     /// Whether the reads for a scalar are an `access`, although it has a frame.
     pub ignores_frame: bool,
-    /// Whether constants are offsets from the left side if the array has no other subscripts. A bare `pointed` can mean
-    /// nothing else for `u(1)` in `slope(1) = u(1)`.
-    pub relates_lone_constants: bool,
+    /// Whether a `stencil` has an operator or a bare `pointed`, which also describes the dimensions that it omits.
+    pub has_short_form: bool,
+    /// Whether only those statements of a line count that are most like a stencil.
+    pub selects_stencils: bool,
 }
 
 /// The regions that may describe one dimension of an array.
