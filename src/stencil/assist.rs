@@ -18,7 +18,7 @@ use camfort_syntax::{Tree, UnitId, UnitKind};
 use super::attach::{AttachedSpecification, RegionScopes, RegionSource, Specifications, name_span, whole_span};
 use super::check::{CheckInput, CheckOptions, offsets_text};
 use super::computations::{ArrayAccess, Computation, FileReadSummaries, RelativeRead, to_paper_model};
-use super::drawing::{Canvas, point_grid};
+use super::drawing::{labelled_grids, point_grid};
 use super::formula::StatedNames;
 use super::infer::{CommentStyle, Coverage, CoveredArrays, InferredComputation};
 use super::spec::{Region, SpecificationText};
@@ -313,7 +313,7 @@ fn drawing(computation: &Computation, index: usize, access: &ArrayAccess) -> Vec
     };
     let labels = Vec::from_iter(groups.iter().map(label));
     let drawings = Vec::from_iter(labels.iter().zip(&groups).map(|(label, group)| (label.as_str(), &group.weights)));
-    Canvas::new(points.into_iter()).compared(&drawings)
+    labelled_grids(&drawings)
 }
 
 /// Converts an attached specification for display, or returns `None` if it is not in the input file.

@@ -22,6 +22,12 @@ pub(crate) fn weight_grid(weights: &Weights) -> Vec<String> {
     Canvas::new(weights.entries().map(|(point, _)| point)).weights(weights)
 }
 
+/// Returns the lines of several labelled drawings of weights, which have the same rows and columns.
+pub(crate) fn labelled_grids(drawings: &[(&str, &Weights)]) -> Vec<String> {
+    let points = drawings.iter().flat_map(|(_, weights)| weights.entries()).map(|(point, _)| point);
+    Canvas::new(points).compared(drawings)
+}
+
 /// Returns the lines of a drawing that marks some points, or nothing if all offsets are 0.
 pub(crate) fn point_grid(points: &BTreeSet<Point>) -> Vec<String> {
     let canvas = Canvas::new(points.iter().cloned());
@@ -32,7 +38,7 @@ pub(crate) fn point_grid(points: &BTreeSet<Point>) -> Vec<String> {
 }
 
 /// The rows and columns of a drawing. Several drawings share one, so that they can be compared.
-pub(crate) struct Canvas {
+struct Canvas {
     /// The dimensions in which some offset is not 0, from 0.
     dimensions: Vec<usize>,
     columns: Vec<i64>,
@@ -41,7 +47,7 @@ pub(crate) struct Canvas {
 
 impl Canvas {
     /// Creates the smallest canvas for some points of one rank, and for the assigned element.
-    pub(crate) fn new(points: impl Iterator<Item = Point>) -> Self {
+    fn new(points: impl Iterator<Item = Point>) -> Self {
         let points = Vec::from_iter(points);
         let is_shifted = |&dimension: &usize| points.iter().any(|point| point[dimension] != 0);
         let dimensions = Vec::from_iter((0..points.first().map_or(0, Point::len)).filter(is_shifted));
@@ -57,12 +63,12 @@ impl Canvas {
     }
 
     /// Returns the lines of a drawing of some weights, whose points the canvas must have.
-    pub(crate) fn weights(&self, weights: &Weights) -> Vec<String> {
+    fn weights(&self, weights: &Weights) -> Vec<String> {
         self.draw(weights.entries().map(|(point, weight)| (point, weight.to_string())))
     }
 
     /// Returns the lines of several labelled drawings. Those of one dimension share their scale.
-    pub(crate) fn compared(&self, drawings: &[(&str, &Weights)]) -> Vec<String> {
+    fn compared(&self, drawings: &[(&str, &Weights)]) -> Vec<String> {
         if self.dimensions.len() > 1 {
             let labelled = |(label, weights): &(&str, &Weights)| {
                 [format!("{label}:")]

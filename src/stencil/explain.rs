@@ -53,7 +53,8 @@ pub fn specification_page(text: &str) -> Result<String, ExplainError> {
         paragraphs.push(format!("## `{line}`"));
         let wording = match line {
             SpecificationLine::Declaration(declaration) => {
-                paragraphs.push(format!("`{}` stands for {}.", declaration.name.text, offsets(&declaration.region)?));
+                let offsets = offsets(&evaluated(&declaration.region)?);
+                paragraphs.push(format!("`{}` stands for {offsets}.", declaration.name.text));
                 format!("region {}", declaration.region)
             }
             SpecificationLine::Specification(specification) => {
@@ -90,7 +91,7 @@ fn without_marker(text: &str) -> &str {
 fn meaning(specification: &Specification) -> Result<Vec<String>, ExplainError> {
     let arrays = Vec::from_iter(specification.variables.iter().map(|name| format!("`{}`", name.text))).join(" and ");
     // This also rejects an operator in a dimension that no array has.
-    let offsets = offsets(&specification.region)?;
+    let denotation = evaluated(&specification.region)?;
     if let Some(sum) = specification.operator() {
         let mut paragraphs = vec![format!(
             "The statement multiplies the elements of {arrays} by these weights, and adds them. The offset is 0 in \
@@ -116,8 +117,8 @@ fn meaning(specification: &Specification) -> Result<Vec<String>, ExplainError> {
         Approximation::AtMost => "at most",
     };
     let repetition = if specification.read_once { " No element is read twice." } else { "" };
-    let mut paragraphs = vec![format!("The reads of {arrays} cover {bound} {offsets}.{repetition}")];
-    let drawing = points(&evaluated(&specification.region)?).map_or_else(Vec::new, |points| point_grid(&points));
+    let mut paragraphs = vec![format!("The reads of {arrays} cover {bound} {}.{repetition}", offsets(&denotation))];
+    let drawing = points(&denotation).map_or_else(Vec::new, |points| point_grid(&points));
     if !drawing.is_empty() {
         paragraphs.push(text_block(&drawing));
     }
@@ -199,12 +200,11 @@ fn text_block(lines: &[String]) -> String {
     format!("```text\n{}\n```", lines.join("\n"))
 }
 
-/// Describes the offsets of a region in an array of the least possible rank.
-fn offsets(region: &Region) -> Result<String, DenoteError> {
-    let denotation = evaluated(region)?;
+/// Describes the offsets of an evaluated region.
+fn offsets(denotation: &Denotation) -> String {
     let names = denotation.names.iter().map(|(&(dimension, code), name)| ((dimension - 1, code), name.as_str().into()));
     let phrase = union_phrase("the offsets", &denotation.union.to_index(), &names.collect());
-    Ok(format!("{phrase}, if the rank is {}", denotation.union.rank()))
+    format!("{phrase}, if the rank is {}", denotation.union.rank())
 }
 
 /// Evaluates a region for an array of the least possible rank.

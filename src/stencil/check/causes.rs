@@ -88,7 +88,10 @@ fn frame_owner(input: CheckInput<'_>, computation: &Computation) -> Option<State
             && user.left.subscripts == computation.left.subscripts
             && user.parts.contains(&computation.statement)
     };
-    input.computations.iter().find(is_owner).map(|owner| owner.statement)
+    // A frame comes from the same nest of loops.
+    let nest_start = computation.loops.last().map(|(_, statements)| *statements.start());
+    let first = input.computations.partition_point(|user| Some(user.statement) < nest_start);
+    input.computations[first..].iter().find(is_owner).map(|owner| owner.statement)
 }
 
 /// Returns the one of some statements that has all the code which a finding marks as wrong.

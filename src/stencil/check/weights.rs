@@ -12,7 +12,7 @@ use camfort_source::join_with_and;
 use super::claim::Claim;
 use super::input::CheckInput;
 use crate::attach::{finding, whole_span};
-use crate::drawing::Canvas;
+use crate::drawing::labelled_grids;
 use crate::formula::{Disagreement, MAX_SEARCH_STEPS, UnknownValue, base_name};
 use crate::rules;
 
@@ -85,8 +85,7 @@ pub(super) fn explain(finding: &mut Finding, operator: Option<&OperatorSum>, dis
     if groups.is_empty() {
         rows.push(("code", actual));
     }
-    let points = rows.iter().flat_map(|(_, weights)| weights.entries()).map(|(point, _)| point);
-    finding.add_table(Canvas::new(points).compared(&rows));
+    finding.add_table(labelled_grids(&rows));
     if groups.len() > MAX_GROUPS {
         finding.add_remark(format!("The table shows {MAX_GROUPS} of the code's {} terms", groups.len()));
     }

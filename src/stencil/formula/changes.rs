@@ -141,19 +141,19 @@ impl Formula {
 
     /// Returns whether the coefficient of a node multiplies a sum in which only some terms have a `specified` element.
     pub fn scales_other_term(&self, node: NodeId, specified: impl Fn(ElementId) -> bool) -> bool {
-        // For each node: whether it has a specified element, and whether it has such a sum.
-        let mut facts = vec![(false, false); self.nodes.len()];
+        let mut has_element = vec![false; self.nodes.len()];
+        let mut has_mixed_sum = vec![false; self.nodes.len()];
         for (id, user) in self.used_nodes() {
-            let operands = Vec::from_iter(user.operation.operands().into_iter().map(|operand| facts[operand.index()]));
-            let count = operands.iter().filter(|(has_element, _)| *has_element).count();
+            let operands = user.operation.operands();
+            let count = operands.iter().filter(|operand| has_element[operand.index()]).count();
             let is_mixed = matches!(user.operation, Operation::Sum(_)) && 0 < count && count < operands.len();
-            let is_element = matches!(user.operation, Operation::Element(element) if specified(element));
-            facts[id.index()] = (is_element || count > 0, is_mixed || operands.iter().any(|(_, has_sum)| *has_sum));
+            has_element[id.index()] = count > 0 || user.element().is_some_and(&specified);
+            has_mixed_sum[id.index()] = is_mixed || operands.iter().any(|operand| has_mixed_sum[operand.index()]);
         }
         let is_scaled = |&(id, user): &(NodeId, &Node)| {
             id == node || matches!(user.operation, Operation::Product(_)) && user.operation.operands().contains(&node)
         };
-        self.used_nodes().filter(is_scaled).any(|(id, _)| facts[id.index()].1)
+        self.used_nodes().filter(is_scaled).any(|(id, _)| has_mixed_sum[id.index()])
     }
 
     /// Returns the edit that makes a change. Returns `None` if there is none, as for a fraction in place of an integer.

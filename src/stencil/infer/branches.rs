@@ -109,6 +109,12 @@ impl ArrayProposal {
         self.preferred.iter().chain(&self.alternatives)
     }
 
+    /// Returns whether two configurations would write the same specifications.
+    fn agrees_with(&self, other: &ArrayProposal) -> bool {
+        let heads = self.preferred.iter().map(InferredSpecification::head_parts);
+        heads.eq(other.preferred.iter().map(InferredSpecification::head_parts))
+    }
+
     /// Returns the exact region, if it consists of offsets alone.
     fn region(&self) -> Option<&InferredSpecification> {
         let region = self.forms().find(|form| form.operator.is_none())?;
@@ -190,9 +196,8 @@ fn settle(computation: &mut InferredComputation, proposals: &[Option<&Proposal>]
     for name in names {
         let key = name.to_ascii_lowercase();
         let votes: Option<Vec<&ArrayProposal>> = proposals.iter().map(|proposal| (*proposal)?.get(&key)).collect();
-        let heads = |vote: &ArrayProposal| Vec::from_iter(vote.preferred.iter().map(InferredSpecification::head));
         let replacements = match votes {
-            Some(votes) if votes.windows(2).all(|pair| heads(pair[0]) == heads(pair[1])) => continue,
+            Some(votes) if votes.windows(2).all(|pair| pair[0].agrees_with(pair[1])) => continue,
             // The condition and the action of a one-line IF may each have a specification of the array.
             Some(votes) if votes.iter().all(|vote| vote.preferred.len() == 1) => common_specifications(&votes),
             _ => Vec::new(),
@@ -208,8 +213,9 @@ fn settle(computation: &mut InferredComputation, proposals: &[Option<&Proposal>]
 /// Returns the strongest form that all configurations propose. If there is none, as when an optional term reads further
 /// elements, returns the smallest region as a lower bound and the largest as an upper bound.
 fn common_specifications(votes: &[&ArrayProposal]) -> Vec<InferredSpecification> {
-    let is_common =
-        |form: &&InferredSpecification| votes.iter().all(|vote| vote.forms().any(|other| other.head() == form.head()));
+    let is_common = |form: &&InferredSpecification| {
+        votes.iter().all(|vote| vote.forms().any(|other| other.head_parts() == form.head_parts()))
+    };
     if let Some(form) = votes[0].forms().find(is_common) {
         return vec![form.clone()];
     }

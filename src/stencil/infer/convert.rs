@@ -111,23 +111,12 @@ impl ReadPattern {
         self.regions().into_iter().map(|(approximation, region)| self.draft(approximation, region)).collect()
     }
 
-    /// Returns the specification of one region, in the shorter of its two forms.
+    /// Returns the specification of one region.
     fn draft(&self, approximation: Approximation, region: UnionNormalForm<Interval>) -> Option<InferredSpecification> {
         let ReadPattern { language, kind, read_once, ref constant_names, .. } = *self;
-        let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
-        let text = |mut expression: Region| {
-            if language.paper {
-                return expression.to_string();
-            }
-            expression.abbreviate();
-            text_for_rank(&expression, region.rank())
-        };
-
-        let expressions =
-            [Some(union_to_region(&region, &name)?), union_to_short_region(&region, &name, &self.implied)];
         let constant_names = constant_names.clone();
         Some(InferredSpecification {
-            body: expressions.into_iter().flatten().map(text).min_by_key(String::len)?,
+            body: region_text(&region, &constant_names, &self.implied, language)?,
             states_read_once: read_once && language.read_once,
             variables: Vec::new(),
             kind,
@@ -144,11 +133,28 @@ impl ReadPattern {
 /// Returns a region as a bound that has the same meaning in every preprocessor configuration. It has no bare `pointed`,
 /// whose meaning depends on the reads.
 pub(super) fn as_bound(exact: &InferredSpecification, approximation: Approximation) -> Option<InferredSpecification> {
-    let name = |dimension: usize, code| exact.constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
-    let mut expression = union_to_region(&exact.region, &name)?;
-    expression.abbreviate();
-    let body = text_for_rank(&expression, exact.region.rank());
+    let body = region_text(&exact.region, &exact.constant_names, &[], Language::default())?;
     Some(InferredSpecification { body, approximation, states_read_once: false, ..exact.clone() })
+}
+
+/// Prints a region in the shorter of its two forms, unless the language cannot express it. `implied` is the result of
+/// [`implied_components`], or nothing if every dimension is to be named.
+fn region_text(
+    region: &UnionNormalForm<Interval>,
+    constant_names: &ConstantNames,
+    implied: &[Option<Component<Interval>>],
+    language: Language,
+) -> Option<String> {
+    let name = |dimension: usize, code| constant_names.get(&(dimension - 1, code)).map(ToString::to_string);
+    let text = |mut expression: Region| {
+        if language.paper {
+            return expression.to_string();
+        }
+        expression.abbreviate();
+        text_for_rank(&expression, region.rank())
+    };
+    let expressions = [Some(union_to_region(region, &name)?), union_to_short_region(region, &name, implied)];
+    expressions.into_iter().flatten().map(text).min_by_key(String::len)
 }
 
 /// Prints a region or an operator for an array of the given rank.
@@ -178,6 +184,8 @@ struct ArrayWriter<'a> {
     access: &'a ArrayAccess,
     /// Whether the statement names a neighbour of the array, and does not only get some through scalars.
     shows_neighbour: bool,
+    /// Whether weaker specifications are needed, because preprocessor configurations may disagree.
+    needs_alternatives: bool,
     language: Language,
     cache: &'a DraftCache,
 }
@@ -194,7 +202,7 @@ impl ArrayWriter<'_> {
 
     /// Returns the specifications of the array, and the weaker alternatives to an operator, strongest first.
     fn specifications(&self) -> (Vec<InferredSpecification>, Vec<InferredSpecification>) {
-        let ArrayWriter { computation, index, access, shows_neighbour, language, cache } = *self;
+        let ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives, language, cache } = *self;
         let regions = self.regions(ReadPattern::for_array(computation, index, access, language));
 
         // An operator cannot state the fixed index of `a(i+1,1) - a(i,1)`, which `language.fixed` requests.
@@ -204,8 +212,11 @@ impl ArrayWriter<'_> {
             && let Some(operator) = written_operator(computation, index, access, shows_neighbour, &cache.operators)
         {
             let ArrayOperator { kind, sum, plain } = operator;
-            let mut alternatives = vec![with_operator(region, kind, plain)];
-            alternatives.extend(shows_neighbour.then(|| region.clone()));
+            let mut alternatives = Vec::new();
+            if needs_alternatives {
+                alternatives.push(with_operator(region, kind, plain));
+                alternatives.extend(shows_neighbour.then(|| region.clone()));
+            }
             // Only the region can name the row in `d(last,j) = f(inner,j) - f(inner,j-1)`.
             let is_named_row = |&(dimension, code): &(usize, i64)| {
                 access.interpretation.dimension(dimension).uses_fixed
@@ -241,7 +252,7 @@ fn with_operator(region: &InferredSpecification, kind: ComputationKind, sum: Ope
 pub(super) fn merged_lines(mut lines: Vec<InferredSpecification>) -> Vec<InferredSpecification> {
     lines.sort_by_cached_key(|line| (line.head(), Reverse(line.region.rank())));
     lines.dedup_by(|next, first| {
-        let is_same = next.head() == first.head();
+        let is_same = next.head_parts() == first.head_parts();
         if is_same {
             move_arrays(next, first);
         }
@@ -297,6 +308,7 @@ fn infer_computation(
     };
 
     let language = Language::from(options);
+    let needs_alternatives = !tree.source.conditionals.is_empty();
     let mut lines = Vec::new();
     let arrays = computation.arrays.iter().enumerate();
     for (index, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
@@ -313,8 +325,8 @@ fn infer_computation(
         }
 
         let source = ArraySource::new(tree, computation, index, access);
-        let writer =
-            ArrayWriter { computation, index, access, shows_neighbour: source.shows_neighbour, language, cache };
+        let shows_neighbour = source.shows_neighbour;
+        let writer = ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives, language, cache };
         let (specifications, alternatives) = writer.specifications();
         let obstacle = points.obstacle(computation, &access.spelling);
         let variable = || access.spelling.clone();
@@ -331,11 +343,9 @@ fn infer_computation(
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
             inferred.boundary_subscripts.extend(boundary_subscript);
             lines.extend(specifications);
-            if !tree.source.conditionals.is_empty() {
-                inferred.alternatives.extend(alternatives);
-                if source.shows_neighbour || !source.reads_neighbour {
-                    inferred.alternatives.extend(writer.region_without_frame());
-                }
+            inferred.alternatives.extend(alternatives);
+            if needs_alternatives && (shows_neighbour || !source.reads_neighbour) {
+                inferred.alternatives.extend(writer.region_without_frame());
             }
         }
         inferred.sources.push(source);
@@ -376,7 +386,9 @@ pub fn specifications_of(
     let access = access.inferred.as_deref().unwrap_or(access);
     let ArraySource { shows_neighbour, .. } = ArraySource::new(tree, computation, index, access);
     let cache = &DraftCache::default();
-    let (mut lines, _) = ArrayWriter { computation, index, access, shows_neighbour, language, cache }.specifications();
+    let writer =
+        ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives: false, language, cache };
+    let (mut lines, _) = writer.specifications();
     for line in &mut lines {
         if let (Some(inferred), Some(stated)) = (&line.operator, stated)
             && let Some(sum) = with_factors_of(computation, index, inferred, stated)

@@ -160,7 +160,7 @@ pub struct InferredSpecification {
     pub variables: Vec<String>,
     /// Whether this line is a `stencil` or an `access`.
     pub kind: ComputationKind,
-    /// Whether no element is read twice.
+    /// Whether no element is read twice. A report gives this even if the text does not.
     pub read_once: bool,
     /// Whether the specification is exact, an upper bound or a lower bound.
     pub approximation: Approximation,
@@ -179,6 +179,11 @@ impl InferredSpecification {
     /// Returns the text before the list of arrays: `stencil readOnce, pointed(dim=1)`.
     fn head(&self) -> String {
         spec::head(self.kind, self.states_read_once, self.approximation, &self.body)
+    }
+
+    /// Returns the parts of [`Self::head`], for comparisons.
+    fn head_parts(&self) -> (ComputationKind, bool, Approximation, &str) {
+        (self.kind, self.states_read_once, self.approximation, &self.body)
     }
 
     /// Returns the specification without comment sign and marker: `stencil readOnce, pointed(dim=1) :: a`.
