@@ -39,7 +39,7 @@ pub use constants::ConstantKind;
 pub use factors::Dependence;
 pub use fingerprint::seed;
 pub use names::StatedNames;
-pub use naming::{NamedWeights, OperatorCache};
+pub use naming::NamedWeights;
 pub use structure::Reading;
 pub use subscripts::ShiftedIndex;
 pub(crate) use subscripts::{unknown_element, unknown_subscript};

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use camfort_math::Budget;
 use camfort_math::operator::{Operator, OperatorSum, Rational, Term, Vocabulary, WeightGroup, Weights};
-use camfort_project::workspace::{OnceMap, digest};
+use camfort_project::workspace::digest;
 use rustc_hash::FxHashMap;
 
 use super::derivatives::{Factor, Setting};
@@ -41,21 +41,10 @@ pub(super) struct Candidate<'f> {
     pub weights: Groups<'f>,
 }
 
-/// The operators that a run has derived, shared by all threads. A formula recurs in each preprocessor configuration.
-#[derive(Debug, Default)]
-pub struct OperatorCache(OnceMap<u128, Option<NamedWeights>>);
-
-impl OperatorCache {
-    /// Returns the result of [`ArrayWeights::operator`].
-    pub fn operator(&self, array: &ArrayWeights<'_>) -> Option<NamedWeights> {
-        self.0.get_or_init(array.digest(), || array.operator())
-    }
-}
-
 impl<'f> ArrayWeights<'f> {
     /// Returns a hash of everything on which the weights depend. The numbers that identify values and origins differ
     /// between configurations, so only their equality counts. For fixed indices, which sort the groups, the order does.
-    fn digest(&self) -> u128 {
+    pub(crate) fn digest(&self) -> u128 {
         let mut numbers = FxHashMap::default();
         let mut renumber = |number: u64| {
             let next = numbers.len();

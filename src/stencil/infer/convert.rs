@@ -14,7 +14,7 @@ use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::Tree;
 
-use super::operator::{ArrayOperator, implied_components, with_factors_of, written_operator};
+use super::operator::{ArrayOperator, OperatorCache, implied_components, with_factors_of, written_operator};
 use super::place::InsertionPoints;
 use super::placement::ArraySource;
 use super::{
@@ -25,7 +25,6 @@ use crate::computations::{
     ArrayAccess, Computation, ConstantNames, Interpretation, Offsets, RelativeRead, UndescribedArray,
     specifiable_offsets, to_paper_model,
 };
-use crate::formula::OperatorCache;
 use crate::index_record::index_records;
 use crate::spec::{Approximation, ComputationKind, Region, union_to_region, union_to_short_region};
 

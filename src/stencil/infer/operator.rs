@@ -8,9 +8,10 @@ use std::borrow::Cow;
 use camfort_math::Budget;
 use camfort_math::operator::{Operator, OperatorSum, Term};
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
+use camfort_project::workspace::OnceMap;
 
 use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead, to_paper_model};
-use crate::formula::{ArrayWeights, Dependence, MAX_WEIGHT_STEPS, NamedWeights, OperatorCache, StatedNames};
+use crate::formula::{ArrayWeights, Dependence, MAX_WEIGHT_STEPS, NamedWeights, StatedNames};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
 /// The length, without named factors, up to which an operator is written, even if the region is shorter.
@@ -27,6 +28,21 @@ pub struct ArrayOperator {
     pub plain: OperatorSum,
 }
 
+/// The place in which a formula names the neighbours of an array.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(super) enum NeighbourSite {
+    /// The statement that gets the comment.
+    Shown,
+    /// Not that statement, and one statement has all reads of the array.
+    OnePart,
+    /// Not that statement, and the reads are spread over several.
+    SeveralParts,
+}
+
+/// The operators that a run has chosen, by the digest of their weights. A formula recurs in each preprocessor
+/// configuration.
+pub(super) type OperatorCache = OnceMap<(u128, NeighbourSite), Option<NamedWeights>>;
+
 /// Returns the operator of the array at a position in a computation, if it has one. `access` is the description from
 /// which its region is inferred.
 pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess) -> Option<ArrayOperator> {
@@ -42,38 +58,49 @@ pub(super) fn written_operator(
     shows_neighbour: bool,
     cache: &OperatorCache,
 ) -> Option<ArrayOperator> {
+    let site = if shows_neighbour {
+        NeighbourSite::Shown
+    } else if access.reads.iter().all(|read| read.statement == access.reads[0].statement) {
+        NeighbourSite::OnePart
+    } else {
+        NeighbourSite::SeveralParts
+    };
     derived_operator(computation, index, access, |weights| {
-        let named = cache.operator(weights)?;
-        if is_misleading(weights, &named.sum, access, shows_neighbour) {
-            return None;
-        }
-
-        // Without its coefficient, `f(k) + w*(f(k+1) - f(k))` would read as `value + diff`, which is `f(k+1)`.
-        let has_element = named.sum.terms.iter().any(Term::is_element);
-        if named.sum.terms.len() == 1 || shows_neighbour && !has_element {
-            return Some(named);
-        }
-        let sum = weights.with_coefficients(&named.sum).filter(|sum| sum.to_string().len() <= MAX_LENGTH)?;
-        Some(NamedWeights { plain: sum.clone(), sum })
+        cache.get_or_init((weights.digest(), site), || operator_with_coefficients(weights, site))
     })
 }
 
-/// Returns whether an operator has the weights of a formula, but does not say what the statement does.
-fn is_misleading(weights: &ArrayWeights<'_>, sum: &OperatorSum, access: &ArrayAccess, shows_neighbour: bool) -> bool {
-    let has_derivative = sum.terms.iter().any(|term| term.derivative() > 0);
-    if shows_neighbour {
-        // `(a(i) + a(i+1))**2` would read as `2*interp`.
-        let is_mean = !has_derivative && !sum.terms.iter().all(Term::is_element);
-        return is_mean && weights.dependence() == Some(Dependence::Nonlinear);
+/// Returns the result of [`faithful_operator`] with the coefficients that a reader needs, if these have names.
+fn operator_with_coefficients(weights: &ArrayWeights<'_>, site: NeighbourSite) -> Option<NamedWeights> {
+    let named = faithful_operator(weights, site)?;
+
+    // Without its coefficient, `f(k) + w*(f(k+1) - f(k))` would read as `value + diff`, which is `f(k+1)`.
+    let has_element = named.sum.terms.iter().any(Term::is_element);
+    if named.sum.terms.len() == 1 || site == NeighbourSite::Shown && !has_element {
+        return Some(named);
     }
-    match weights.dependence() {
-        Some(Dependence::Linear) => false,
+    let sum = weights.with_coefficients(&named.sum).filter(|sum| sum.to_string().len() <= MAX_LENGTH)?;
+    Some(NamedWeights { plain: sum.clone(), sum })
+}
+
+/// Returns the operator that has the weights of a formula, if it also says what the statement does.
+fn faithful_operator(weights: &ArrayWeights<'_>, site: NeighbourSite) -> Option<NamedWeights> {
+    let has_derivative = |named: &NamedWeights| named.sum.terms.iter().any(|term| term.derivative() > 0);
+    if site == NeighbourSite::Shown {
+        // `(a(i) + a(i+1))**2` would read as `2*interp`.
+        let named = weights.operator()?;
+        let is_mean = !has_derivative(&named) && !named.sum.terms.iter().all(Term::is_element);
+        let is_misleading = is_mean && weights.dependence() == Some(Dependence::Nonlinear);
+        return (!is_misleading).then_some(named);
+    }
+
+    // The dependence comes first, because it needs one reading of the formula, and an operator may need hundreds.
+    match weights.dependence()? {
         // `flux(i) = slope/rho(i)` is still a difference, but the mean in `total + q(i)*width` is only a coefficient.
         // A mean of several scalars is formed here, so no other comment has its signs.
-        Some(Dependence::Scaled) => {
-            !has_derivative && access.reads.iter().all(|read| read.statement == access.reads[0].statement)
-        }
-        Some(Dependence::Coefficient | Dependence::Nonlinear) | None => true,
+        Dependence::Scaled if site == NeighbourSite::OnePart => weights.operator().filter(has_derivative),
+        Dependence::Linear | Dependence::Scaled => weights.operator(),
+        Dependence::Coefficient | Dependence::Nonlinear => None,
     }
 }
 

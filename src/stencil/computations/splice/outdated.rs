@@ -108,7 +108,8 @@ fn may_run_between(
     }
 
     // A later statement counts if a loop repeats it and the use, but not the read.
-    at > to && loops.indices().any(|id| is_in(id, at) && is_in(id, to) && !is_in(id, from))
+    let mut loops_around_use = values.flow.loops.self_and_ancestors(values.flow.loops.innermost(to));
+    at > to && loops_around_use.any(|id| is_in(id, at) && !is_in(id, from))
 }
 
 /// Returns whether the text of a statement has the name of a variable, or of its alias.
