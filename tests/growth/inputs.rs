@@ -4,7 +4,7 @@
 use crate::common::{Folder, Ran};
 use crate::{Work, run_counted};
 
-fn each(count: usize, line: impl Fn(usize) -> String) -> String {
+pub fn each(count: usize, line: impl Fn(usize) -> String) -> String {
     (0..count).map(|number| line(number) + "\n").collect()
 }
 

@@ -8,6 +8,7 @@
 #[path = "../common/mod.rs"]
 mod common;
 mod inputs;
+mod stencils;
 
 use std::process::{Command, ExitCode};
 use std::{env, fs};
@@ -18,6 +19,8 @@ use stats_alloc::StatsAlloc;
 
 use common::limited::run_limited;
 use common::{Folder, Ran};
+use inputs::*;
+use stencils::*;
 
 #[global_allocator]
 static ALLOCATOR: StatsAlloc<std::alloc::System> = StatsAlloc::system();
@@ -52,11 +55,11 @@ impl Growth {
     }
 }
 
-/// Makes a test for each function of `inputs`, given its smaller size and its growth.
+/// Makes a test for each function of `inputs` and `stencils`, given its smaller size and its growth.
 macro_rules! trials {
     ($($input:ident: $size:literal, $growth:ident;)*) => {
         vec![$(Trial::test(concat!("long::growth::", stringify!($input)), || {
-            compare_sizes(inputs::$input, $size, Growth::$growth)
+            compare_sizes($input, $size, Growth::$growth)
         })),*]
     };
 }
@@ -89,6 +92,10 @@ fn main() -> ExitCode {
         lint_passes_many_preprocessor_branches_with_findings: 750, Linear;
         lint_passes_continued_strings_with_a_huge_line_length: 1_000_000_000, Constant;
         guard_finds_the_stale_use_among_many_that_are_alike: 10_000, Linear;
+        stencil_commands_pass_a_long_procedure: 200, Linear;
+        stencil_commands_pass_many_loops: 200, Linear;
+        stencil_commands_pass_many_independent_options: 200, Linear;
+        stencil_commands_pass_many_unchanged_files: 200, Linear;
     };
     trials.push(Trial::test("long::growth::quadratic_work_is_not_linear", quadratic_work_is_not_linear));
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
@@ -116,7 +123,7 @@ fn compare_sizes(run: fn(usize) -> Vec<Work>, size: usize, growth: Growth) -> Re
 }
 
 fn quadratic_work_is_not_linear() -> Result<(), Failed> {
-    let square = |size| inputs::shapes_reads_a_variable_after_a_long_chain_of_joins(size * size);
+    let square = |size| shapes_reads_a_variable_after_a_long_chain_of_joins(size * size);
     assert!(compare_sizes(square, 20, Growth::Linear).is_err());
     compare_sizes(square, 20, Growth::Quadratic)
 }
