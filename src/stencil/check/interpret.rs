@@ -9,14 +9,15 @@ use camfort_solve::{Native, Solver};
 use camfort_syntax::StatementId;
 
 use super::checked_claim::holds;
-use super::claim::{Claim, ComputationArray, evaluate_region};
+use super::claim::{Claim, ComputationArray, DenotedClaim, denote, evaluate_region};
+use super::conformance::region_violation;
 use super::input::CheckInput;
 use super::locate::locate_claim;
 use crate::attach::AttachedSpecification;
 use crate::computations::first_on_line;
 use crate::computations::{
-    ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, Reason, UndescribedArray,
-    parts_of,
+    ArrayAccess, Computation, ComputationId, Description, DimensionUse, Interpretation, Reason, RelatedConstants,
+    UndescribedArray, parts_of,
 };
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS};
 
@@ -48,9 +49,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
         let (.., reads) = parts_of(&computation.arrays[index]);
         // The budget is shared by the file, and one huge region must not leave the later arrays unchecked.
         budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
-        let attachments = Vec::from_iter(claims.iter().map(|claim| claim.attached));
-        let mut interpretation = interpretation(input, &attachments, reads[0].coordinates.len(), &mut budget);
-        interpretation.selects_stencils = describes_part_of_line(input, &claims, &interpretation, &mut budget);
+        let interpretation = fitting_interpretation(input, &claims, reads[0].coordinates.len(), &mut budget);
         let mut description = computation.describe(index, &interpretation);
         if budget.is_exhausted() {
             // The interpretation lacks a region, so a verdict on these reads could be wrong.
@@ -66,25 +65,42 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
     descriptions
 }
 
-/// Returns whether the claims on one array hold for only the stencils among several assignments on a line.
-///
-/// Both assignments in `c(2) = h(1); d = h(1)` are an `access`, so their reads are joined. But a `stencil` that relates
-/// the 1 to the 2 can only describe the first.
-fn describes_part_of_line(
+/// Returns the [`interpretation`] of the claims on one array, unless their regions hold only if all its constants are
+/// offsets from those of the left side. That is a true description too, although `infer` does not choose it.
+fn fitting_interpretation(
     input: CheckInput<'_>,
     claims: &[Claim<'_>],
-    interpretation: &Interpretation,
+    rank: usize,
     budget: &mut Budget,
-) -> bool {
+) -> Interpretation {
     let Claim { computation, array: ComputationArray { index, .. }, .. } = claims[0];
-    let is_joined_access =
-        computation.shared_arrays.contains_key(&index) && computation.kind_of(index) == ComputationKind::Access;
-    if !is_joined_access || claims.iter().any(|claim| claim.attached.specification.kind == ComputationKind::Access) {
-        return false;
+    let attachments = Vec::from_iter(claims.iter().map(|claim| claim.attached));
+    let usual = interpretation(input, &attachments, rank, budget);
+    let has_access = attachments.iter().any(|attachment| attachment.specification.kind == ComputationKind::Access);
+    if has_access || !computation.has_constant_on_left(index) {
+        return usual;
     }
-    let description = computation.describe(index, &Interpretation { selects_stencils: true, ..interpretation.clone() });
-    let array = ComputationArray { index, access: description.as_ref() };
-    claims.iter().all(|&claim| holds(input, Claim { array, ..claim }, &mut Native::default(), budget))
+
+    let related = Interpretation { related_constants: RelatedConstants::All, ..usual.clone() };
+    let mut candidates = vec![usual.clone(), related.clone()];
+    // Both assignments in `c(2) = h(1); d = h(1)` are an `access`, so their reads are joined. But a `stencil` that
+    // relates the 1 to the 2 can only describe the first.
+    if computation.shared_arrays.contains_key(&index) && computation.kind_of(index) == ComputationKind::Access {
+        candidates.push(Interpretation { selects_stencils: true, ..related });
+    }
+    for candidate in candidates {
+        let Ok(access) = computation.describe(index, &candidate) else { continue };
+        if claims.iter().all(|&claim| has_region(input, claim, &access, budget)) {
+            return candidate;
+        }
+    }
+    usual
+}
+
+/// Returns whether some reads have the region of a claim, whatever their weights.
+fn has_region(input: CheckInput<'_>, claim: Claim<'_>, access: &ArrayAccess, budget: &mut Budget) -> bool {
+    let Ok(DenotedClaim { denotation, .. }) = denote(input, claim, access, budget) else { return false };
+    region_violation(input, access, &claim.attached.specification, &denotation.union, &mut Native::default()).is_none()
 }
 
 /// Returns the interpretation that the specifications of an array use.
@@ -113,8 +129,9 @@ pub(super) fn interpretation(
             claims.iter().filter(is_stencil).any(|claim| claim.specification.region.names_offsets_in(number));
     }
     let ignores_frame = claims.iter().find(is_stencil).is_none();
-    let has_short_form = claims.iter().filter(is_stencil).any(|claim| claim.specification.region.has_short_form());
-    Interpretation { dimensions, has_free_origin, ignores_frame, has_short_form, selects_stencils: false }
+    let has_pointed = claims.iter().filter(is_stencil).any(|claim| claim.specification.region.has_pointed());
+    let related_constants = if has_pointed { RelatedConstants::Lone } else { RelatedConstants::Evident };
+    Interpretation { dimensions, has_free_origin, ignores_frame, related_constants, selects_stencils: false }
 }
 
 /// Returns the indices of the computations whose specifications describe the total of a sum, and not the increment.

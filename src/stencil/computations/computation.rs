@@ -273,6 +273,12 @@ impl Computation {
         !reads.is_empty() && (has_base || !has_own_axes || !self.shared_arrays.is_empty())
     }
 
+    /// Returns whether a statement that reads the array at a position in `arrays` has a constant subscript on its left.
+    pub(crate) fn has_constant_on_left(&self, index: usize) -> bool {
+        let others = self.shared_arrays.get(&index).into_iter().flatten().map(|(left, _)| left);
+        others.chain([&self.left]).flat_map(LeftSide::bases).any(|(_, base)| base.form.as_constant().is_some())
+    }
+
     /// Describes the array at a position in `arrays` under an interpretation, together with its other reads on the
     /// line.
     ///
@@ -290,14 +296,13 @@ impl Computation {
                 (.., reads) => parts.push((left, reads)),
             }
         }
-        if interpretation.selects_stencils {
-            // A stencil that reads a neighbour ranks above one that does not, and that above an `access`.
-            let rank = |part: &StatementReads<'_>| {
-                let access = relate(array, spelling, &[*part], interpretation).ok()?;
-                Some((access.kind == ComputationKind::Stencil, access.reads_neighbour()))
+        if interpretation.selects_stencils && parts.iter().any(|(left, _)| left.array.is_some()) {
+            parts.retain(|(left, _)| left.array.is_some());
+            let is_in_place = |part: &StatementReads<'_>| {
+                let access = relate(array, spelling, &[*part], interpretation);
+                access.is_ok_and(|access| access.kind == ComputationKind::Stencil && !access.reads_neighbour())
             };
-            let highest_rank = parts.iter().filter_map(rank).max();
-            parts.retain(|part| rank(part) == highest_rank);
+            parts.drain(..parts.iter().position(|part| !is_in_place(part)).unwrap_or(0));
         }
         let mut description = relate(array, spelling, &parts, interpretation);
         set_classified(&mut description, classified.to_vec());

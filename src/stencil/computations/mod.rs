@@ -62,7 +62,7 @@ pub use function::{
 pub(crate) use lines::first_on_line;
 pub use lines::statements_on_line;
 pub use lower::{LoweredStatement, SectionRange, has_specifiable_operands, may_be_array};
-pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation};
+pub use origins::{BaseKind, BasedIndex, DimensionUse, Interpretation, RelatedConstants};
 pub use reason::Reason;
 pub use relative::{StatementReads, relate, relate_as_in_paper, specifiable_offsets, to_paper_model};
 pub use splice::{SplicedFormula, array_in_file, constant_in_module, value_in_file};

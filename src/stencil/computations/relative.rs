@@ -11,8 +11,8 @@ use rustc_hash::FxHashSet;
 use super::coordinate::{Axis, ClassifiedRead, Coordinate, LeftSide};
 use super::origins::{Measure, has_unrelated_constants, measure};
 use super::{
-    ArrayAccess, BaseKind, ConstantNames, Description, DimensionUse, Interpretation, Offsets, OpenSubscript, Reason,
-    RelativeRead, UndescribedArray,
+    ArrayAccess, BaseKind, ConstantNames, Description, Interpretation, Offsets, OpenSubscript, Reason,
+    RelatedConstants, RelativeRead, UndescribedArray,
 };
 use crate::indices::MAX_BOUNDARY_WIDTH;
 use crate::spec::ComputationKind;
@@ -163,8 +163,15 @@ fn finish(mut access: ArrayAccess, problem: Option<(Reason, Span)>) -> Descripti
 /// Puts the reads of one statement before those of `access`, which also takes its kind and its default dimensions from
 /// that statement.
 fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]) -> Result<(), (Reason, Span)> {
-    let is_in_place = left.array.as_ref() == Some(&access.array);
-    let measures = measure_dimensions(left, reads, &access.interpretation, is_in_place);
+    let is_unrelated = |dimension| has_unrelated_constants(left, reads, dimension);
+    let is_related = left.array.as_ref() == Some(&access.array)
+        || match access.interpretation.related_constants {
+            RelatedConstants::Evident => false,
+            RelatedConstants::Lone => (0..reads[0].coordinates.len()).all(is_unrelated),
+            RelatedConstants::All => true,
+        };
+    let usage = |dimension| measure(left, reads, dimension, access.interpretation.dimension(dimension), is_related);
+    let measures: Vec<Vec<Measure>> = (0..reads[0].coordinates.len()).map(usage).collect();
     let is_stencil = |measure: &Measure| match measure {
         Measure::Left(..) | Measure::Row(..) => true,
         Measure::Free(_) => access.interpretation.has_free_origin && left.array.is_some(),
@@ -173,7 +180,7 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     // `d(m) = f(m-1)` is a stencil even without a loop variable, because the read has an offset from the left side.
     access.kind = if measures.iter().flatten().any(is_stencil) { ComputationKind::Stencil } else { left.kind };
     access.default_dimensions = default_dimensions(left, &measures, reads.iter().all(|read| read.is_factor));
-    access.skips_left_dimension = skips_left_dimension(left, reads, &measures, is_in_place);
+    access.skips_left_dimension = skips_left_dimension(left, reads, &measures, is_related);
 
     // Different sums may denote the same element away from the boundary.
     let element = |number: usize| -> Vec<Result<(usize, i64), &Coordinate>> {
@@ -227,34 +234,6 @@ fn add_reads(access: &mut ArrayAccess, left: &LeftSide, reads: &[ClassifiedRead]
     Ok(())
 }
 
-/// Returns the measures of the reads, dimension by dimension. `is_in_place` is whether the left side is the same array.
-fn measure_dimensions(
-    left: &LeftSide,
-    reads: &[ClassifiedRead],
-    interpretation: &Interpretation,
-    is_in_place: bool,
-) -> Vec<Vec<Measure>> {
-    let as_used = |dimension| measure(left, reads, dimension, interpretation.dimension(dimension), is_in_place);
-    let mut measures = Vec::from_iter((0..reads[0].coordinates.len()).map(as_used));
-
-    // A short form cannot leave the constants open in `slope(1) = u(1)` or in `w(i,0,new) = z(i,0)`. There, it says
-    // that they equal those of the left side.
-    let is_fixed = |measure: &Measure| matches!(measure, Measure::Fixed(..));
-    let needs_offsets = interpretation.has_short_form
-        && (measures.iter().flatten().all(is_fixed) || skips_left_dimension(left, reads, &measures, is_in_place));
-    if !needs_offsets {
-        return measures;
-    }
-    for (dimension, measures) in measures.iter_mut().enumerate() {
-        let usage = interpretation.dimension(dimension);
-        if !usage.uses_fixed && measures.iter().all(is_fixed) {
-            let usage = DimensionUse { relates_constants: true, ..usage.clone() };
-            *measures = measure(left, reads, dimension, &usage, is_in_place);
-        }
-    }
-    measures
-}
-
 /// Returns whether the offset of a read in a dimension (from 0) denotes a neighbour on the grid.
 fn is_neighbour_offset(left: &LeftSide, read: &ClassifiedRead, dimension: usize, offset: i64) -> bool {
     if offset == 0 {
@@ -271,7 +250,7 @@ fn skips_left_dimension(
     left: &LeftSide,
     reads: &[ClassifiedRead],
     measures: &[Vec<Measure>],
-    is_in_place: bool,
+    is_related: bool,
 ) -> bool {
     // Neighbours around a free origin take the place of a dimension of the left side, as in `p(lo:hi) - p(lo-1:hi-1)`.
     let follows_left = |measures: &&Vec<Measure>| {
@@ -291,7 +270,7 @@ fn skips_left_dimension(
 
     // In `work(i,5) = face(i,1)`, the 1 takes the place of the 5, although it is not an offset from it.
     let is_unrelated = |dimension: &usize| {
-        !is_in_place && !follows_left(&&measures[*dimension]) && has_unrelated_constants(left, reads, *dimension)
+        !is_related && !follows_left(&&measures[*dimension]) && has_unrelated_constants(left, reads, *dimension)
     };
     let constant_count = left.bases().filter(|(_, index)| index.form.as_constant().is_some()).count();
     let unrelated_count = (0..measures.len()).filter(is_unrelated).count().min(constant_count);

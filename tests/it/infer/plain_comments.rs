@@ -96,7 +96,6 @@ fn a_short_form_relates_the_constants_beside_a_time_level() {
         ("diff(dim=1, at=-1/2)", "z(i,1) - z(i-1,2)", 1),
         ("pointed", "z(i,1)", 0),
         ("pointed", "z(i,2)", 1),
-        ("fixed(at=2, dim=2)*pointed", "z(i,2)", 0),
     ] {
         let text = format!(
             "subroutine s(w, z)\ncommon /time/ new\nreal :: w(9,9,9), z(9,9)\ndo i = 2, 9\n\
@@ -114,7 +113,10 @@ fn a_stencil_that_relates_constants_need_not_cover_the_accesses_on_its_line() {
         (previous, "c(2) = a(1); d = a(1)", 0),
         (previous, "d = a(1); c(2) = a(1)", 0),
         (previous, "c(2) = a(3); d = a(1)", 1),
-        (previous, "c(2) = a(1); b(2) = a(3)", 1),
+        (previous, "c(2) = a(1); b(2) = a(2)", 1),
+        (previous, "c(2) = a(1); b(2) = a(n)", 1),
+        (previous, "c(2) = a(n); b(2) = a(1)", 1),
+        ("stencil pointed :: p", "q(i,1) = p(i,1); q(i,j) = p(i,j)", 0),
         (previous, "c(i) = a(i-1); b(i) = a(i)", 1),
         (east, "c(1) = p(i,1); c(5) = p(i+1,1)", 0),
         (east, "c(1) = p(i-1,1); c(5) = p(i+1,1)", 1),

@@ -25,20 +25,20 @@ pub(crate) enum Measure {
     Open(Option<Reason>),
 }
 
-/// Returns the measure of each read in one dimension (from 0). `is_in_place` is whether the left side is
-/// the same array, so that their constants are always offsets from each other.
+/// Returns the measure of each read in one dimension (from 0). `is_related` is whether its constants are offsets from
+/// those of the left side in any case, as they are if that is the same array.
 pub(crate) fn measure(
     left: &LeftSide,
     reads: &[ClassifiedRead],
     dimension: usize,
     usage: &DimensionUse,
-    is_in_place: bool,
+    is_related: bool,
 ) -> Vec<Measure> {
     // On a line with several statements, a specification may have offsets for one and fixed indices for another.
     let is_listed = |index| matches!(index, Measure::Fixed(code, _) if usage.listed_indices.contains(&code));
     let relates_constants =
         usage.relates_constants && !reads.iter().map(|read| fixed_index(read, dimension, usage)).all(is_listed);
-    let follows_left = is_in_place || relates_constants || !has_unrelated_constants(left, reads, dimension);
+    let follows_left = is_related || relates_constants || !has_unrelated_constants(left, reads, dimension);
     let measures = measure_as_used(left, reads, dimension, usage, follows_left);
     // An open read may absorb the offsets of the others. A specification could then not show that it uses an origin.
     if usage.uses_offsets && measures.iter().any(|measure| matches!(measure, Measure::Open(_))) {

@@ -28,10 +28,21 @@ pub struct Interpretation {
     pub has_free_origin: bool,
     /// Whether the reads for a scalar are an `access`, although it has a frame.
     pub ignores_frame: bool,
-    /// Whether a `stencil` has an operator or a bare `pointed`, which also describes the dimensions that it omits.
-    pub has_short_form: bool,
-    /// Whether only those statements of a line count that are most like a stencil.
+    pub related_constants: RelatedConstants,
+    /// Whether a line counts without its assignments to scalars, and from the first one that reads a neighbour.
     pub selects_stencils: bool,
+}
+
+/// The constant subscripts of an array that are offsets from those of another array on the left side. Each value
+/// includes the earlier ones.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum RelatedConstants {
+    /// Those that the code or the [use of their dimension](DimensionUse::relates_constants) relates.
+    #[default]
+    Evident,
+    /// Also those of an array without other subscripts. A bare `pointed` can mean nothing else in `slope(1) = u(1)`.
+    Lone,
+    All,
 }
 
 /// The regions that may describe one dimension of an array.
