@@ -274,6 +274,7 @@ impl Stencils {
             is_compiled_elsewhere: &|path, line| {
                 file.view.is_active(path, line) || self.is_compiled_by_includer(file.configured_view, path, line)
             },
+            knows_includers: &|path| !context.project.includers(path).is_empty(),
             has_all_branches: context.project.options().max_configurations > 0,
             filter,
         };

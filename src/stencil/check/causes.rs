@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::{Finding, Rule};
-use camfort_syntax::StatementId;
+use camfort_syntax::{ConstructKind, StatementId};
 
 use super::attributed::AttributedFinding;
 use super::input::CheckInput;
@@ -89,7 +89,9 @@ fn frame_owner(input: CheckInput<'_>, computation: &Computation) -> Option<State
             && user.parts.contains(&computation.statement)
     };
     // A frame comes from the same nest of loops.
-    let nest_start = computation.loops.last().map(|(_, statements)| *statements.start());
+    let constructs = input.scopes.tree.constructs_around(computation.statement);
+    let nest = constructs.filter(|construct| construct.kind == ConstructKind::Do).last();
+    let nest_start = nest.and_then(|nest| nest.headers.first().copied());
     let first = input.computations.partition_point(|user| Some(user.statement) < nest_start);
     input.computations[first..].iter().find(is_owner).map(|owner| owner.statement)
 }

@@ -4,7 +4,7 @@
 use std::cell::LazyCell;
 
 use camfort_diagnostics::{Finding, Note};
-use camfort_source::Span;
+use camfort_source::{Span, disabled_lines};
 use camfort_syntax::Tree;
 
 use super::attributed::{AttributedFinding, CommentEdit};
@@ -71,7 +71,15 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
         return (Vec::new(), specification_count);
     }
 
-    let findings = spans.into_iter().map(|span| {
+    // An includer that was not named may compile any branch of a header, unless the header itself disables that.
+    let by_text = spans.chunk_by(|previous, next| texts.index_at(previous.start) == texts.index_at(next.start));
+    let uncompiled_spans = by_text.flat_map(|spans| {
+        let text = texts.text_at(spans[0].start);
+        let is_certain = text.path == texts.root().path || (request.knows_includers)(&text.path);
+        let is_disabled = disabled_lines(text);
+        spans.iter().filter(move |&&span| is_certain || is_disabled(texts.locate(span).1.line))
+    });
+    let findings = uncompiled_spans.map(|&span| {
         let (path, start, _) = texts.locate(span);
         let claim = (path.to_path_buf(), StaleClaim { line: start.line, array: None });
         let stale_claims = vec![claim];

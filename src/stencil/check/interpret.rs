@@ -46,16 +46,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
     let mut budget = Budget::new(MAX_EXPANSION_STEPS);
     for ((id, index), claims) in groups {
         let computation = claims[0].computation;
-        let (.., reads) = parts_of(&computation.arrays[index]);
-        // The budget is shared by the file, and one huge region must not leave the later arrays unchecked.
-        budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
-        let interpretation = fitting_interpretation(input, &claims, reads[0].coordinates.len(), &mut budget);
-        let mut description = computation.describe(index, &interpretation);
-        if budget.is_exhausted() {
-            // The interpretation lacks a region, so a verdict on these reads could be wrong.
-            let (array, spelling, _) = parts_of(&description);
-            description = Err(UndescribedArray::new(array, spelling, (Reason::SearchLimit, reads[0].span)));
-        }
+        let mut description = fitting_description(input, &claims, &mut budget);
         // The text that a finding suggests must be the one that `infer` writes, whatever the comment uses.
         if let (Ok(access), Ok(inferred_access)) = (&mut description, &computation.arrays[index]) {
             access.inferred = Some(Box::new(ArrayAccess { classified: Vec::new(), ..inferred_access.clone() }));
@@ -65,36 +56,54 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
     descriptions
 }
 
-/// Returns the [`interpretation`] of the claims on one array, unless their regions hold only if all its constants are
-/// offsets from those of the left side. That is a true description too, although `infer` does not choose it.
-fn fitting_interpretation(
-    input: CheckInput<'_>,
-    claims: &[Claim<'_>],
-    rank: usize,
-    budget: &mut Budget,
-) -> Interpretation {
+/// Describes an array by the [`interpretation`] of the claims on it, unless their regions hold only under one of its
+/// [`alternatives`].
+fn fitting_description(input: CheckInput<'_>, claims: &[Claim<'_>], budget: &mut Budget) -> Description {
     let Claim { computation, array: ComputationArray { index, .. }, .. } = claims[0];
+    let (array, spelling, [first_read, ..]) = parts_of(&computation.arrays[index]) else {
+        return computation.arrays[index].clone();
+    };
+
+    // The budget is shared by the file, and one huge region must not leave the later arrays unchecked.
+    budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
     let attachments = Vec::from_iter(claims.iter().map(|claim| claim.attached));
-    let usual = interpretation(input, &attachments, rank, budget);
-    let has_access = attachments.iter().any(|attachment| attachment.specification.kind == ComputationKind::Access);
-    if has_access || !computation.has_constant_on_left(index) {
-        return usual;
+    let usual = interpretation(input, &attachments, first_read.coordinates.len(), budget);
+    if budget.is_exhausted() {
+        // The interpretation lacks a region, so a verdict on these reads could be wrong.
+        return Err(UndescribedArray::new(array, spelling, (Reason::SearchLimit, first_read.span)));
     }
 
-    let related = Interpretation { related_constants: RelatedConstants::All, ..usual.clone() };
-    let mut candidates = vec![usual.clone(), related.clone()];
-    // Both assignments in `c(2) = h(1); d = h(1)` are an `access`, so their reads are joined. But a `stencil` that
-    // relates the 1 to the 2 can only describe the first.
-    if computation.shared_arrays.contains_key(&index) && computation.kind_of(index) == ComputationKind::Access {
-        candidates.push(Interpretation { selects_stencils: true, ..related });
+    let mut fits = |description: &Description| {
+        description.as_ref().is_ok_and(|access| claims.iter().all(|&claim| has_region(input, claim, access, budget)))
+    };
+    let description = computation.describe(index, &usual);
+    if !computation.has_constant_on_left(index) || fits(&description) {
+        return description;
     }
-    for candidate in candidates {
-        let Ok(access) = computation.describe(index, &candidate) else { continue };
-        if claims.iter().all(|&claim| has_region(input, claim, &access, budget)) {
-            return candidate;
+    alternatives(claims, usual).iter().map(|other| computation.describe(index, other)).find(fits).unwrap_or(description)
+}
+
+/// Returns the other true interpretations that some claims may mean. A region does not say which constants are offsets
+/// from a constant on the left side.
+fn alternatives(claims: &[Claim<'_>], usual: Interpretation) -> Vec<Interpretation> {
+    let Claim { computation, array: ComputationArray { index, access }, .. } = claims[0];
+    let specifications = || claims.iter().map(|claim| &claim.attached.specification);
+    let mut alternatives = Vec::new();
+    if specifications().all(|specification| specification.kind == ComputationKind::Stencil) {
+        let related = Interpretation { related_constants: RelatedConstants::All, ..usual };
+        alternatives.push(related.clone());
+        // Both assignments in `c(2) = h(1); d = h(1)` are an `access`, so their reads are joined. But a `stencil` that
+        // relates the 1 to the 2 can only describe the first.
+        if computation.shared_arrays.contains_key(&index) && computation.kind_of(index) == ComputationKind::Access {
+            alternatives.push(Interpretation { selects_stencils: true, ..related });
         }
     }
-    usual
+
+    // A full region may follow the choice of `infer`. A short form would then leave the constants open.
+    if !specifications().any(|specification| specification.region.has_short_form()) {
+        alternatives.extend(access.map(|access| access.interpretation.clone()));
+    }
+    alternatives
 }
 
 /// Returns whether some reads have the region of a claim, whatever their weights.
@@ -186,11 +195,8 @@ fn verdicts(
                 continue;
             }
             let Ok(claim) = locate_claim(input, number, attachment, name) else { continue };
-            let index = claim.array.index;
-            let rank = parts_of(&computation.arrays[index]).2.first().map_or(0, |read| read.coordinates.len());
-            budget.ensure(MIN_EXPANSION_STEPS);
-            let description = computation.describe(index, &interpretation(input, &[attachment], rank, budget));
-            let array = ComputationArray { index, access: description.as_ref() };
+            let description = fitting_description(input, &[claim], budget);
+            let array = ComputationArray { access: description.as_ref(), ..claim.array };
             verdicts.push(holds(input, Claim { array, ..claim }, solver, budget));
         }
     }

@@ -52,6 +52,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
         options: &crate::StencilOptions::default(),
         is_input_file: &|_| false,
         is_compiled_elsewhere: &|_, _| false,
+        knows_includers: &|_| true,
         has_all_branches: true,
         filter: None,
     };

@@ -66,6 +66,9 @@ pub struct ArrayAccess {
     pub skips_left_dimension: bool,
     /// Whether the reads are relative to the frame of a scalar.
     pub has_frame: bool,
+    /// Whether the reads come from several statements that no single region describes: one is a `stencil` and another
+    /// an `access`, or `along` has different meanings in them.
+    pub has_unlike_statements: bool,
     /// The interpretation of the subscripts that these reads follow from.
     pub interpretation: Interpretation,
     /// The subscripts that cannot be described.
@@ -84,6 +87,11 @@ pub struct ArrayAccess {
 }
 
 impl ArrayAccess {
+    /// Returns the description that `infer` uses, whatever the array's specification says.
+    pub(crate) fn as_inferred(&self) -> &ArrayAccess {
+        self.inferred.as_deref().unwrap_or(self)
+    }
+
     /// Returns whether some read is of a neighbour.
     pub fn reads_neighbour(&self) -> bool {
         self.reads.iter().any(|read| read.is_neighbour)
@@ -218,6 +226,9 @@ pub struct Computation {
     /// For each position in `arrays`, the later computations on the same line that read the array, with their left
     /// sides. One specification covers all these reads together.
     pub shared_arrays: BTreeMap<usize, Vec<(LeftSide, Description)>>,
+    /// The positions in `arrays` of the arrays that another assignment on the line reads with the other
+    /// [kind](Self::kind_of).
+    pub contested_arrays: Vec<usize>,
     /// The description with the earlier terms of a sum, if this one has only the increment and the file has
     /// specifications.
     pub total: Option<Box<Computation>>,
@@ -234,7 +245,7 @@ impl Computation {
         if self.left.has_frame {
             return ComputationKind::Access;
         }
-        self.arrays[index].as_ref().map_or(self.left.kind, |access| access.kind)
+        self.arrays[index].as_ref().map_or(self.left.kind, |access| access.as_inferred().kind)
     }
 
     /// Removes the description of each array for which `obstacle` returns a reason and its location.

@@ -205,6 +205,7 @@ pub(super) fn describe(
         arrays,
         formula,
         shared_arrays: BTreeMap::new(),
+        contested_arrays: Vec::new(),
         total: None,
     }
 }

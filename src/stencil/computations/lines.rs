@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use camfort_semantics::flow::assignment_of;
+use camfort_semantics::values::ArrayKey;
 use camfort_syntax::{StatementId, Tree};
 
 use super::{Computation, Interpretation, Reason, UndescribedArray, parts_of};
@@ -35,7 +36,23 @@ pub(super) fn join_lines(tree: &Tree, computations: &mut [Computation]) {
         for number in 0..line.len() {
             (0..line[number].arrays.len()).for_each(|index| join_array(tree, line, number, index));
         }
+        for number in 0..line.len() {
+            let indices = 0..line[number].arrays.len();
+            line[number].contested_arrays = indices.filter(|&index| is_contested(line, &line[number], index)).collect();
+        }
     }
+}
+
+/// Returns whether an assignment on a line reads the array at a position in a computation with the other kind.
+fn is_contested(line: &[Computation], computation: &Computation, index: usize) -> bool {
+    let (array, ..) = parts_of(&computation.arrays[index]);
+    let assignments = line.iter().filter(|other| other.is_assignment);
+    let mut kinds = assignments.filter_map(|other| Some(other.kind_of(position_of(other, array)?)));
+    kinds.any(|kind| kind != computation.kind_of(index))
+}
+
+fn position_of(computation: &Computation, array: &ArrayKey) -> Option<usize> {
+    computation.arrays.iter().position(|description| parts_of(description).0 == array)
 }
 
 /// Makes the computation with the given number cover an array for the rest of its line, unless another one does.
@@ -44,7 +61,7 @@ fn join_array(tree: &Tree, line: &mut [Computation], number: usize, index: usize
     let kind = line[number].kind_of(index);
     let is_assignment = line[number].is_assignment;
     let reader = |(other_number, other): (usize, &Computation)| {
-        let other_index = other.arrays.iter().position(|description| parts_of(description).0 == array)?;
+        let other_index = position_of(other, array)?;
         (other_number != number && other.kind_of(other_index) == kind).then_some((other_number, other_index))
     };
     let (members, rivals): (Vec<_>, Vec<_>) =

@@ -40,10 +40,13 @@ pub fn relate(
 
     // The first statement of the line is added last, so that its kind and its problem prevail.
     let mut problem = None;
+    let mut last_kind = None;
     for &(left, reads) in parts.iter().rev() {
         let left = &*if interpretation.ignores_frame { left.without_frame() } else { Cow::Borrowed(left) };
         problem = add_reads(&mut access, left, reads).err().or(left.problem).or(problem);
+        access.has_unlike_statements |= *last_kind.get_or_insert(access.kind) != access.kind;
     }
+    access.has_unlike_statements |= parts.len() > 1 && needs_redundant_along(&access);
 
     // A region for `a(1,n)` alone would say nothing, unless the interpretation states fixed indices.
     let is_described = |(dimension, code): (usize, &Option<i64>)| {
@@ -56,6 +59,13 @@ pub fn relate(
         problem = open.or(first.first_obstacle()).or(Some((Reason::AbsoluteOnly, first.span)));
     }
     finish(access, problem)
+}
+
+/// Returns whether a read needs an `along` that names the default of the first statement. A specification ignores that.
+fn needs_redundant_along(access: &ArrayAccess) -> bool {
+    let indices = access.reads.iter().flat_map(|read| read.offsets.iter().zip(&access.default_dimensions));
+    let mut with_defaults = indices.filter_map(|(code, default)| code.zip(*default));
+    with_defaults.any(|(code, default)| DecodedIndex::decode(code).direction() == Some(Direction::Along(default)))
 }
 
 /// Describes the reads of an array as CamFort does. In each dimension all reads must use the same variable, and the
@@ -132,6 +142,7 @@ fn new_access(
         read_once: !has_repeated_read(reads().map(|read| (&read.coordinates, read))),
         default_dimensions: vec![None; parts[0].1[0].coordinates.len()],
         skips_left_dimension: false,
+        has_unlike_statements: false,
         has_frame: parts[0].0.has_frame && !interpretation.ignores_frame,
         interpretation,
         open_subscripts: Vec::new(),

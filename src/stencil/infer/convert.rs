@@ -328,6 +328,7 @@ fn infer_computation(
         let writer = ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives, language, cache };
         let (specifications, alternatives) = writer.specifications();
         let obstacle = points.obstacle(computation, &access.spelling);
+        let obstacle = obstacle.or(access.has_unlike_statements.then_some(Reason::SeveralStatementsOnLine));
         let variable = || access.spelling.clone();
         if let Some(reason) = obstacle {
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span: inferred.span });
@@ -382,7 +383,10 @@ pub fn specifications_of(
     stated: Option<&OperatorSum>,
 ) -> Vec<String> {
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
-    let access = access.inferred.as_deref().unwrap_or(access);
+    let access = access.as_inferred();
+    if access.has_unlike_statements {
+        return Vec::new();
+    }
     let ArraySource { shows_neighbour, .. } = ArraySource::new(tree, computation, index, access);
     let cache = &DraftCache::default();
     let writer =

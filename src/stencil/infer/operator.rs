@@ -120,6 +120,9 @@ fn derived_operator(
     let rank = access.default_dimensions.len();
     // `check` must accept the result, so the reads are measured as it measures them for an operator.
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
+    if measured.kind != access.kind && computation.contested_arrays.contains(&index) {
+        return None;
+    }
     let weights = formula.weights(measured, StatedNames::default()).ok()?;
     let NamedWeights { mut sum, mut plain } = name(&weights)?;
 
@@ -325,7 +328,7 @@ impl ShortForm<'_> {
             interpretation.dimensions[dimension].uses_fixed = self.is_retained(dimension);
         }
         let measured = measured_as(computation, index, self.access, &interpretation)?;
-        if measured.kind != self.access.kind {
+        if measured.kind != self.access.kind || measured.has_unlike_statements {
             return None;
         }
 
@@ -334,7 +337,10 @@ impl ShortForm<'_> {
             let measured_codes = codes(&measured, dimension);
             let is_named = self.is_named(dimension);
             if !is_named && let Some(fixed) = self.fixed_index(dimension) {
-                if !allows_all(pointed, &measured_codes) {
+                // `pointed` cannot stand for one of several retained indices.
+                let is_one_of_several = self.is_retained(dimension)
+                    && codes(self.access, dimension).iter().any(|&code| code != fixed.encode());
+                if is_one_of_several || !allows_all(pointed, &measured_codes) {
                     return None;
                 }
                 let meaning = if self.is_retained(dimension) {

@@ -45,3 +45,13 @@ fn a_place_without_a_stencil_is_an_error() {
 fn findings_and_specifications_keep_two_dimensions() {
     insta::assert_snapshot!(output(&["check"]) + &output(&["explain", "diff2(dim=1) + diff2(dim=2) :: p"]));
 }
+
+#[test]
+fn a_read_without_a_weight_does_not_widen_the_grid() {
+    let grid = |term: &str| {
+        let text = SOURCE.replace("24*p(i,j)", &format!("24*p(i,j){term}"));
+        let output = Folder::with(&[("a.f90", &text)]).run(&["explain", "a.f90:5"]).output;
+        output.lines().find(|line| line.contains(" -24 ")).expect("the weights are drawn").to_owned()
+    };
+    assert_eq!(grid(" + p(i-3,j) - p(i-3,j)"), grid(""));
+}

@@ -82,6 +82,48 @@ fn check_accepts_the_comments_on_a_line_with_several_interpretations() {
 }
 
 #[test]
+fn check_accepts_the_comments_on_constants_and_time_levels() {
+    let lines = [
+        "q(new,2) = a(m+1)*a(m)",
+        "q(2,2) = a(m+1) - a(m)",
+        "p(i,1) = p(i,m+1) - 2*p(i,m) + p(i,m-1)",
+        "q(i,new) = a(i-1); q(0,j) = a(1)*a(0)",
+        "q(i,2) = a(i); q(new,j) = a(new)",
+        "b(n) = a(n); a(0) = a(m+1) - 2*a(m) + a(m-1)",
+        "q(j,m) = p(j,m); q(n,m) = p(i-1,n)",
+        "q(2,0) = p(i,j+1)*p(i,j); q(new,1) = p(n,0) + p(0,j)",
+        "x = p(m-1,n); y = p(3,new) - p(2,new)",
+    ];
+    for line in lines {
+        let text = format!(
+            "subroutine s(a, b, p, q, n, new)\nparameter (m = 3)\nreal :: a(0:n), b(0:n), p(0:n,0:n), q(0:n,0:n)\n\
+             do j = 1, n - 1\ndo i = 1, n - 1\n{line}\nend do\nend do\nend\n"
+        );
+        for arguments in [&["infer"][..], &["infer", "--regions"], &["infer", "--all"]] {
+            let folder = Folder::with(&[("a.f90", &text)]);
+            assert_eq!(folder.run(arguments).status, 0);
+            assert_eq!(folder.run(&["check", "--require"]).output, "", "{arguments:?}");
+        }
+    }
+}
+
+#[test]
+fn one_includer_does_not_dispute_the_comments_for_another() {
+    let includer = |macros| format!("{macros}\n{}", procedure("#include \"step.h\""));
+    let folder = Folder::with(&[
+        ("east.F90", &includer("#define EAST")),
+        ("west.F90", &includer("#undef EAST")),
+        ("step.h", "#ifdef EAST\n!= stencil value(dim=1, at=1) :: a\nb(i) = a(i+1)\n#endif\n"),
+    ]);
+    let outcome = folder.run(&["check", "west.F90"]);
+    assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
+    assert!(outcome.notes.contains("1 not checked"), "{}", outcome.notes);
+
+    std::fs::remove_file(folder.path("east.F90")).unwrap();
+    assert!(folder.run(&["check"]).output.contains("S009"));
+}
+
+#[test]
 fn a_written_pointed_relates_the_constants_of_two_arrays() {
     for (statement, status) in [("b(1) = a(1)", 0), ("b(1) = a(2)", 1)] {
         let text = procedure(&format!("!= stencil pointed :: a\n{statement}"));

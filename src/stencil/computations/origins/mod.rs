@@ -5,7 +5,7 @@
 //!
 //! In `d(m,j) = f(m-1,j)`, the subscript `m-1` is both a fixed index and the offset -1 from the assigned row. Both
 //! *interpretations* are true. `infer` chooses one by a heuristic, but `check` takes the one that the specification
-//! uses. So no verdict depends on the heuristic, and a specification that ignores an origin holds too.
+//! uses. So the heuristic makes no specification fail, and one that ignores an origin holds too.
 
 mod base;
 mod choice;
