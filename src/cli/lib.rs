@@ -33,6 +33,7 @@ mod man;
 mod merge;
 mod narrowing;
 mod process;
+mod progress;
 mod requires;
 mod rule_selection;
 mod rules;

@@ -30,9 +30,10 @@ use super::caching::RunCache;
 use super::flags::Flags;
 use super::log_commands::StreamSyntax;
 use super::narrowing::{BaseVersion, FindingFilter, KnownFindings};
+use super::progress::Progress;
 use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
-use super::terminal::{Progress, Terminal, is_stderr_coloured, is_stdout_coloured};
+use super::terminal::{Terminal, is_stderr_coloured, is_stdout_coloured};
 use crate::RULES;
 
 /// The work that a command does on each file, and the way it prints the results.
@@ -443,29 +444,29 @@ impl<T: Task> Run<'_, T> {
             let severity = if task.needs_files() { "error" } else { "warning" };
             self.terminal.note(&format!("{severity}: {}", no_files_text(discovery)));
         }
-        // Each file is visited for its modules, for whole-program facts if they are needed, and to be analysed.
-        let visit_count = 2 + usize::from(sources.needs_whole_program);
-        let mut progress = Progress::new(visit_count * discovery.files.len(), show_progress);
         let files = &discovery.files;
-        let mut project = sources.index_project(None, driver, || progress.advance(1));
+        let progress = Progress::new("finding modules", show_progress);
+        let mut project = sources.index_project(None, driver, progress.counter("finding modules", files.len()));
+        progress.show("reading the comments");
         if let Some(files) = task.revise(driver, &project, files)? {
             let options = &SourceOptions { files, ..sources.options.clone() };
             project = RunSources { options, cache: None, ..*sources }.index_project(None, driver, || ());
         }
-        if sources.needs_whole_program {
-            progress.extend(project.all_paths().count() - project.paths().len());
-        }
-        let mut advance = || progress.advance(1);
+        let mut advance = progress.counter("reading the whole program", project.all_paths().count());
         let session = Session::with_collector(Collector::parallel(&project, driver, &mut advance), task.options());
-        let base_project = known_findings.base.as_ref().map(|base| sources.index_project(Some(base), driver, || ()));
+        let base_project = known_findings.base.as_ref().map(|base| {
+            progress.show("reading the old version");
+            sources.index_project(Some(base), driver, || ())
+        });
         let base_session = base_project
             .as_ref()
             .map(|project| Session::with_collector(Collector::parallel(project, driver, &mut || ()), task.options()));
         let filter = known_findings.filter(&task.output_settings().output.levels, base_session);
+        let mut advance = progress.counter("analysing files", files.len());
         progress.suspend(|| task.approve(driver, &project, &session, files))?;
         let process = |_: &PathBuf, view: &FileView<'_>| task.process_file(&session, view, &filter);
         let interruption = driver.for_each_file(&project, files, PathBuf::as_path, process, |path, outcome| {
-            progress.advance(1);
+            advance();
             let outcome = outcome.unwrap_or_else(|failure| failure_outcome(task, path, &failure));
             match progress.suspend(|| self.print(outcome)) {
                 Ok(()) if self.terminal.is_output_closed() && !task.output_settings().writes_files => {

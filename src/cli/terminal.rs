@@ -1,21 +1,16 @@
-//! The output streams: results go to standard output, and notes and progress to standard error.
+//! The output streams: results go to standard output, and notes to standard error.
 
 use std::borrow::Cow;
 use std::io::{self, ErrorKind, IsTerminal, Write};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use camfort_diagnostics::edit::NewFile;
 use camfort_diagnostics::render::quotation::printable;
 use camfort_project::workspace::discovery;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::{Deserialize, Serialize};
 
 use super::log_commands::{EscapingWriter, StreamSyntax};
-
-/// The delay before a progress bar appears.
-const PROGRESS_DELAY: Duration = Duration::from_secs(1);
 
 /// The maximum length in bytes of the output that is recorded for the cache. Longer output is not recorded.
 const MAX_TRANSCRIPT_BYTES: usize = 32 << 20;
@@ -195,63 +190,4 @@ pub(super) fn is_stdout_coloured() -> bool {
 /// Returns whether standard error is coloured.
 pub(super) fn is_stderr_coloured() -> bool {
     anstream::AutoStream::choice(&io::stderr()) != anstream::ColorChoice::Never
-}
-
-/// A progress bar that appears after one second, if standard error is a terminal.
-#[derive(Debug)]
-pub(super) struct Progress {
-    bar: Option<ProgressBar>,
-}
-
-impl Progress {
-    /// Creates a bar for `total` items of work. A thread of its own shows the bar, because one item may take long.
-    pub(super) fn new(total: usize, is_enabled: bool) -> Self {
-        let bar = (is_enabled && io::stderr().is_terminal()).then(|| {
-            let style = ProgressStyle::with_template("{bar:40} {percent} %{msg}, {elapsed} so far, {eta} left");
-            let bar = ProgressBar::with_draw_target(Some(total as u64), ProgressDrawTarget::hidden());
-            let bar = bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
-            let weak_bar = bar.downgrade();
-            std::thread::spawn(move || {
-                std::thread::sleep(PROGRESS_DELAY);
-                if let Some(bar) = weak_bar.upgrade().filter(|bar| !bar.is_finished()) {
-                    bar.set_draw_target(ProgressDrawTarget::stderr());
-                    bar.enable_steady_tick(PROGRESS_DELAY / 4);
-                }
-            });
-            bar
-        });
-        Progress { bar }
-    }
-
-    /// Adds items to the total.
-    pub(super) fn extend(&mut self, items: usize) {
-        self.bar.iter().for_each(|bar| bar.inc_length(items as u64));
-    }
-
-    /// Advances the bar by some items.
-    pub(super) fn advance(&mut self, items: usize) {
-        self.bar.iter().for_each(|bar| bar.inc(items as u64));
-    }
-
-    /// Shows a message after the percentage.
-    pub(super) fn set_message(&self, text: impl FnOnce() -> String) {
-        if let Some(bar) = &self.bar {
-            bar.set_message(text());
-        }
-    }
-
-    /// Hides the bar while a closure prints.
-    pub(super) fn suspend<T>(&self, print: impl FnOnce() -> T) -> T {
-        match &self.bar {
-            Some(bar) => bar.suspend(print),
-            None => print(),
-        }
-    }
-
-    /// Removes the bar.
-    pub(super) fn finish(&self) {
-        if let Some(bar) = &self.bar {
-            bar.finish_and_clear();
-        }
-    }
 }

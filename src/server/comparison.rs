@@ -39,7 +39,7 @@ impl ProjectComparison<'_> {
             options: guard_options,
             reach: Reach::Users,
             wanted_words: &Default::default(),
-            progress: &mut |_| (),
+            progress: &mut |_, _, _| (),
         };
         let mut findings = Vec::new();
         for group in compare_layouts(&mut recorder.record_with_base(&versions)) {

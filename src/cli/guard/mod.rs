@@ -25,7 +25,7 @@ use camfort_guard::{
 };
 use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
 use camfort_project::workspace::revision::{self, CloneGaps, Revision};
-use camfort_project::workspace::{Driver, SourceOptions, SummaryCache};
+use camfort_project::workspace::{Driver, Side, SourceOptions, SummaryCache};
 use camfort_stencil::CheckOptions;
 use clap::{Args, ValueEnum};
 
@@ -34,10 +34,11 @@ use self::same_results::{ResultOutcome, Sameness};
 use super::Exit;
 use super::arguments::{ExcludeArguments, OutputArguments, PathArguments, SourceArguments};
 use super::baseline::{BaselineArguments, BaselineUse};
+use super::progress::Progress;
 use super::run::{self, OutputSettings};
 use super::settings::Settings;
 use super::summary::joined_clauses;
-use super::terminal::{Progress, Terminal};
+use super::terminal::Terminal;
 use crate::RULES;
 
 pub(super) const GUARD_EXAMPLES: &str = "\
@@ -172,6 +173,7 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
         report_build_directories(&discovery, &exclusions, terminal);
     }
 
+    let progress = Progress::new("finding the changes", !options.quiet);
     let old_options = |base: &Revision| settings.for_base(base, &named_paths, flags.clone(), config).source;
     let source_options = (&settings.source, &old_options as &dyn Fn(&Revision) -> SourceOptions);
     let mut named =
@@ -184,13 +186,21 @@ pub(super) fn run(arguments: &GuardArguments, terminal: &mut Terminal) -> anyhow
     if !options.quiet
         && let Some(note) = named.old.revision.as_ref().and_then(|base| base.note.as_ref())
     {
-        terminal.note(&format!("note: {note}"));
+        progress.suspend(|| terminal.note(&format!("note: {note}")));
     }
 
     let project = named.whole_project(base, &paths.paths, &exclusions);
     let scope = Scope::new(&driver, named, project);
-    let run =
-        GuardRun { driver, arguments, settings, baseline, named_paths: paths.paths, exclusions: &exclusions, scope };
+    let run = GuardRun {
+        driver,
+        arguments,
+        settings,
+        baseline,
+        named_paths: paths.paths,
+        exclusions: &exclusions,
+        scope,
+        progress,
+    };
     run.compare(!discovery.unreadable.is_empty(), terminal)
 }
 
@@ -253,6 +263,7 @@ struct GuardRun<'a> {
     named_paths: Vec<PathBuf>,
     exclusions: &'a Exclusions,
     scope: Scope,
+    progress: Progress,
 }
 
 impl GuardRun<'_> {
@@ -288,6 +299,7 @@ impl GuardRun<'_> {
             same_results.map(|sameness| self.compare_results(sameness, &recordings, &mut outcome)).transpose()?;
         let reported = results.as_ref().map_or(&[][..], |results| &results.findings);
         self.add_overruns(&recordings, reported, &mut outcome);
+        self.progress.finish();
         let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal) || has_unreadable_file;
         let has_pending_repairs = diff && !edits.is_empty();
         if fix || diff {
@@ -335,8 +347,10 @@ impl GuardRun<'_> {
         let driver = &self.driver;
         let stencils = &self.settings.stencils;
         let versions = self.scope.compared();
-        let visit_count = 3 * (versions.old.files.len() + versions.new.files.len());
-        let mut progress = Progress::new(visit_count, !self.arguments.output_options.quiet);
+        let mut show_progress = |side, done, total| match side {
+            Side::Old => self.progress.show_count("reading the old files", done, total),
+            Side::New => self.progress.show_count("reading the new files", done, total),
+        };
         let options = GuardOptions { rules: RULES, is_stencil_gate: self.arguments.same_stencils };
         let mut recordings = ProgramRecorder {
             driver,
@@ -344,11 +358,11 @@ impl GuardRun<'_> {
             reach: self.scope.reach,
             wanted_words: &self.scope.wanted_words,
             word_cache: &self.scope.word_cache,
-            progress: &mut |files| progress.advance(files),
+            progress: &mut show_progress,
         }
         .record_with_base(versions);
-        progress.finish();
 
+        self.progress.show("comparing the versions");
         let options = CheckOptions { stencils: stencils.clone(), ..CheckOptions::default() };
         let mut outcome = camfort_guard::compare_versions(driver, &mut recordings, versions, options);
         if recordings.has_unchanged_file {

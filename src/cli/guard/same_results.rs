@@ -10,7 +10,7 @@ use clap::ValueEnum;
 
 use super::{GuardRun, directives};
 
-use crate::terminal::Progress;
+use crate::progress::Progress;
 
 /// The meanings of "the same results".
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -59,7 +59,7 @@ impl GuardRun<'_> {
                 (false, false) => RunPolicy::Unproved,
             },
         };
-        let mut compared = run_procedures(&comparer, self.arguments.output_options.quiet)?;
+        let mut compared = run_procedures(&comparer, &self.progress)?;
 
         let levels = &self.settings.stencils.levels;
         let mut findings = Vec::new();
@@ -85,14 +85,16 @@ impl GuardRun<'_> {
     }
 }
 
-fn run_procedures(comparer: &ResultComparer<'_>, quiet: bool) -> anyhow::Result<ComparedResults> {
-    let mut progress = Progress::new(0, !quiet);
-    let results = comparer.compare(&mut |event| match event {
-        ResultProgress::Planned(procedures) => progress.extend(procedures),
-        ResultProgress::Finished => progress.advance(1),
-    });
-    progress.finish();
-    results
+fn run_procedures(comparer: &ResultComparer<'_>, progress: &Progress) -> anyhow::Result<ComparedResults> {
+    let mut done = 0;
+    let mut total = 0;
+    comparer.compare(&mut |event| {
+        match event {
+            ResultProgress::Planned(procedures) => total += procedures,
+            ResultProgress::Finished => done += 1,
+        }
+        progress.show_count("running procedures", done, total);
+    })
 }
 
 /// Withdraws the verdict "same" from each procedure that has one of the `faults`, which no run can show.

@@ -22,8 +22,9 @@ use chrono::Utc;
 use super::Exit;
 use super::flags::Flags;
 use super::log_commands::{EscapingWriter, StreamSyntax};
+use super::progress::Progress;
 use super::settings::Settings;
-use super::terminal::{Progress, Terminal, begin_report, report_path};
+use super::terminal::{Terminal, begin_report, report_path};
 
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 use camfort_diagnostics::counts::{Additive, counted};
@@ -70,7 +71,7 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
         first_occurrences: FirstOccurrences::default(),
         keeps_computations: arguments.output.format.is_rows() || arguments.output.format == SurveyFormat::Html,
         results: Mutex::new(Results { partial: partial_file, ..Results::default() }),
-        progress: Progress::new(2 * file_count, !arguments.quiet),
+        progress: Progress::new("finding modules", !arguments.quiet),
         file_count,
     };
     for package in &discovery.all {
@@ -216,7 +217,6 @@ struct Results {
     partial: Option<PartialFile>,
     /// The number of files that were analysed.
     files: u64,
-    lines: u64,
     /// The number of files that already had a result.
     skipped: u64,
     failures: Vec<String>,
@@ -229,16 +229,21 @@ impl SurveyRun {
             driver, results, progress, share, rows, first_occurrences, keeps_computations, file_count, ..
         } = self;
         let results = &*results;
-        let mut advance = || {
-            progress.advance(1);
+        let advance = || {
             let results = results.lock().unwrap_or_else(PoisonError::into_inner);
-            progress.set_message(|| format!(", {} of {file_count} files, {} lines", results.files, results.lines));
+            progress.show_count("analysing files", (results.files + results.skipped) as usize, *file_count);
         };
         // Each package is analysed by itself, so it must not include the files of another.
         let headers = self.source.headers.with_directories(std::slice::from_ref(&package.directory));
         let options = SourceOptions { headers, ..self.source.clone() };
-        let project =
-            driver.build_project(&package.files, &package.files, options, OtherFiles::Never, None, &mut advance);
+        let project = driver.build_project(
+            &package.files,
+            &package.files,
+            options,
+            OtherFiles::Never,
+            None,
+            progress.counter("finding modules", package.files.len()),
+        );
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.count == share.index);
         let numbered_files = package.files.iter().enumerate();
@@ -301,7 +306,6 @@ fn survey_file(
     let mut results = lock_results();
     results.coverage.add(&coverage);
     results.files += 1;
-    results.lines += counts.sizes.raw_lines;
     match &mut results.partial {
         Some(partial_file) => partial_file.add(&FileCounts { file: file.clone(), digest, counts })?,
         None => results.study.add(&file.package, &counts),

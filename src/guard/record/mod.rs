@@ -27,7 +27,7 @@ use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
 use camfort_project::workspace::words::WordCache;
 use camfort_project::workspace::{
-    Coverage, Driver, FileView, OtherFiles, Project, SummaryLookup, analyse_branches, is_long_line,
+    Coverage, Driver, FileView, OtherFiles, Project, Side, SummaryLookup, analyse_branches, is_long_line,
 };
 use camfort_source::{Configuration, SourceNote};
 use camfort_stencil::computations::{FileReadSummaries, SummaryLibrary};
@@ -269,8 +269,8 @@ pub struct ProgramRecorder<'r> {
     pub wanted_words: &'r BTreeSet<String>,
     /// The words of the texts that the run has already scanned.
     pub word_cache: &'r WordCache,
-    /// A progress callback, which receives the number of files visited since the last call.
-    pub progress: &'r mut dyn FnMut(usize),
+    /// A progress callback, which receives a version, the number of its files that are recorded, and their total.
+    pub progress: &'r mut dyn FnMut(Side, usize, usize),
 }
 
 impl ProgramRecorder<'_> {
@@ -290,13 +290,16 @@ impl ProgramRecorder<'_> {
         // The old version takes the files that are only mentioned from the recording of the new version.
         let least_recorded = if new_version.is_some() { Relevance::SharesNames } else { Relevance::Mentioned };
         let compared_files: Vec<SourceFile> = files_from(least_recorded).cloned().collect();
+        let side = if new_version.is_some() { Side::Old } else { Side::New };
+        let mut recorded_count = 0;
+        (self.progress)(side, recorded_count, compared_files.len());
         let project = self.driver.build_project(
             &program.paths(),
             &indexed_paths,
             program.options.clone(),
             OtherFiles::Never,
             None,
-            || (self.progress)(1),
+            || (),
         );
 
         let options = self.options;
@@ -318,7 +321,8 @@ impl ProgramRecorder<'_> {
             |file| &file.path,
             record,
             |file, result| {
-                (self.progress)(1);
+                recorded_count += 1;
+                (self.progress)(side, recorded_count, compared_files.len());
                 match result {
                     Ok(mut contribution) => {
                         all_spellings.append(&mut contribution.recorded_file.spellings);
@@ -340,7 +344,6 @@ impl ProgramRecorder<'_> {
     pub fn record_with_base(&mut self, versions: &Versions) -> RecordedVersions {
         let Versions { old: old_program, new: new_program } = versions;
         let (relevance_of, changed_words) = file_relevance(self, versions);
-        (self.progress)(old_program.files.len() + new_program.files.len());
         let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
 
         let adapt =

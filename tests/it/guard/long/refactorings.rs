@@ -555,7 +555,7 @@ fn suspicious(old_source: &str, new_source: &str) -> BTreeMap<usize, (&'static s
         reach: Reach::Users,
         wanted_words: &BTreeSet::new(),
         word_cache: &WordCache::default(),
-        progress: &mut |_| (),
+        progress: &mut |_, _, _| (),
     };
     let groups = compare_layouts(&mut recorder.record_with_base(&versions));
 
