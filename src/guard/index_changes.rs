@@ -93,6 +93,12 @@ impl IndexChanges {
         self.global_names.is_empty() && self.units.is_empty()
     }
 
+    /// Returns whether only ranges and subscripts have changed, and no layout or width.
+    pub fn is_within_procedures(&self) -> bool {
+        let mut changes = self.global_names.values().chain(self.units.values().flat_map(BTreeMap::values));
+        changes.all(|change| matches!(change, IndexChange::Unit(_)))
+    }
+
     /// Returns the files of the new version that have an affected unit, or mention an affected name.
     pub fn files<'s>(&self, driver: &Driver, scope: &'s Scope, project: &Project) -> Vec<&'s SourceFile> {
         let program = &scope.compared().new;

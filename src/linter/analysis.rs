@@ -14,7 +14,7 @@ use camfort_project::analysis::{Analysis, AnalysisState, Context, Session};
 use camfort_project::program::{Collector, FileModel, ProgramModel};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, serialised_digest};
 use camfort_requires::{CALL_ALWAYS_FAILS, RequireOptions, Requires};
-use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_shapes::{Selection, ShapeOptions, Shapes};
 use camfort_source::Configuration;
 use camfort_source::dependencies::untraced;
 use camfort_stencil::{Check, CheckOptions, CheckOutcome, SpecificationVerdicts};
@@ -234,6 +234,13 @@ impl ArrayRules {
         let mut state = AnalysisState::<Shapes>::new(options);
         state.analysis_mut().set_program(program);
         ArrayRules(state)
+    }
+
+    /// [Restricts](Shapes::restrict_to) the rules to some procedures.
+    #[must_use]
+    pub fn restricted_to(mut self, selection: Selection) -> Self {
+        self.0.analysis_mut().restrict_to(selection);
+        self
     }
 }
 

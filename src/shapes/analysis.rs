@@ -18,6 +18,7 @@ use super::kept::{DescribeReads, FileShapeSummary};
 use super::reasons::Mitigation;
 use super::rules;
 use super::schedule::Schedule;
+use super::selection::Selection;
 use crate::forward::{ProgramFacts, VerdictCounts};
 
 /// The options of `shapes`.
@@ -52,6 +53,7 @@ pub struct Shapes {
     answers: Arc<SharedAnswers>,
     program: Arc<ProgramModel>,
     cache: Option<ResultCache>,
+    selection: Option<Selection>,
 }
 
 impl Shapes {
@@ -60,6 +62,13 @@ impl Shapes {
         let variant = (self.options.solver, self.options.report_possible);
         self.cache = program.cache.as_ref().map(|cache| cache.with_variant(&variant));
         self.program = program;
+    }
+
+    /// Restricts the analysis to some procedures. Their findings then include those that their callers would excuse.
+    /// This must follow [`Shapes::set_program`].
+    pub fn restrict_to(&mut self, selection: Selection) {
+        self.cache = None;
+        self.selection = Some(selection);
     }
 
     /// Returns the findings of the A rules in one configuration of a file, before levels and `allow` comments apply.
@@ -76,7 +85,7 @@ impl Shapes {
     ) -> String {
         let facts = self.facts(view);
         let request = FileRequest { solver, answers: Arc::default(), facts, report_possible: false, dump: true };
-        let schedule = Schedule::new(view, &self.program, summaries);
+        let schedule = Schedule::new(view, &self.program, self.selection.as_ref(), summaries);
         schedule.run(schedule.new_components(), &request, None).dump(view.tree())
     }
 
@@ -100,7 +109,7 @@ impl Analysis for Shapes {
     type Outcome = ShapesOutcome;
 
     fn new(options: ShapeOptions) -> Self {
-        Shapes { options, answers: Arc::default(), program: Arc::default(), cache: None }
+        Shapes { options, answers: Arc::default(), program: Arc::default(), cache: None, selection: None }
     }
 
     fn prepare(&mut self, collector: &mut Collector<'_, '_>) {
@@ -108,7 +117,10 @@ impl Analysis for Shapes {
     }
 
     fn dependencies(&self, view: &FileView<'_>) -> Vec<PathBuf> {
-        self.program.callee_files(view)
+        match &self.selection {
+            Some(selection) => selection.callee_files(view.path()),
+            None => self.program.callee_files(view),
+        }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileShapeSummary>) -> FileShapeSummary {
@@ -116,7 +128,7 @@ impl Analysis for Shapes {
         let (answers, facts) = (self.answers.clone(), self.facts(view));
         let request = FileRequest { solver, answers, facts, report_possible, dump: false };
         let summarise = || {
-            let schedule = Schedule::new(view, &self.program, summaries);
+            let schedule = Schedule::new(view, &self.program, self.selection.as_ref(), summaries);
             let shapes = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
             let (certain_units, mut shapes) = (shapes.units_with_certain_findings(), shapes.into_cached());
             if certain_units.is_empty() {
@@ -126,7 +138,7 @@ impl Analysis for Shapes {
             let reduced_build = (view.names().without_degenerate_imports(view.tree()), Mitigation::DegenerateConstant);
             for (names, reason) in [reduced_build, (view.names_in_any_build(), Mitigation::ConditionalConstant)] {
                 let Some(view) = names.map(|names| view.with_names(names)) else { continue };
-                let schedule = Schedule::new(&view, &self.program, summaries);
+                let schedule = Schedule::new(&view, &self.program, self.selection.as_ref(), summaries);
                 let results = schedule.run(schedule.components_containing_or_calling(&certain_units), &request, None);
                 shapes.downgrade_unconfirmed(&results.into_cached(), &reason);
             }

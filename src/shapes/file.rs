@@ -129,12 +129,14 @@ pub(super) struct FileShapes {
 }
 
 impl FileShapes {
-    /// Combines the results of the components of a file.
-    pub(super) fn new(calls: &FileCalls<'_>, components: Vec<Arc<ComponentShapes>>) -> Self {
+    /// Combines the results of the components of a file. No proviso excuses a finding unless `has_all_callers` is set.
+    pub(super) fn new(calls: &FileCalls<'_>, components: Vec<Arc<ComponentShapes>>, has_all_callers: bool) -> Self {
         let (mut outcomes, mut procedures) = (BTreeMap::new(), BTreeMap::new());
         let mut provisos = SatisfiedProvisos::default();
         for component in &components {
-            component.satisfied_provisos.0.iter().for_each(|(&callee, results)| provisos.add_call(callee, results));
+            if has_all_callers {
+                component.satisfied_provisos.0.iter().for_each(|(&callee, results)| provisos.add_call(callee, results));
+            }
             for (unit, outcome, summary) in &component.units {
                 outcomes.insert(*unit, outcome.clone());
                 procedures.extend(summary.clone().map(|summary| (*unit, summary)));

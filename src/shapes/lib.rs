@@ -32,6 +32,7 @@ mod provenance;
 mod reasons;
 mod rules;
 mod schedule;
+mod selection;
 mod statement;
 mod storage;
 mod subscript;
@@ -41,6 +42,7 @@ mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
 pub use kept::{DescribeReads, FileShapeSummary};
+pub use selection::{ProcedureNames, Selection, procedure_name};
 
 /// The identifiers of the reasons that can lower a finding of the A rules.
 pub const REASONS: &[&str] = reasons::Mitigation::IDENTIFIERS;

@@ -24,6 +24,7 @@ use serde::{Deserialize, Serialize};
 
 use super::file::{ComponentShapes, FileRequest, FileShapes, UnitAnalysis};
 use super::kept::FileShapeSummary;
+use super::selection::Selection;
 
 /// The number of executable statements from which the results of a file's components are stored. A smaller file is
 /// analysed again in a few milliseconds.
@@ -33,6 +34,8 @@ const MIN_STATEMENTS_TO_STORE: usize = 300;
 pub(super) struct Schedule<'v> {
     view: &'v FileView<'v>,
     program: &'v ProgramModel,
+    /// The procedures to which the analysis is restricted.
+    selection: Option<&'v Selection>,
     other_summaries: &'v SummaryLookup<'v, FileShapeSummary>,
     calls: Traced<FileCalls<'v>>,
     /// The components, callees before their callers.
@@ -55,6 +58,7 @@ impl<'v> Schedule<'v> {
     pub(super) fn new(
         view: &'v FileView<'v>,
         program: &'v ProgramModel,
+        selection: Option<&'v Selection>,
         summaries: &'v SummaryLookup<'v, FileShapeSummary>,
     ) -> Self {
         let traced_calls = Traced::new(|| FileCalls::new(view, &program.calls));
@@ -66,7 +70,7 @@ impl<'v> Schedule<'v> {
             index_of.extend(units.iter().map(|&unit| (unit, components.len())));
             components.push(ScheduledComponent { units, is_recursive, callees });
         }
-        Schedule { view, program, other_summaries: summaries, calls: traced_calls, components }
+        Schedule { view, program, selection, other_summaries: summaries, calls: traced_calls, components }
     }
 
     fn calls(&self) -> &FileCalls<'v> {
@@ -99,6 +103,11 @@ impl<'v> Schedule<'v> {
         request: &FileRequest<'v>,
         cache: Option<&ResultCache>,
     ) -> FileShapes {
+        if let Some(selection) = self.selection {
+            for (is_wanted, component) in is_wanted.iter_mut().zip(&self.components) {
+                *is_wanted &= component.units.iter().any(|&unit| selection.contains(self.view, unit));
+            }
+        }
         for (index, component) in self.components.iter().enumerate().rev() {
             if is_wanted[index] {
                 component.callees.iter().for_each(|&callee| is_wanted[callee] = true);
@@ -121,7 +130,8 @@ impl<'v> Schedule<'v> {
                 StoredComponents(keys.iter().filter_map(keyed_result).collect())
             }),
         }
-        FileShapes::new(self.calls(), results.into_iter().filter_map(OnceLock::into_inner).collect())
+        let has_all_callers = self.selection.is_none();
+        FileShapes::new(self.calls(), results.into_iter().filter_map(OnceLock::into_inner).collect(), has_all_callers)
     }
 
     /// Fills in the missing results of the wanted components.

@@ -2,7 +2,8 @@
 //! widths, ranges or offsets has caused.
 //!
 //! The A rules, U002 and U004 run on the affected files of the new version. The old version is analysed only for the
-//! files in which they find something.
+//! files in which they find something. If only ranges and subscripts have changed, the A rules first examine just the
+//! edited procedures and their callers, and a file is analysed as a whole only if that finds something.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -17,8 +18,8 @@ use camfort_linter::ArrayRules;
 use camfort_project::analysis::Analysis;
 use camfort_project::program::ProgramModel;
 use camfort_project::workspace::program::{Program, SourceFile};
-use camfort_project::workspace::{Driver, OtherFiles, Project};
-use camfort_shapes::{ShapeOptions, Shapes};
+use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
+use camfort_shapes::{ProcedureNames, Selection, ShapeOptions, Shapes, procedure_name};
 
 use super::GuardRun;
 use super::allocations::MissingAllocations;
@@ -37,6 +38,7 @@ impl GuardRun<'_> {
         if changes.is_empty() {
             return;
         }
+        self.progress.show("looking for new overruns");
         let base = Path::new(&self.arguments.base);
         let other_files = scope.compared().other_files(base, &self.named_paths, self.exclusions);
         let mut options = self.settings.shape_options();
@@ -72,10 +74,7 @@ impl OverrunSearch<'_> {
     fn new_findings(&self, outcome: &GuardOutcome) -> Vec<Finding> {
         let versions = self.scope.compared();
         let [old_others, new_others] = &self.other_files;
-        let project = self.index(&versions.new, new_others);
-        let mut new = self.analyse(&project, &self.changes.files(self.driver, self.scope, &project));
-        drop(project);
-        new.retain(|file, findings| findings.iter().any(|finding| self.cause(file, finding, outcome).is_some()));
+        let new = self.suspect_files(&self.index(&versions.new, new_others), outcome);
         if new.is_empty() {
             return Vec::new();
         }
@@ -83,7 +82,8 @@ impl OverrunSearch<'_> {
         let correspondence = outcome.comparison.correspondence();
         let old_names = BTreeSet::from_iter(new.keys().flat_map(|file| correspondence.old_files(file)));
         let old_files = Vec::from_iter(versions.old.files.iter().filter(|file| old_names.contains(file.name.as_str())));
-        let mut old = self.analyse(&self.index(&versions.old, old_others), &old_files);
+        let project = self.index(&versions.old, old_others);
+        let mut old = self.analyse(&project, &self.model(&project, &old_files), &old_files, None);
         for (file, findings) in &mut old {
             for placed in findings {
                 placed.rename(correspondence, file);
@@ -113,19 +113,69 @@ impl OverrunSearch<'_> {
         findings
     }
 
+    /// Returns the findings of each file of the new version in which a change explains some finding.
+    fn suspect_files(&self, project: &Arc<Project>, outcome: &GuardOutcome) -> BTreeMap<&str, Vec<PlacedFinding>> {
+        let mut files = self.changes.files(self.driver, self.scope, project);
+        let program = self.model(project, &files);
+        let is_suspect = |file: &str, findings: &[PlacedFinding]| {
+            findings.iter().any(|finding| self.cause(file, finding, outcome).is_some())
+        };
+        if self.changes.is_within_procedures() {
+            let select = || Selection::new(project, &program, &self.affected_procedures(project, &files));
+            let findings = self.analyse(project, &program, &files, Some(self.driver.install(select)));
+            files.retain(|file| is_suspect(&file.name, &findings[file.name.as_str()]));
+        }
+
+        let mut findings = self.analyse(project, &program, &files, None);
+        findings.retain(|file, findings| is_suspect(file, findings));
+        findings
+    }
+
+    /// Returns the procedures of some files that were edited or mention an edited one, in any configuration.
+    fn affected_procedures(&self, project: &Project, files: &[&SourceFile]) -> ProcedureNames {
+        let mut procedures = ProcedureNames::new();
+        for file in files {
+            let Ok(primary) = project.read(&file.path) else { continue };
+            let names = procedures.entry(file.path.clone()).or_default();
+            for tree in primary.configurations().iter().map(FileView::tree) {
+                for (id, statement) in tree.statements.iter_enumerated() {
+                    let Some(name) = tree.unit_of[id].map(|unit| procedure_name(tree, unit)) else { continue };
+                    let code = || String::from_utf8_lossy(tree.source.texts.bytes(statement.span)).to_lowercase();
+                    let unit = (!name.is_empty()).then_some(name);
+                    if !names.contains(name) && self.changes.cause(&file.name, unit, &code()).is_some() {
+                        names.insert(name.to_owned());
+                    }
+                }
+            }
+        }
+        procedures
+    }
+
+    fn model(&self, project: &Arc<Project>, files: &[&SourceFile]) -> Arc<ProgramModel> {
+        let paths = Vec::from_iter(files.iter().map(|file| file.path.as_path()));
+        Arc::new(ProgramModel::for_files(project, self.driver, &paths))
+    }
+
     fn index(&self, program: &Program, other_files: &[PathBuf]) -> Arc<Project> {
         let paths = program.paths();
         let others = || other_files.to_vec();
-        let options = program.options.clone();
+        let options = SourceOptions { omission: Shapes::OMISSION, ..program.options.clone() };
         Arc::new(self.driver.build_project(&paths, &paths, options, OtherFiles::Always(&others), None, || ()))
     }
 
     /// Returns the findings in some files of a project, by the names of the files.
-    fn analyse<'f>(&self, project: &Arc<Project>, files: &[&'f SourceFile]) -> BTreeMap<&'f str, Vec<PlacedFinding>> {
-        let paths = Vec::from_iter(files.iter().map(|file| file.path.as_path()));
-        let program = Arc::new(ProgramModel::for_files(project, self.driver, &paths));
-        let arrays = ArrayRules::new(self.options.clone(), Arc::clone(&program));
-        let families: [&dyn Family; 3] = [&arrays, &MissingAllocations(&program), &Undefined];
+    fn analyse<'f>(
+        &self,
+        project: &Project,
+        program: &Arc<ProgramModel>,
+        files: &[&'f SourceFile],
+        selection: Option<Selection>,
+    ) -> BTreeMap<&'f str, Vec<PlacedFinding>> {
+        let mut arrays = ArrayRules::new(self.options.clone(), Arc::clone(program));
+        if let Some(selection) = selection {
+            arrays = arrays.restricted_to(selection);
+        }
+        let families: [&dyn Family; 3] = [&arrays, &MissingAllocations(program), &Undefined];
         let findings = self.driver.map(files, |file| {
             // The comparison has already reported a file that cannot be read.
             let Ok(view) = project.read(&file.path) else { return Vec::new() };
