@@ -14,11 +14,11 @@ use camfort_source::SourceText;
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{
-    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, describe_as_specified,
-    open_operator_claims, specified_totals,
+    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, covered_arrays,
+    describe_as_specified, open_operator_claims, specified_totals,
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
-use super::infer::{self, DraftCache, Inference};
+use super::infer::{self, Demand, DraftCache, Inference};
 use super::library::ProgramLibrary;
 use super::rules;
 use super::spec::CommentLayout;
@@ -83,7 +83,10 @@ pub enum AnalysisDepth {
     Specified,
     /// All computations.
     Computations,
-    /// Like `Inference`, but a computation that is evidently pointwise and has no specification may list no arrays.
+    /// Like `StencilInference`, but only the specifications that the file lacks are inferred.
+    MissingStencils,
+    /// Like `Inference`, but a computation that is evidently pointwise and has no specification may list no arrays, and
+    /// a part has only the specifications that a plain `infer` may write.
     StencilInference,
     /// All computations, with their inferred specifications.
     Inference,
@@ -179,17 +182,20 @@ impl Stencils {
         let comments = file.specifications.attached.iter();
         let specified_statements = BTreeSet::from_iter(comments.clone().map(|comment| comment.statement));
         let operators = comments.filter(|comment| comment.specification.operator().is_some());
+        let sums = operators.clone().filter_map(|comment| comment.specification.operator());
+        let has_element_factor = sums.flat_map(|sum| sum.names()).any(|factor| factor.ends_with(')'));
         let operator_statements = BTreeSet::from_iter(operators.map(|comment| comment.statement));
         let has_operator = &|statement| operator_statements.contains(&statement);
         let any_build = context.summaries.in_any_build();
         let library = if paper_mode { &context.summaries } else { &any_build };
-        let request = Request { paper_mode, selection: file.selection(), is_wanted, has_operator, library };
+        let request =
+            Request { paper_mode, selection: file.selection(), is_wanted, has_operator, has_element_factor, library };
         file.computations = computations::computations(view.tree(), view.names(), &specified_statements, request);
 
         // A comment must hold in every build, so it cannot describe `a(i+HALO)` if the build chooses the macro.
         let builds = (!paper_mode && !file.computations.is_empty()).then(|| Builds {
             variations: Variations::new(&view),
-            openmp: OpenMpBuild::new(file.configured_view, &specified_statements, request),
+            openmp: OpenMpBuild::new(file.configured_view, &file.computations, &specified_statements, request),
         });
         let withdraw = |computation: &mut Computation| builds.iter().for_each(|builds| builds.withdraw(computation));
         file.computations.iter_mut().for_each(withdraw);
@@ -200,8 +206,9 @@ impl Stencils {
         }
 
         // Inference comes first, because a comment can change how the reads of its arrays are described.
-        if matches!(file.depth, AnalysisDepth::StencilInference | AnalysisDepth::Inference) {
-            file.inference = infer::infer(view.tree(), &file.computations, &self.options, &self.drafts);
+        if let Some(demand) = file.demand() {
+            file.inference =
+                infer::infer_demanded(view.tree(), &file.computations, &demand, &self.options, &self.drafts);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
         apply_descriptions(&mut file.computations, descriptions, &withdraw);
@@ -268,7 +275,8 @@ impl Stencils {
     ) -> CheckedFile {
         let request = CheckRequest {
             require,
-            wants_hints: self.options.finds_hints && file.depth != AnalysisDepth::Lines,
+            wants_hints: self.options.finds_hints
+                && !matches!(file.depth, AnalysisDepth::Lines | AnalysisDepth::MissingStencils),
             options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),
             is_compiled_elsewhere: &|path, line| {
@@ -346,8 +354,20 @@ impl StencilFile<'_> {
             AnalysisDepth::Lines => Selection::SpecifiedLines,
             AnalysisDepth::Specified => Selection::SpecifiedUnits,
             AnalysisDepth::Computations => Selection::Roots,
-            AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
-            AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
+            AnalysisDepth::MissingStencils | AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
+            AnalysisDepth::MissingStencils | AnalysisDepth::StencilInference | AnalysisDepth::Inference => {
+                Selection::All
+            }
+        }
+    }
+
+    /// Returns the specifications that the depth of the analysis needs, if it needs any.
+    fn demand(&self) -> Option<Demand> {
+        match self.depth {
+            AnalysisDepth::Lines | AnalysisDepth::Specified | AnalysisDepth::Computations => None,
+            AnalysisDepth::MissingStencils => Some(Demand::Missing(covered_arrays(self.check_input(&self.scopes())))),
+            AnalysisDepth::StencilInference => Some(Demand::Written),
+            AnalysisDepth::Inference => Some(Demand::All),
         }
     }
 

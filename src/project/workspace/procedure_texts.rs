@@ -25,14 +25,7 @@ pub struct ProcedureTexts {
 
 impl ProcedureTexts {
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
-        let is_procedure = |unit: &UnitId| {
-            let kind = tree.units[*unit].kind;
-            kind == UnitKind::MainProgram || kind.is_subprogram()
-        };
-        let outermost_procedure = |unit: UnitId| {
-            std::iter::successors(Some(unit), |&inner| tree.units[inner].parent).filter(is_procedure).last()
-        };
-        let owners: Vec<Option<UnitId>> = tree.units.indices().map(outermost_procedure).collect();
+        let owners: Vec<Option<UnitId>> = tree.units.indices().map(|unit| outermost_procedure(tree, unit)).collect();
         let mut context_hasher = WideHasher::default();
         for id in tree.statements.indices() {
             // The END of a module moves whenever a line is added to any of its procedures.
@@ -59,6 +52,15 @@ impl ProcedureTexts {
     pub(super) fn contains(&self, digest: u128) -> bool {
         self.all.contains(&digest)
     }
+}
+
+/// Returns the outermost procedure or main program that is a unit or contains it.
+pub fn outermost_procedure(tree: &Tree, unit: UnitId) -> Option<UnitId> {
+    let is_procedure = |unit: &UnitId| {
+        let kind = tree.units[*unit].kind;
+        kind == UnitKind::MainProgram || kind.is_subprogram()
+    };
+    std::iter::successors(Some(unit), |&inner| tree.units[inner].parent).filter(is_procedure).last()
 }
 
 fn digest_of_procedure(tree: &Tree, resolved: &Resolved, unit: UnitId) -> u128 {

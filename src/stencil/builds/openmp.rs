@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_project::workspace::FileView;
-use camfort_source::{Span, is_conditional_line};
-use camfort_syntax::{StatementId, Tree};
+use camfort_project::workspace::{FileView, outermost_procedure};
+use camfort_semantics::procedures::FileProcedures;
+use camfort_source::{Comment, Span, is_conditional_line};
+use camfort_syntax::{StatementId, Tree, UnitId};
 
 use crate::computations::{
     ArrayAccess, Computation, ComputationId, Offsets, Reason, Request, Selection, computations, parts_of,
@@ -17,18 +18,22 @@ pub(crate) struct OpenMpBuild<'t> {
     tree: &'t Tree,
     /// The statements with OpenMP, by their offset in the file without it.
     by_start: BTreeMap<u32, StatementId>,
+    /// The units of `tree` that a `!$` line may change.
+    units: BTreeSet<UnitId>,
     computations: Vec<Computation>,
 }
 
 impl<'t> OpenMpBuild<'t> {
-    /// Analyses a file, or returns `None` if it has no `!$` line. `request` is that of the analysis without OpenMP.
+    /// Analyses a file, or returns `None` if no `!$` line can change its `serial_computations`, which `request` gave.
     pub(crate) fn new(
         view: &'t FileView<'_>,
+        serial_computations: &[Computation],
         specified_statements: &BTreeSet<StatementId>,
         request: Request<'_>,
     ) -> Option<Self> {
         let (tree, texts) = (view.tree(), view.texts());
-        if !has_conditional_line(view) {
+        let units = affected_units(view, serial_computations.iter().map(|computation| computation.unit).collect());
+        if units.is_empty() {
             return None;
         }
 
@@ -39,13 +44,20 @@ impl<'t> OpenMpBuild<'t> {
         let start_of = |span: Span| if has_same_texts { span.start } else { translate(span).start };
         let statements = parallel_view.tree().statements.iter_enumerated();
         let by_start = statements.map(|(id, statement)| (start_of(statement.span), id)).collect();
-        let mut build = OpenMpBuild { tree, by_start, computations: Vec::new() };
+        let mut build = OpenMpBuild { tree, by_start, units, computations: Vec::new() };
 
-        let specified_statements = specified_statements.iter().filter_map(|&id| build.counterpart(id)).collect();
+        let is_affected = |id: &StatementId| tree.unit_of[*id].is_some_and(|unit| build.units.contains(&unit));
+        let specified = specified_statements.iter().copied().filter(is_affected);
+        let originals = BTreeMap::from_iter(specified.filter_map(|id| Some((build.counterpart(id)?, id))));
+        let has_operator = &|id| originals.get(&id).is_some_and(|&original| (request.has_operator)(original));
+        let unit_paths = BTreeSet::from_iter(build.units.iter().map(|&unit| tree.unit_path(unit)));
+        let is_wanted = &|path: &str| unit_paths.contains(path);
+
         // A statement may be pointwise only with OpenMP, and its arrays must still be compared.
         let selection = if request.selection == Selection::Stencils { Selection::All } else { request.selection };
         let (tree, resolved) = (parallel_view.tree(), parallel_view.names());
-        build.computations = computations(tree, resolved, &specified_statements, Request { selection, ..request });
+        let request = Request { selection, is_wanted, has_operator, ..request };
+        build.computations = computations(tree, resolved, &originals.keys().copied().collect(), request);
         Some(build)
     }
 
@@ -55,6 +67,9 @@ impl<'t> OpenMpBuild<'t> {
 
     /// Removes the description of each array that is read differently with OpenMP.
     pub(crate) fn withdraw_changed(&self, computation: &mut Computation) {
+        if !self.units.contains(&computation.unit) {
+            return;
+        }
         let id =
             self.counterpart(computation.statement).map(|statement| ComputationId { statement, ..computation.id() });
         let index = id.and_then(|id| self.computations.binary_search_by_key(&id, Computation::id).ok());
@@ -87,8 +102,32 @@ impl<'t> OpenMpBuild<'t> {
     }
 }
 
-pub(super) fn has_conditional_line(view: &FileView<'_>) -> bool {
-    view.tree().source.comments.iter().any(|comment| is_conditional_line(view.texts().bytes(comment.span)))
+/// Returns those of some units that a `!$` line may change. A line inside a procedure concerns that procedure, with its
+/// host and internal procedures, and their callers. Any other line concerns all units.
+fn affected_units(view: &FileView<'_>, mut units: BTreeSet<UnitId>) -> BTreeSet<UnitId> {
+    let tree = view.tree();
+    let procedure_at = |index: u32| outermost_procedure(tree, (*tree.unit_of.get(StatementId::from_raw(index))?)?);
+    let procedure_around = |line: &Comment| {
+        let previous = procedure_at(line.statements_before.checked_sub(1)?)?;
+        (procedure_at(line.statements_before) == Some(previous)).then_some(previous)
+    };
+    let Some(changed) = conditional_lines(view).map(procedure_around).collect::<Option<BTreeSet<_>>>() else {
+        return units;
+    };
+    if changed.is_empty() {
+        return changed;
+    }
+
+    let procedures = FileProcedures::new(tree, view.names());
+    let is_changed = |unit| outermost_procedure(tree, unit).is_some_and(|procedure| changed.contains(&procedure));
+    units.retain(|&unit| is_changed(unit) || procedures.with_callees(vec![unit]).into_iter().any(is_changed));
+    units
+}
+
+/// Returns the `!$` lines of a file.
+pub(super) fn conditional_lines<'v>(view: &'v FileView<'_>) -> impl Iterator<Item = &'v Comment> {
+    let source = &view.tree().source;
+    source.comments.iter().filter(|comment| is_conditional_line(source.texts.bytes(comment.span)))
 }
 
 fn has_same_reads(access: &ArrayAccess, other: &ArrayAccess) -> bool {

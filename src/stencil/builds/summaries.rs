@@ -8,14 +8,14 @@ use camfort_semantics::procedures::FileProcedures;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::Variations;
-use super::openmp::has_conditional_line;
+use super::openmp::conditional_lines;
 use crate::computations::{FileReadSummaries, OutputArgument, SummaryLibrary, file_summaries};
 
 /// Returns the summary of each procedure on which all configurations that compile it agree.
 pub(crate) fn summarise_for_any_build(view: &FileView<'_>, library: &dyn SummaryLibrary) -> FileReadSummaries {
     let mut views = view.configurations();
     // A line such as `!$ k = k + 1` is compiled only with OpenMP, which is therefore one more build.
-    if has_conditional_line(view) {
+    if conditional_lines(view).next().is_some() {
         views.push(view.in_openmp_build());
     }
 

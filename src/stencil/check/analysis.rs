@@ -1,10 +1,11 @@
 //! The analysis `check`: verifies every specification of a file against its code.
 
 use std::collections::BTreeSet;
+use std::fmt;
 use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Note, Rule, sort_findings};
-use camfort_project::analysis::{Analysis, Context, analyse};
+use camfort_project::analysis::{Analysis, AnalysisState, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with_condition};
 use camfort_solve::Solver;
 use camfort_syntax::nesting::Omission;
@@ -31,8 +32,19 @@ pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     pub verdicts: SpecificationVerdicts,
-    /// The options with which `infer` would write the required specifications.
-    options: Arc<StencilOptions>,
+    is_paper: bool,
+    required: RequiredComments,
+}
+
+/// The analysis that would write the required specifications. All files share it, because the includers of a header
+/// need each other's results.
+#[derive(Clone)]
+struct RequiredComments(Arc<AnalysisState<Infer>>);
+
+impl fmt::Debug for RequiredComments {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("RequiredComments")
+    }
 }
 
 impl CheckOutcome {
@@ -50,8 +62,8 @@ impl CheckOutcome {
             return;
         }
 
-        let options = InferOptions { stencils: (*self.options).clone(), omits_pointwise: true, ..Default::default() };
-        let InferOutcome { inference, covered, .. } = analyse::<Infer>(view, options);
+        let InferOutcome { inference, covered, .. } =
+            Infer::merge_branches(view, &|view| self.required.0.analyse(view));
         let mut missing = BTreeSet::new();
         for computation in &inference.computations {
             let covered_names = covered.get(&computation.id());
@@ -110,8 +122,7 @@ impl CheckOutcome {
 pub struct Check {
     stencils: Stencils,
     require: bool,
-    /// The options with which `infer` would write the required specifications.
-    required_options: Arc<StencilOptions>,
+    required: RequiredComments,
 }
 
 impl Analysis for Check {
@@ -126,8 +137,10 @@ impl Analysis for Check {
     fn new(options: CheckOptions) -> Self {
         let CheckOptions { stencils, require } = options;
 
-        let required_options = Arc::new(StencilOptions { finds_hints: false, ..stencils.clone() });
-        Check { stencils: Stencils::new(stencils), require, required_options }
+        let without_hints = StencilOptions { finds_hints: false, ..stencils.clone() };
+        let options = InferOptions { stencils: without_hints, omits_pointwise: true, ..InferOptions::default() };
+        let required = RequiredComments(Arc::new(AnalysisState::new(options)));
+        Check { stencils: Stencils::new(stencils), require, required }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -143,7 +156,7 @@ impl Analysis for Check {
         other_outcomes
             .into_iter()
             .for_each(|outcome| merged_outcome.verdicts.add_configuration(view, outcome.verdicts));
-        if !merged_outcome.options.paper {
+        if !merged_outcome.is_paper {
             merged_outcome.add_combinations(view, analyse);
         }
         merged_outcome.withdraw_impossible_requirements(view);
@@ -160,17 +173,23 @@ impl Check {
         context: &Context<'_, FileReadSummaries>,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
-        let depth = if self.require { AnalysisDepth::Inference } else { AnalysisDepth::Specified };
-        let check = |depth| {
-            self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, self.require, filter)
-        };
+        // Other views only confirm a finding, or combine branches. No missing specification is reported for them.
+        let is_this_view = |other: &FileView<'_>| other.configuration() == view.configuration();
+        let require = self.require && view.primary().configurations().iter().any(is_this_view);
+        let check =
+            |depth| self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, require, filter);
         let all_hold =
             |file: &CheckedFile| file.verdicts.attached.iter().all(|(_, verdict)| *verdict == Verdict::Holds);
 
-        // The specified lines alone can show that all specifications hold.
-        let quick_result = if depth == AnalysisDepth::Specified { Some(check(AnalysisDepth::Lines)) } else { None };
-        let CheckedFile { findings, verdicts, .. } = quick_result.filter(all_hold).unwrap_or_else(|| check(depth));
-        CheckOutcome { findings, verdicts, options: Arc::clone(&self.required_options) }
+        // A quick analysis can show that all specifications hold, but the explanation of a failure needs more.
+        let (quick_depth, depth) = match (require, self.stencils.options.annotates_all) {
+            (false, _) => (Some(AnalysisDepth::Lines), AnalysisDepth::Specified),
+            (true, false) => (Some(AnalysisDepth::MissingStencils), AnalysisDepth::Inference),
+            (true, true) => (None, AnalysisDepth::Inference),
+        };
+        let CheckedFile { findings, verdicts, .. } =
+            quick_depth.map(check).filter(all_hold).unwrap_or_else(|| check(depth));
+        CheckOutcome { findings, verdicts, is_paper: self.stencils.options.paper, required: self.required.clone() }
     }
 
     /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can

@@ -12,7 +12,7 @@ use super::checked_claim::holds;
 use super::claim::{Claim, ComputationArray, DenotedClaim, denote, evaluate_region};
 use super::conformance::region_violation;
 use super::input::CheckInput;
-use super::locate::locate_claim;
+use super::locate::{locate_claim, located_claims};
 use crate::attach::AttachedSpecification;
 use crate::computations::first_on_line;
 use crate::computations::{
@@ -32,13 +32,9 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
     }
 
     let mut groups: BTreeMap<(ComputationId, usize), Vec<Claim<'_>>> = BTreeMap::new();
-    for (number, attachment) in input.specifications.attached.iter().enumerate() {
-        for name in &attachment.specification.variables {
-            let Ok(claim) = locate_claim(input, number, attachment, name) else { continue };
-            let Claim { computation, array, .. } = claim;
-            if computation.is_detailed == is_detailed && computation.has_interpretations(array.index) {
-                groups.entry((computation.id(), array.index)).or_default().push(claim);
-            }
+    for claim @ Claim { computation, array, .. } in located_claims(input) {
+        if computation.is_detailed == is_detailed && computation.has_interpretations(array.index) {
+            groups.entry((computation.id(), array.index)).or_default().push(claim);
         }
     }
 

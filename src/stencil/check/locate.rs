@@ -12,6 +12,7 @@ use super::finding::not_read_finding;
 use super::input::CheckInput;
 use crate::attach::{AttachedSpecification, NO_COMPUTATION, RegionScopes, finding, name_span};
 use crate::computations::{Computation, statements_on_line};
+use crate::infer::CoveredArrays;
 use crate::rules;
 use crate::spec::{ComputationKind, SpelledName};
 
@@ -43,6 +44,27 @@ pub(super) fn locate_claim<'s>(
         }
     };
     Ok(Claim { specification_index: number, attached: attachment, variable, computation, array })
+}
+
+/// Returns the arrays that have a specification, whether or not it holds.
+pub(crate) fn covered_arrays(input: CheckInput<'_>) -> CoveredArrays {
+    arrays_of_claims(located_claims(input))
+}
+
+/// Returns the claims of a file whose arrays can be found.
+pub(super) fn located_claims(input: CheckInput<'_>) -> impl Iterator<Item = Claim<'_>> {
+    input.specifications.attached.iter().enumerate().flat_map(move |(number, attachment)| {
+        let names = attachment.specification.variables.iter();
+        names.filter_map(move |name| locate_claim(input, number, attachment, name).ok())
+    })
+}
+
+pub(super) fn arrays_of_claims<'s>(claims: impl Iterator<Item = Claim<'s>>) -> CoveredArrays {
+    let mut arrays = CoveredArrays::new();
+    for claim in claims {
+        arrays.entry(claim.computation.id()).or_default().insert(claim.array.name());
+    }
+    arrays
 }
 
 /// Returns the computations that a comment directly above a statement covers.

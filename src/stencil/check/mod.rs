@@ -41,7 +41,6 @@ use camfort_syntax::StatementId;
 
 use super::attach::{AttachedSpecification, RegionScopes, stranded_message, whole_span};
 use super::computations::ComputationId;
-use super::infer::CoveredArrays;
 use super::rules;
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
@@ -50,6 +49,7 @@ pub use checked_claim::{CheckedClaim, check_specification_claims};
 pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, DetailedClaims};
 pub(crate) use interpret::{Descriptions, describe_as_specified, specified_totals};
+pub(crate) use locate::covered_arrays;
 pub use notation::offsets_text;
 pub(crate) use notation::union_phrase;
 pub use verdict::{SpecificationVerdicts, StaleClaim, Verdict};
@@ -94,10 +94,9 @@ pub fn check(
         }
     }
 
-    let mut covered_arrays = CoveredArrays::new();
-    for ((id, ..), claims) in groups {
+    let covered_arrays = locate::arrays_of_claims(groups.values().flatten().copied());
+    for claims in groups.into_values() {
         let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
-        covered_arrays.entry(id).or_default().extend(claims.first().map(|claim| claim.array.name()));
         let finding_count = checker.findings.len();
         let verdict = checker.check_claims(claims.clone());
         checker.findings[finding_count..].iter_mut().for_each(|finding| record_stale_claims(input, &claims, finding));

@@ -111,6 +111,8 @@ pub struct Request<'r> {
     pub is_wanted: &'r dyn Fn(&str) -> bool,
     /// Returns whether the comments above a statement state an operator.
     pub has_operator: &'r dyn Fn(StatementId) -> bool,
+    /// Whether some operator has a factor with subscripts, such as `dz(k+1)`.
+    pub has_element_factor: bool,
     /// The summaries of the procedures in other files.
     pub library: &'r dyn SummaryLibrary,
 }
@@ -122,6 +124,7 @@ impl Request<'_> {
         selection: Selection::All,
         is_wanted: &|_| true,
         has_operator: &|_| false,
+        has_element_factor: false,
         library: &NoLibrary,
     };
 }
@@ -197,7 +200,7 @@ fn unit_computations(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     specified_statements: &BTreeSet<StatementId>,
-    Request { selection, has_operator, .. }: Request<'_>,
+    Request { selection, has_operator, has_element_factor, .. }: Request<'_>,
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let describe = |root: &Root| {
@@ -214,6 +217,7 @@ fn unit_computations(
             }
         };
         let formula = describe::plain_formula(unit, root, needs_formula);
+        let formula = formula.map(|formula| SplicedFormula { needs_subscripts: has_element_factor, ..formula });
         Computation { loops, ..describe::describe(unit, grids, root, &by_array, formula) }
     };
 

@@ -164,6 +164,7 @@ impl SplicedFormula {
             let (field, spelling) = *fields.entry((&site.read.array, lines)).or_insert(next);
             let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
             let (subscripts, written_subscripts) = match only_read {
+                _ if !self.needs_subscripts => (Vec::new(), Vec::new()),
                 Some(read) => sample_subscripts(unit, [site.position, root], read),
                 None => (vec![unknown_subscript()], vec![unknown_subscript()]),
             };

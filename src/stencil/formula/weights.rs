@@ -34,7 +34,8 @@ pub struct Sample {
     pub offsets: Point,
     /// For each offset, a number that identifies its origin. Two arrays with the same origin run along each other.
     pub origins: SmallVec<[u64; 4]>,
-    /// The subscripts by their values, where these are known: `i,k+1` for `a(i,kp)`.
+    /// The subscripts by their values, where these are known: `i,k+1` for `a(i,kp)`. The list is empty if no
+    /// operator needs them.
     pub subscripts: Vec<ResolvedExpression>,
     /// The subscripts as they are written. An operator may use either form.
     pub written_subscripts: Vec<ResolvedExpression>,

@@ -14,6 +14,7 @@ use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::Tree;
 
+use super::demand::{Demand, DemandFilter};
 use super::operator::{ArrayOperator, OperatorCache, implied_components, with_factors_of, written_operator};
 use super::place::InsertionPoints;
 use super::placement::ArraySource;
@@ -49,11 +50,27 @@ impl From<&StencilOptions> for Language {
 
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions, cache: &DraftCache) -> Inference {
-    let roots = computations.iter().filter(|computation| computation.is_root || computation.is_part);
-    let insertion_points = InsertionPoints::new(tree, computations.iter(), options.paper);
-    Inference {
-        computations: roots.map(|root| infer_computation(tree, root, &insertion_points, options, cache)).collect(),
+    infer_demanded(tree, computations, &Demand::All, options, cache)
+}
+
+/// Like [`infer`], but may omit the specifications that are not demanded.
+pub(crate) fn infer_demanded(
+    tree: &Tree,
+    computations: &[Computation],
+    demand: &Demand,
+    options: &StencilOptions,
+    cache: &DraftCache,
+) -> Inference {
+    let points = InsertionPoints::new(tree, computations.iter(), options.paper);
+    let mut filter = DemandFilter::new(demand);
+    let mut inference = Inference::default();
+    for computation in computations.iter().rev().filter(|computation| computation.is_root || computation.is_part) {
+        let inferred = infer_computation(tree, computation, &points, &filter, options, cache);
+        filter.record(&inferred);
+        inference.computations.push(inferred);
     }
+    inference.computations.reverse();
+    inference
 }
 
 /// The properties of an array's reads that determine its specifications.
@@ -282,6 +299,7 @@ fn infer_computation(
     tree: &Tree,
     computation: &Computation,
     points: &InsertionPoints<'_>,
+    filter: &DemandFilter<'_>,
     options: &StencilOptions,
     cache: &DraftCache,
 ) -> InferredComputation {
@@ -324,6 +342,10 @@ fn infer_computation(
         }
 
         let source = ArraySource::new(tree, computation, index, access);
+        if !filter.accepts(computation, &source) {
+            inferred.sources.push(source);
+            continue;
+        }
         let shows_neighbour = source.shows_neighbour;
         let writer = ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives, language, cache };
         let (specifications, alternatives) = writer.specifications();

@@ -5,6 +5,7 @@
 mod analysis;
 mod branches;
 mod convert;
+mod demand;
 mod describe;
 mod included;
 mod insertions;
@@ -18,7 +19,9 @@ mod report;
 mod tests;
 
 pub use analysis::{Infer, InferOptions, RequestedArrays};
+pub(crate) use convert::infer_demanded;
 pub use convert::{DraftCache, Language, infer, regions_of, specifications_of, subscript_scheme};
+pub(crate) use demand::Demand;
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;
 pub use insertions::{CommentStyle, CoveredArrays, without_covered};

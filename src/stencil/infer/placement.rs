@@ -74,13 +74,13 @@ pub(super) struct ArraySource {
     /// The statements on other lines that read the array.
     other_statements: BTreeSet<StatementId>,
     /// Whether the line of the computation reads the array.
-    is_named: bool,
+    pub is_named: bool,
     /// Whether the array is read at a neighbour, or as in a boundary rule.
     pub reads_neighbour: bool,
     /// Whether such a read is on the line of the computation.
     pub shows_neighbour: bool,
     /// Whether some offset exceeds [`MAX_OFFSET`].
-    is_far: bool,
+    pub is_far: bool,
 }
 
 impl ArraySource {
@@ -173,10 +173,8 @@ impl<'c> Placement<'c> {
             for name in covered_arrays.get(&computation.id()).into_iter().flatten() {
                 covered_later.extend(computation.parts.iter().map(|&part| (part, name.as_str())));
             }
-            // A carried scalar makes a later statement a part too, but the last word is that of the root.
-            let parts = computation.parts.iter().filter(|&&part| computation.is_root || part < computation.statement);
-            for source in computation.sources.iter().filter(|source| computation.has_scheme(source)) {
-                weighed_later.extend(parts.clone().map(|&part| (part, source.name.as_str())));
+            for name in computation.weighed_arrays() {
+                weighed_later.extend(computation.subordinate_parts().map(|part| (part, name.as_str())));
             }
         }
         covered_later.retain(|&(statement, name)| {
@@ -249,6 +247,17 @@ impl<'c> Placement<'c> {
 }
 
 impl InferredComputation {
+    /// Returns the lower-case names of the arrays whose operators make those of the parts unnecessary.
+    pub(super) fn weighed_arrays(&self) -> impl Iterator<Item = &String> {
+        self.sources.iter().filter(|source| self.has_scheme(source)).map(|source| &source.name)
+    }
+
+    /// Returns the parts that leave their operators to this computation.
+    pub(super) fn subordinate_parts(&self) -> impl Iterator<Item = StatementId> {
+        // A carried scalar makes a later statement a part too, but the last word is that of the root.
+        self.parts.iter().copied().filter(|&part| self.is_assignment && (self.is_root || part < self.statement))
+    }
+
     /// Returns whether an array has an operator that is more than a copy of an element that another statement reads.
     fn has_scheme(&self, source: &ArraySource) -> bool {
         let sum = self.operator_of(&source.name);

@@ -80,12 +80,15 @@ fn changes_between(
     distance: &Distance,
 ) -> impl Iterator<Item = FlowPosition> {
     let flow = values.flow;
-    let first = flow.effects.changes.partition_point(|change| change.0 < symbol);
-    let is_earlier = from != to || !distance.is_empty();
-    let changes = flow.effects.changes[first..]
-        .iter()
-        .take_while(move |change| is_earlier && change.0 == symbol)
-        .map(|change| change.1);
+    // Unless a loop leads back to the use, only the statements between the two positions can run between them.
+    let loops = &flow.loops;
+    let is_straight = distance.is_empty() && loops.innermost(to).is_none_or(|id| values.begins_in(id, Some(from)));
+    let changes = &flow.effects.changes;
+    let first =
+        changes.partition_point(|change| change.0 < symbol || is_straight && change.0 == symbol && change.1 <= from);
+    let changes =
+        changes[first..].iter().take_while(move |change| change.0 == symbol && !(is_straight && change.1 >= to));
+    let changes = changes.map(|change| change.1);
     changes.filter(move |&at| may_run_between(values, at, [from, to], distance) && names_variable(values, at, symbol))
 }
 
