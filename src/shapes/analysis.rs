@@ -65,9 +65,7 @@ impl Shapes {
     }
 
     /// Restricts the analysis to some procedures. Their findings then include those that their callers would excuse.
-    /// This must follow [`Shapes::set_program`].
     pub fn restrict_to(&mut self, selection: Selection) {
-        self.cache = None;
         self.selection = Some(selection);
     }
 
@@ -127,9 +125,10 @@ impl Analysis for Shapes {
         let ShapeOptions { solver, report_possible, rules, .. } = self.options;
         let (answers, facts) = (self.answers.clone(), self.facts(view));
         let request = FileRequest { solver, answers, facts, report_possible, dump: false };
+        let cache = if self.selection.is_none() { self.cache.as_ref() } else { None };
         let summarise = || {
             let schedule = Schedule::new(view, &self.program, self.selection.as_ref(), summaries);
-            let shapes = schedule.run(schedule.new_components(), &request, self.cache.as_ref());
+            let shapes = schedule.run(schedule.new_components(), &request, cache);
             let (certain_units, mut shapes) = (shapes.units_with_certain_findings(), shapes.into_cached());
             if certain_units.is_empty() {
                 return shapes;
@@ -144,7 +143,7 @@ impl Analysis for Shapes {
             }
             shapes
         };
-        rules.deserialise_with(|| summaries.load_or_summarise(self.cache.as_ref(), view, &summarise))
+        rules.deserialise_with(|| summaries.load_or_summarise(cache, view, &summarise))
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileShapeSummary>) -> ShapesOutcome {

@@ -17,9 +17,12 @@ use camfort_lint_rules::undefined::{ELEMENTS_NOT_DEFINED, NOT_ALLOCATED, Undefin
 use camfort_linter::ArrayRules;
 use camfort_project::analysis::Analysis;
 use camfort_project::program::ProgramModel;
+use camfort_project::program::calls::{CallSite, FileCalls};
 use camfort_project::workspace::program::{Program, SourceFile};
-use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
+use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions};
+use camfort_semantics::procedures::ProcedureLocation;
 use camfort_shapes::{ProcedureNames, Selection, ShapeOptions, Shapes, procedure_name};
+use camfort_syntax::UnitId;
 
 use super::GuardRun;
 use super::allocations::MissingAllocations;
@@ -121,7 +124,7 @@ impl OverrunSearch<'_> {
             findings.iter().any(|finding| self.cause(file, finding, outcome).is_some())
         };
         if self.changes.is_within_procedures() {
-            let select = || Selection::new(project, &program, &self.affected_procedures(project, &files));
+            let select = || Selection::new(project, &program, &self.affected_procedures(project, &program, &files));
             let findings = self.analyse(project, &program, &files, Some(self.driver.install(select)));
             files.retain(|file| is_suspect(&file.name, &findings[file.name.as_str()]));
         }
@@ -131,24 +134,36 @@ impl OverrunSearch<'_> {
         findings
     }
 
-    /// Returns the procedures of some files that were edited or mention an edited one, in any configuration.
-    fn affected_procedures(&self, project: &Project, files: &[&SourceFile]) -> ProcedureNames {
+    /// Returns the procedures of some files in which a change may explain a finding, in any configuration.
+    fn affected_procedures(&self, project: &Project, program: &ProgramModel, files: &[&SourceFile]) -> ProcedureNames {
         let mut procedures = ProcedureNames::new();
         for file in files {
             let Ok(primary) = project.read(&file.path) else { continue };
             let names = procedures.entry(file.path.clone()).or_default();
-            for tree in primary.configurations().iter().map(FileView::tree) {
-                for (id, statement) in tree.statements.iter_enumerated() {
-                    let Some(name) = tree.unit_of[id].map(|unit| procedure_name(tree, unit)) else { continue };
-                    let code = || String::from_utf8_lossy(tree.source.texts.bytes(statement.span)).to_lowercase();
-                    let unit = (!name.is_empty()).then_some(name);
-                    if !names.contains(name) && self.changes.cause(&file.name, unit, &code()).is_some() {
-                        names.insert(name.to_owned());
-                    }
-                }
+            for view in primary.configurations() {
+                let calls = FileCalls::new(&view, &program.calls);
+                let units = view.tree().units.indices().filter(|&unit| self.is_affected(&file.name, &calls, unit));
+                names.extend(units.map(|unit| procedure_name(view.tree(), unit).to_owned()));
             }
         }
         procedures
+    }
+
+    /// Returns whether [`Self::cause`] may accept a finding in a unit. The subject of a finding may be a callee that
+    /// the statement does not name.
+    fn is_affected(&self, file: &str, calls: &FileCalls<'_>, unit: UnitId) -> bool {
+        let tree = calls.procedures.tree;
+        let name = procedure_name(tree, unit);
+        calls.procedures.statements(unit).iter().any(|&id| {
+            let span = tree.statements[id].span;
+            let unit_name = (!name.is_empty() && tree.source.texts.is_in_root(span)).then_some(name);
+            let text = String::from_utf8_lossy(tree.source.texts.bytes(span)).to_lowercase();
+            let callees = calls.sites(id).iter().flat_map(CallSite::candidates).flatten().map(|callee| match callee {
+                ProcedureLocation::ThisFile(callee) => procedure_name(tree, callee),
+                ProcedureLocation::OtherFile { name, .. } => name,
+            });
+            callees.chain([text.as_str()]).any(|code| self.changes.cause(file, unit_name, code).is_some())
+        })
     }
 
     fn model(&self, project: &Arc<Project>, files: &[&SourceFile]) -> Arc<ProgramModel> {

@@ -211,3 +211,19 @@ fn an_edited_subscript_is_checked_with_its_callees_and_without_the_other_files()
     let collected = Vec::from_iter(log.lines().filter(|line| line.contains("collect{")));
     assert!(collected.len() == 4 && collected.iter().all(|line| line.contains("files=1}")), "{log}");
 }
+
+#[test]
+fn an_edited_subscript_is_first_examined_only_in_its_procedure_and_callers() {
+    let text = "module m\ninterface generic\nmodule procedure edited\nend interface\ncontains\n\
+                subroutine edited(a, k)\nreal :: a(:)\na(1) = a(k)\nend subroutine\n\
+                subroutine caller()\nreal :: a(5)\na = 0\ncall generic(a, 4)\nend subroutine\n\
+                subroutine other(b)\nreal :: b(3)\nb(1) = b(2)\nend subroutine\nend module\n";
+    for (read, has_overrun) in [("a(k+1)", false), ("a(k+2)", true)] {
+        let folder = Folder::with(&[("old/m.f90", text), ("new/m.f90", &text.replace("a(k)", read))]);
+        let outcome = folder.command(&["guard", "--base", "old", "new"]).env("CAMFORT_LOG", "debug").output().unwrap();
+        let log = String::from_utf8(outcome.stderr).unwrap();
+        assert_eq!(outcome.status.code(), Some(i32::from(has_overrun)));
+        assert!(log.contains("analysed=2 of=3"), "{log}");
+        assert_eq!(log.contains("analysed=3 of=3"), has_overrun, "{log}");
+    }
+}
