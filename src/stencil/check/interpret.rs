@@ -64,29 +64,31 @@ fn fitting_description(input: CheckInput<'_>, claims: &[Claim<'_>], budget: &mut
     budget.ensure(MIN_EXPANSION_STEPS * claims.len() as u64);
     let attachments = Vec::from_iter(claims.iter().map(|claim| claim.attached));
     let usual = interpretation(input, &attachments, first_read.coordinates.len(), budget);
-    if budget.is_exhausted() {
-        // The interpretation lacks a region, so a verdict on these reads could be wrong.
-        return Err(UndescribedArray::new(array, spelling, (Reason::SearchLimit, first_read.span)));
-    }
+    let is_complete = !budget.is_exhausted();
 
     let mut fits = |description: &Description| {
         description.as_ref().is_ok_and(|access| claims.iter().all(|&claim| has_region(input, claim, access, budget)))
     };
-    let description = computation.describe(index, &usual);
-    if !computation.has_constant_on_left(index) || fits(&description) {
-        return description;
+    let mut description = computation.describe(index, &usual);
+    if computation.has_constant_on_left(index) && !fits(&description) {
+        let mut others = alternatives(claims, usual).into_iter().map(|other| computation.describe(index, &other));
+        description = others.find(fits).unwrap_or(description);
     }
-    alternatives(claims, usual).iter().map(|other| computation.describe(index, other)).find(fits).unwrap_or(description)
+    if !is_complete || budget.is_exhausted() {
+        // A region was not evaluated, so a verdict on these reads could be wrong.
+        return Err(UndescribedArray::new(array, spelling, (Reason::SearchLimit, first_read.span)));
+    }
+    description
 }
 
 /// Returns the other true interpretations that some claims may mean. A region does not say which constants are offsets
 /// from a constant on the left side.
 fn alternatives(claims: &[Claim<'_>], usual: Interpretation) -> Vec<Interpretation> {
-    let Claim { computation, array: ComputationArray { index, access }, .. } = claims[0];
+    let Claim { computation, array: ComputationArray { index, .. }, .. } = claims[0];
     let specifications = || claims.iter().map(|claim| &claim.attached.specification);
     let mut alternatives = Vec::new();
     if specifications().all(|specification| specification.kind == ComputationKind::Stencil) {
-        let related = Interpretation { related_constants: RelatedConstants::All, ..usual };
+        let related = Interpretation { related_constants: RelatedConstants::All, ..usual.clone() };
         alternatives.push(related.clone());
         // Both assignments in `c(2) = h(1); d = h(1)` are an `access`, so their reads are joined. But a `stencil` that
         // relates the 1 to the 2 can only describe the first.
@@ -95,9 +97,10 @@ fn alternatives(claims: &[Claim<'_>], usual: Interpretation) -> Vec<Interpretati
         }
     }
 
-    // A full region may follow the choice of `infer`. A short form would then leave the constants open.
+    // In `b(2) = a(m+1) - a(m)`, a named constant may be an origin by itself. A short form would then leave it open.
     if !specifications().any(|specification| specification.region.has_short_form()) {
-        alternatives.extend(access.map(|access| access.interpretation.clone()));
+        let by_names = |usage: &DimensionUse| DimensionUse { uses_fixed: true, ..usage.clone() };
+        alternatives.push(Interpretation { dimensions: usual.dimensions.iter().map(by_names).collect(), ..usual });
     }
     alternatives
 }

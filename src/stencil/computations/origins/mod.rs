@@ -5,7 +5,7 @@
 //!
 //! In `d(m,j) = f(m-1,j)`, the subscript `m-1` is both a fixed index and the offset -1 from the assigned row. Both
 //! *interpretations* are true. `infer` chooses one by a heuristic, but `check` takes the one that the specification
-//! uses. So the heuristic makes no specification fail, and one that ignores an origin holds too.
+//! uses. So no verdict depends on the heuristic, and a specification that ignores an origin holds too.
 
 mod base;
 mod choice;
@@ -52,7 +52,8 @@ pub struct DimensionUse {
     pub uses_offsets: bool,
     /// Whether a constant is an offset from a nearby constant on the left side, even if nothing else relates them.
     pub relates_constants: bool,
-    /// Whether the dimension is described even if all its subscripts are fixed.
+    /// Whether the dimension is described even if all its subscripts are fixed. A named constant is then an offset
+    /// only from its namesake.
     pub uses_fixed: bool,
     /// Whether a fixed index such as `m-1` is distinguished by its name.
     pub uses_names: bool,
