@@ -18,6 +18,7 @@ use super::check::{
     describe_as_specified, open_operator_claims, specified_totals,
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
+use super::formula::is_element_factor;
 use super::infer::{self, Demand, DraftCache, Inference};
 use super::library::ProgramLibrary;
 use super::rules;
@@ -183,7 +184,7 @@ impl Stencils {
         let specified_statements = BTreeSet::from_iter(comments.clone().map(|comment| comment.statement));
         let operators = comments.filter(|comment| comment.specification.operator().is_some());
         let sums = operators.clone().filter_map(|comment| comment.specification.operator());
-        let has_element_factor = sums.flat_map(|sum| sum.names()).any(|factor| factor.ends_with(')'));
+        let has_element_factor = sums.flat_map(|sum| sum.names()).any(is_element_factor);
         let operator_statements = BTreeSet::from_iter(operators.map(|comment| comment.statement));
         let has_operator = &|statement| operator_statements.contains(&statement);
         let any_build = context.summaries.in_any_build();

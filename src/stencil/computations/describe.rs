@@ -117,6 +117,13 @@ pub(super) fn is_pointwise(unit: &UnitContext<'_>, root: &Root) -> bool {
         && !has_two_elements(root.contributions.iter().map(|contribution| &*contribution.read))
 }
 
+/// Returns whether a root has a read with an offset that varies with its loops, as `a(i+1)` does.
+pub(super) fn has_offset_in_loop(unit: &UnitContext<'_>, root: &Root) -> bool {
+    root.contributions.iter().any(|Contribution { read, position, .. }| {
+        !read.subscripts.iter().all(has_no_offset) && unit.is_relative(root.position, *position, read)
+    })
+}
+
 /// Returns whether a subscript adds no constant, as `i` and `2` do not, either in its text or in its value.
 fn has_no_offset(subscript: &Subscript) -> bool {
     match (&subscript.kind, subscript.values()) {

@@ -96,7 +96,8 @@ pub enum Selection {
     SpecifiedUnits,
     /// All roots. One without a specification has a formula only if it may combine elements of one array.
     Roots,
-    /// Like `All`, but the arrays of a root are omitted if it [is pointwise](Computation::is_pointwise).
+    /// Like `All`, but the arrays of a root are omitted if it [is pointwise](Computation::is_pointwise), and it may
+    /// lack its formula if it reads no neighbour.
     Stencils,
     /// All roots, and the parts of those that are not pointwise.
     All,
@@ -149,6 +150,7 @@ pub fn computations(
     let grids = (!paper_mode).then(|| GridDimensions::new(tree, resolved));
     let model = if paper_mode { Model::Paper } else { Model::Origins };
     for_each_unit(tree, resolved, model, library, is_needed, |unit| {
+        unit.records_subscripts = request.has_element_factor;
         let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, request);
         // Only the check of a specification needs all classified reads, so a file without one saves that memory.
         if specified_statements.is_empty() {
@@ -200,7 +202,7 @@ fn unit_computations(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     specified_statements: &BTreeSet<StatementId>,
-    Request { selection, has_operator, has_element_factor, .. }: Request<'_>,
+    Request { selection, has_operator, .. }: Request<'_>,
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let describe = |root: &Root| {
@@ -216,9 +218,19 @@ fn unit_computations(
                 !describe::is_pointwise(unit, root)
             }
         };
-        let formula = describe::plain_formula(unit, root, needs_formula);
-        let formula = formula.map(|formula| SplicedFormula { needs_subscripts: has_element_factor, ..formula });
-        Computation { loops, ..describe::describe(unit, grids, root, &by_array, formula) }
+        let describe_with = |needs_formula| {
+            let formula = describe::plain_formula(unit, root, needs_formula);
+            describe::describe(unit, grids, root, &by_array, formula)
+        };
+
+        // Only a stencil gets an operator, and most statements without an offset turn out not to be one.
+        let is_doubtful = needs_formula
+            && selection == Selection::Stencils
+            && !specified_statements.contains(&statement)
+            && is_alone_on_line(tree, statement)
+            && !describe::has_offset_in_loop(unit, root);
+        let without_formula = is_doubtful.then(|| describe_with(false)).filter(|found| !found.reads_neighbour);
+        Computation { loops, ..without_formula.unwrap_or_else(|| describe_with(needs_formula)) }
     };
 
     let mut search = FlowSearch::new(unit);
@@ -357,7 +369,7 @@ fn for_each_unit(
     model: Model,
     library: &dyn SummaryLibrary,
     is_needed: impl Fn(UnitId, &[StatementId]) -> bool,
-    mut visit: impl FnMut(&UnitContext<'_>),
+    mut visit: impl FnMut(&mut UnitContext<'_>),
 ) {
     let procedures = FileProcedures::new(tree, resolved);
     let summaries = ReadSummaries::new(&procedures, library);
@@ -373,7 +385,7 @@ fn for_each_unit(
             changed_by_internal: &changed_by_internal,
             ..ValueContext::new(tree, resolved, &flow, &summaries.lower_bounds)
         };
-        visit(&UnitContext::new(values, &summaries, model == Model::Origins));
+        visit(&mut UnitContext::new(values, &summaries, model == Model::Origins));
     }
 }
 

@@ -27,6 +27,8 @@ pub struct UnitContext<'t> {
     pub functions: &'t ReadSummaries<'t>,
     /// Whether offsets may count from origins other than DO variables and sections.
     pub uses_origins: bool,
+    /// Whether the elements of formulas keep their subscripts, by which an operator or a definition may name them.
+    pub(super) records_subscripts: bool,
     pub(super) memo: UnitMemo,
 }
 
@@ -56,7 +58,7 @@ pub(super) struct UnitMemo {
 impl<'t> UnitContext<'t> {
     /// Creates the context, with empty caches.
     pub fn new(values: ValueContext<'t>, functions: &'t ReadSummaries<'t>, uses_origins: bool) -> Self {
-        UnitContext { values, functions, uses_origins, memo: UnitMemo::default() }
+        UnitContext { values, functions, uses_origins, records_subscripts: true, memo: UnitMemo::default() }
     }
 
     /// Returns the assignment at a position in lowered form, or `None` for any other statement.

@@ -2,10 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
+use std::sync::OnceLock;
 
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Point};
 use camfort_math::region::DecodedIndex;
+use camfort_project::workspace::digest;
 use camfort_semantics::expression::{Form, ResolvedExpression};
 use camfort_semantics::flow::FlowPosition;
 use camfort_source::Span;
@@ -26,7 +28,7 @@ use crate::formula::{
 use crate::indices::{Distance, IndexSum};
 
 /// The formula of a computation, with the position of each element.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, Debug)]
 pub struct GridFormula {
     pub formula: Formula,
     pub samples: IndexVec<ElementId, Sample>,
@@ -36,6 +38,8 @@ pub struct GridFormula {
     index_hashes: IndexVec<ElementId, Vec<u64>>,
     /// The names of the scalars that have capital letters in the source.
     spellings: BTreeSet<Box<str>>,
+    /// The hash of the formula and its samples, which all arrays share. It is computed on first use.
+    digest: OnceLock<u128>,
 }
 
 impl GridFormula {
@@ -46,6 +50,16 @@ impl GridFormula {
     /// If a read is not one element of the formula.
     pub fn weights<'f>(&'f self, access: &ArrayAccess, names: StatedNames<'f>) -> Result<ArrayWeights<'f>, Obstacle> {
         Ok(ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?, names))
+    }
+
+    /// Returns a hash of everything on which the weights of an array depend, unless a read is not an element. Of the
+    /// fixed indices, which sort the groups, only the order counts.
+    pub(crate) fn digest_of(&self, access: &ArrayAccess) -> Option<u128> {
+        let reads = self.reads(access).ok()?;
+        let keys = Vec::from_iter(reads.iter().map(|GridRead { element, offsets, fixed_indices }| {
+            (element, offsets, reads.iter().filter(|other| other.fixed_indices < *fixed_indices).count())
+        }));
+        Some(digest(&(self.digest.get_or_init(|| self.formula.digest(&self.samples.raw)), keys)))
     }
 
     /// Returns `None` if the weights of an array agree with an operator, and otherwise their difference.
@@ -164,7 +178,7 @@ impl SplicedFormula {
             let (field, spelling) = *fields.entry((&site.read.array, lines)).or_insert(next);
             let is_in_inner_loop = unit.values.is_in_inner_loop_of(root, site.position);
             let (subscripts, written_subscripts) = match only_read {
-                _ if !self.needs_subscripts => (Vec::new(), Vec::new()),
+                _ if !unit.records_subscripts => (Vec::new(), Vec::new()),
                 Some(read) => sample_subscripts(unit, [site.position, root], read),
                 None => (vec![unknown_subscript()], vec![unknown_subscript()]),
             };
@@ -183,7 +197,7 @@ impl SplicedFormula {
         }
 
         let spellings = self.formula.nodes.iter().filter_map(|node| capitalised_name(unit, node)).collect();
-        GridFormula { samples, definitions, index_hashes, spellings, formula: self.formula }
+        GridFormula { samples, definitions, index_hashes, spellings, formula: self.formula, digest: OnceLock::new() }
     }
 }
 

@@ -186,6 +186,11 @@ impl Operation {
     }
 }
 
+/// Returns whether a factor of an operator is an array element, such as `dz(k+1)`.
+pub(crate) fn is_element_factor(text: &str) -> bool {
+    text.ends_with(')')
+}
+
 /// Returns a factor of an operator without its subscripts: `grid%dx` for `grid%dx(1)`.
 pub(crate) fn base_name(text: &str) -> Cow<'_, str> {
     if !text.contains('(') {

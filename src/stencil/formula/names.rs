@@ -7,7 +7,7 @@ use camfort_semantics::expression::{Form, ResolvedExpression};
 use oxc_index::IndexSlice;
 
 use super::structure::name_in;
-use super::{ElementId, Node, Sample, base_name};
+use super::{ElementId, Node, Sample, base_name, is_element_factor};
 
 /// The names that an operator states.
 #[derive(Clone, Default, Debug, Hash)]
@@ -55,7 +55,7 @@ impl<'f> StatedNames<'f> {
 
     /// Returns whether a factor is an element of an array, and so has subscripts.
     pub(super) fn has_subscripts_of(&self, array: &str) -> bool {
-        self.factors.iter().any(|name| name.ends_with(')') && base_name(name).eq_ignore_ascii_case(array))
+        self.factors.iter().any(|name| is_element_factor(name) && base_name(name).eq_ignore_ascii_case(array))
     }
 
     /// Returns the element that a node is, if its subscripts matter to the operator.

@@ -14,7 +14,7 @@ use super::spacing::is_reciprocal_spacing;
 use super::structure::name_in;
 use super::weights::Groups;
 use super::{
-    ArrayWeights, ConstantKind, FactoredGroup, GridRead, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Reading,
+    ArrayWeights, ConstantKind, FactoredGroup, Formula, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Node, NodeId, Reading,
     Sample, StatedNames,
 };
 use crate::spec::is_factor_name;
@@ -41,17 +41,17 @@ pub(super) struct Candidate<'f> {
     pub weights: Groups<'f>,
 }
 
-impl<'f> ArrayWeights<'f> {
-    /// Returns a hash of everything on which the weights depend. The numbers that identify values and origins differ
-    /// between configurations, so only their equality counts. For fixed indices, which sort the groups, the order does.
-    pub(crate) fn digest(&self) -> u128 {
+impl Formula {
+    /// Returns a hash of everything in a formula and its samples on which the weights depend. The numbers that identify
+    /// values and origins differ between configurations, so only their equality counts.
+    pub(crate) fn digest(&self, samples: &[Sample]) -> u128 {
         let mut numbers = FxHashMap::default();
         let mut renumber = |number: u64| {
             let next = numbers.len();
             *numbers.entry(number).or_insert(next)
         };
 
-        let nodes = Vec::from_iter(self.formula.nodes.iter().map(|node| {
+        let nodes = Vec::from_iter(self.nodes.iter().map(|node| {
             let Node {
                 coefficient,
                 literal,
@@ -71,17 +71,16 @@ impl<'f> ArrayWeights<'f> {
         }));
 
         // The subscripts matter only for a factor such as `dz(k+1)`, which is never inferred.
-        let samples = Vec::from_iter(self.samples.iter().map(
+        let samples = Vec::from_iter(samples.iter().map(
             |Sample { array, field, offsets, origins, subscripts: _, written_subscripts: _, is_in_inner_loop }| {
                 (array, field, offsets, Vec::from_iter(origins.iter().copied().map(&mut renumber)), is_in_inner_loop)
             },
         ));
-        let reads = Vec::from_iter(self.reads.iter().map(|GridRead { element, offsets, fixed_indices }| {
-            (element, offsets, self.reads.iter().filter(|other| other.fixed_indices < *fixed_indices).count())
-        }));
-        digest(&(nodes, samples, reads, &self.names))
+        digest(&(nodes, samples))
     }
+}
 
+impl<'f> ArrayWeights<'f> {
     /// Returns the operator that describes the weights, if there is one. It states the spacing of each derivative, the
     /// scalar that probably makes up for a numeric factor, and the named constants that stay symbolic.
     pub fn operator(&self) -> Option<NamedWeights> {

@@ -34,10 +34,9 @@ pub struct Sample {
     pub offsets: Point,
     /// For each offset, a number that identifies its origin. Two arrays with the same origin run along each other.
     pub origins: SmallVec<[u64; 4]>,
-    /// The subscripts by their values, where these are known: `i,k+1` for `a(i,kp)`. The list is empty if no
-    /// operator needs them.
+    /// The subscripts by their values, where these are known: `i,k+1` for `a(i,kp)`.
     pub subscripts: Vec<ResolvedExpression>,
-    /// The subscripts as they are written. An operator may use either form.
+    /// The subscripts as they are written. An operator may use either form. Both are empty if none needs them.
     pub written_subscripts: Vec<ResolvedExpression>,
     /// Whether the reference is in an inner loop. It may then be missing from the reads of its array.
     pub is_in_inner_loop: bool,

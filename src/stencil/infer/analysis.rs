@@ -41,7 +41,8 @@ pub type RequestedArrays = BTreeMap<PathBuf, BTreeMap<u32, BTreeSet<String>>>;
 type ViewKey = (PathBuf, Configuration, u128);
 
 fn view_key(view: &FileView<'_>) -> ViewKey {
-    let texts: Vec<&[u8]> = view.texts().all().iter().map(|text| &text.bytes[..]).collect();
+    // Each procedure may include the same headers.
+    let texts = BTreeMap::from_iter(view.texts().all().iter().map(|text| (text.path.as_os_str(), &text.bytes[..])));
     (view.path().to_path_buf(), view.configuration().clone(), digest(&texts))
 }
 

@@ -14,7 +14,7 @@ use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
 use camfort_syntax::Tree;
 
-use super::demand::{Demand, DemandFilter};
+use super::demand::{Demand, DemandFilter, Need};
 use super::operator::{ArrayOperator, OperatorCache, implied_components, with_factors_of, written_operator};
 use super::place::InsertionPoints;
 use super::placement::ArraySource;
@@ -325,7 +325,6 @@ fn infer_computation(
     };
 
     let language = Language::from(options);
-    let needs_alternatives = !tree.source.conditionals.is_empty();
     let mut lines = Vec::new();
     let arrays = computation.arrays.iter().enumerate();
     for (index, array) in arrays.filter(|(index, _)| !computation.implied_arrays.contains(index)) {
@@ -342,11 +341,14 @@ fn infer_computation(
         }
 
         let source = ArraySource::new(tree, computation, index, access);
-        if !filter.accepts(computation, &source) {
+        let need = filter.need(computation, access, &source);
+        if need == Need::Nothing {
             inferred.sources.push(source);
             continue;
         }
         let shows_neighbour = source.shows_neighbour;
+        let language = Language { regions: language.regions || need == Need::Regions, ..language };
+        let needs_alternatives = !tree.source.conditionals.is_empty() && need == Need::Specifications;
         let writer = ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives, language, cache };
         let (specifications, alternatives) = writer.specifications();
         let obstacle = points.obstacle(computation, &access.spelling);

@@ -7,16 +7,25 @@ use camfort_syntax::StatementId;
 
 use super::placement::ArraySource;
 use super::{CoveredArrays, InferredComputation};
-use crate::computations::Computation;
+use crate::computations::{ArrayAccess, Computation, ComputationId};
 
 /// The specifications that an inference must contain.
 pub(crate) enum Demand {
     /// Those of all arrays.
     All,
-    /// Those that a plain `infer` may write, and those of the roots, which it counts.
+    /// Those that a plain `infer` may write, and the regions of the roots, which it counts.
     Written,
     /// Those that a plain `infer` may add, given the arrays that have a specification.
     Missing(CoveredArrays),
+}
+
+/// The part of the inference that one array needs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Need {
+    Nothing,
+    /// Only its regions, which show whether it could be specified.
+    Regions,
+    Specifications,
 }
 
 /// Decides which arrays a demand concerns, while the computations of a file are inferred from the last to the first.
@@ -31,32 +40,32 @@ impl<'d> DemandFilter<'d> {
         DemandFilter { demand, settled_parts: BTreeMap::new() }
     }
 
-    /// Returns whether the specifications of an array in a computation are needed.
-    pub(super) fn accepts(&self, computation: &Computation, source: &ArraySource) -> bool {
+    /// Returns how much must be inferred about an array in a computation.
+    pub(super) fn need(&self, computation: &Computation, access: &ArrayAccess, source: &ArraySource) -> Need {
         let is_settled =
-            || self.settled_parts.get(&source.name).is_some_and(|parts| parts.contains(&computation.statement));
-        let may_be_written =
-            computation.reads_neighbour && (source.is_named || source.reads_neighbour && !is_settled());
+            self.settled_parts.get(&source.name).is_some_and(|parts| parts.contains(&computation.statement));
+        let may_bring_scheme = source.reads_neighbour && access.reads.len() > 1 && !is_settled;
+        let may_be_written = computation.reads_neighbour && (source.is_named || may_bring_scheme);
+        let is_covered = self.covered_names(computation.id()).any(|name| *name == source.name);
         match self.demand {
-            Demand::All => true,
-            Demand::Written => may_be_written || computation.is_root,
-            Demand::Missing(covered) => {
-                let is_covered = covered.get(&computation.id()).is_some_and(|names| names.contains(&source.name));
-                // Only its operator shows whether a far offset is a reason to specify the other arrays.
-                may_be_written && (!is_covered || source.is_far)
-            }
+            Demand::All => Need::Specifications,
+            // Only its operator shows whether a far offset is a reason to specify the other arrays.
+            _ if may_be_written && (!is_covered || source.is_far) => Need::Specifications,
+            Demand::Written if computation.is_root => Need::Regions,
+            Demand::Written | Demand::Missing(_) => Need::Nothing,
         }
+    }
+
+    /// Returns the arrays of a computation that are known to have a specification.
+    fn covered_names(&self, id: ComputationId) -> impl Iterator<Item = &'d String> + use<'d> {
+        let names = if let Demand::Missing(covered) = self.demand { covered.get(&id) } else { None };
+        names.into_iter().flatten()
     }
 
     /// Records the arrays that a computation describes for its parts.
     pub(super) fn record(&mut self, computation: &InferredComputation) {
-        let covered = match self.demand {
-            Demand::All => return,
-            Demand::Written => None,
-            Demand::Missing(covered) => covered.get(&computation.id()),
-        };
-        for name in computation.weighed_arrays().chain(covered.into_iter().flatten()) {
-            self.settled_parts.entry(name.clone()).or_default().extend(computation.subordinate_parts());
+        for name in computation.weighed_arrays().cloned().chain(self.covered_names(computation.id()).cloned()) {
+            self.settled_parts.entry(name).or_default().extend(computation.subordinate_parts());
         }
     }
 }

@@ -10,7 +10,9 @@ use camfort_math::operator::{Operator, OperatorSum, Term};
 use camfort_math::region::{Component, DecodedIndex, Direction, Interval};
 use camfort_project::workspace::OnceMap;
 
-use crate::computations::{ArrayAccess, Computation, Interpretation, Offsets, RelativeRead, to_paper_model};
+use crate::computations::{
+    ArrayAccess, Computation, GridFormula, Interpretation, Offsets, RelativeRead, to_paper_model,
+};
 use crate::formula::{ArrayWeights, Dependence, MAX_WEIGHT_STEPS, NamedWeights, StatedNames};
 use crate::spec::{ComputationKind, MAX_EXPANSION_STEPS, Region, RegionEnvironment, denote};
 
@@ -46,7 +48,9 @@ pub(super) type OperatorCache = OnceMap<(u128, NeighbourSite), Option<NamedWeigh
 /// Returns the operator of the array at a position in a computation, if it has one. `access` is the description from
 /// which its region is inferred.
 pub fn operator_of(computation: &Computation, index: usize, access: &ArrayAccess) -> Option<ArrayOperator> {
-    derived_operator(computation, index, access, |weights| weights.operator())
+    derived_operator(computation, index, access, |formula, measured| {
+        formula.weights(measured, StatedNames::default()).ok()?.operator()
+    })
 }
 
 /// Returns the operator that `infer` writes for an array: the result of [`operator_of`], unless that would suggest
@@ -65,8 +69,9 @@ pub(super) fn written_operator(
     } else {
         NeighbourSite::SeveralParts
     };
-    derived_operator(computation, index, access, |weights| {
-        cache.get_or_init((weights.digest(), site), || operator_with_coefficients(weights, site))
+    derived_operator(computation, index, access, |formula, measured| {
+        let derive = || operator_with_coefficients(&formula.weights(measured, StatedNames::default()).ok()?, site);
+        cache.get_or_init((formula.digest_of(measured)?, site), derive)
     })
 }
 
@@ -104,12 +109,12 @@ fn faithful_operator(weights: &ArrayWeights<'_>, site: NeighbourSite) -> Option<
     }
 }
 
-/// Derives the weights of an array, and completes the operator that `name` finds for them.
+/// Measures the reads of an array, and completes the operator that `name` finds for them.
 fn derived_operator(
     computation: &Computation,
     index: usize,
     access: &ArrayAccess,
-    name: impl FnOnce(&ArrayWeights<'_>) -> Option<NamedWeights>,
+    name: impl FnOnce(&GridFormula, &ArrayAccess) -> Option<NamedWeights>,
 ) -> Option<ArrayOperator> {
     let formula = computation.formula_for(index).ok()?;
     // The weight of a single element in place, such as `rho(i)`, is not part of a stencil.
@@ -120,11 +125,11 @@ fn derived_operator(
     let rank = access.default_dimensions.len();
     // `check` must accept the result, so the reads are measured as it measures them for an operator.
     let measured = &*measured_as(computation, index, access, &Interpretation::all_offsets(rank))?;
+    // With the other kind, the comment would describe another statement of the line.
     if measured.kind != access.kind && computation.contested_arrays.contains(&index) {
         return None;
     }
-    let weights = formula.weights(measured, StatedNames::default()).ok()?;
-    let NamedWeights { mut sum, mut plain } = name(&weights)?;
+    let NamedWeights { mut sum, mut plain } = name(formula, measured)?;
 
     // The region may take the numbers in a dimension for components. `v(i,2) - v(i,1)` is then not a derivative.
     let combines_components = |operator: &Operator| {
@@ -326,6 +331,11 @@ impl ShortForm<'_> {
         for dimension in (0..rank).filter(|&dimension| self.is_named(dimension)) {
             interpretation.dimensions[dimension].uses_offsets = self.fixed_index(dimension).is_none();
             interpretation.dimensions[dimension].uses_fixed = self.is_retained(dimension);
+        }
+        // Any form names the neighbours, and `check` then relates their constants to those of the left side.
+        for (dimension, usage) in interpretation.dimensions.iter_mut().enumerate() {
+            let has_neighbour = offsets(self.access, dimension).into_iter().flatten().any(|offset| offset != 0);
+            usage.relates_constants = has_neighbour && self.access.kind == ComputationKind::Stencil;
         }
         let measured = measured_as(computation, index, self.access, &interpretation)?;
         if measured.kind != self.access.kind || measured.has_unlike_statements {

@@ -58,6 +58,16 @@ fn the_last_statement_repeats_a_difference_or_an_interpolation() {
 }
 
 #[test]
+fn the_operator_of_a_last_statement_is_required() {
+    let part = "!= stencil diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)\ny = 2*x";
+    for (last, line) in [("b(i) = c(i) - y", 9), ("b(i) = max(y, c(i))", 8)] {
+        let folder = Folder::with(&[("a.f90", &procedure(&format!("{part}\n{last}")))]);
+        let output = folder.run(&["check", "--require", "--format", "concise", "a.f90"]).output;
+        assert!(output.starts_with(&format!("a.f90:{line}:1: S020")) && output.lines().count() == 1, "{output}");
+    }
+}
+
+#[test]
 fn a_comment_suggests_no_other_formula() {
     for (specification, statement) in [
         ("value + w*diff(dim=1, at=1/2) :: a", "b(i) = a(i) + w*(a(i+1) - a(i))"),
@@ -86,6 +96,8 @@ fn check_accepts_the_comments_on_constants_and_time_levels() {
     let lines = [
         "q(new,2) = a(m+1)*a(m)",
         "q(2,2) = a(m+1) - a(m)",
+        "q(1,j) = p(m+1,j)*p(m,j)",
+        "q(1,j) = p(m+1,2) - p(m,2); q(new,j) = p(i,new+1)*p(i,new)",
         "p(i,1) = p(i,m+1) - 2*p(i,m) + p(i,m-1)",
         "q(i,new) = a(i-1); q(0,j) = a(1)*a(0)",
         "q(i,2) = a(i); q(new,j) = a(new)",

@@ -106,6 +106,20 @@ fn reads_that_openmp_changes_are_not_checked() {
 }
 
 #[test]
+fn an_openmp_line_concerns_the_callers_of_its_procedure() {
+    for (read, is_checked) in [("east(a, i)", false), ("a(i+1)", true)] {
+        let text = format!(
+            "module m\ncontains\nfunction east(a, i)\nreal :: a(:)\nk = i + 1\n!$ k = i + 2\neast = a(k)\nend function\n\
+             subroutine s(a, b, n)\nreal :: a(n), b(n)\ndo i = 1, n - 2\n!= stencil diff(dim=1, at=1/2) :: a\n\
+             b(i) = {read} - a(i)\nend do\nend subroutine\nend module\n"
+        );
+        let output = |text: &str| Folder::with(&[("m.f90", text)]).run(&["check"]).output;
+        assert_eq!(output(&text).contains("S018"), !is_checked, "{read}");
+        assert_eq!(output(&text.replace("!$", "!")), "");
+    }
+}
+
+#[test]
 fn a_statement_with_a_macro_or_an_expression_of_fypp_gets_its_comment() {
     let macros = "#define flux b\n#define COPY(to, from) to(i) = from(i-1)";
     assert_eq!(specified_arrays(&[("s.F90", &kernel(macros, "flux(i) = a(i-1)\nCOPY(b, m)"))], &[]), "a; m");

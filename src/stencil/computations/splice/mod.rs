@@ -53,8 +53,6 @@ pub struct SplicedFormula {
     pub(super) scalars: Vec<(NodeId, ScalarUse)>,
     /// The only definition of each array that was searched for one.
     pub(super) definitions: FxHashMap<ArrayKey, Option<ArrayDefinition>>,
-    /// Whether an operator or a definition may name an element by its subscripts.
-    pub(super) needs_subscripts: bool,
 }
 
 /// The effort that goes into a formula.
@@ -227,9 +225,8 @@ impl<'a, 't> Splice<'a, 't> {
     }
 
     fn finish(self) -> SplicedFormula {
-        let Splice { nodes, elements, scalars, definitions, detail, .. } = self;
-        let needs_subscripts = detail != Detail::Plain;
-        SplicedFormula { formula: Formula { nodes }, elements, scalars, definitions, needs_subscripts }
+        let Splice { nodes, elements, scalars, definitions, .. } = self;
+        SplicedFormula { formula: Formula { nodes }, elements, scalars, definitions }
     }
 
     /// Copies the nodes of a statement.
