@@ -86,21 +86,27 @@ fn fitting_description(input: CheckInput<'_>, claims: &[Claim<'_>], budget: &mut
 fn alternatives(claims: &[Claim<'_>], usual: Interpretation) -> Vec<Interpretation> {
     let Claim { computation, array: ComputationArray { index, .. }, .. } = claims[0];
     let specifications = || claims.iter().map(|claim| &claim.attached.specification);
+    let is_joined = computation.shared_arrays.contains_key(&index);
     let mut alternatives = Vec::new();
     if specifications().all(|specification| specification.kind == ComputationKind::Stencil) {
         let related = Interpretation { related_constants: RelatedConstants::All, ..usual.clone() };
         alternatives.push(related.clone());
         // Both assignments in `c(2) = h(1); d = h(1)` are an `access`, so their reads are joined. But a `stencil` that
         // relates the 1 to the 2 can only describe the first.
-        if computation.shared_arrays.contains_key(&index) && computation.kind_of(index) == ComputationKind::Access {
+        if is_joined && computation.kind_of(index) == ComputationKind::Access {
             alternatives.push(Interpretation { selects_stencils: true, ..related });
         }
     }
 
     // In `b(2) = a(m+1) - a(m)`, a named constant may be an origin by itself. A short form would then leave it open.
     if !specifications().any(|specification| specification.region.has_short_form()) {
-        let by_names = |usage: &DimensionUse| DimensionUse { uses_fixed: true, ..usage.clone() };
+        let by_names =
+            |usage: &DimensionUse| DimensionUse { uses_fixed: true, relates_constants: false, ..usage.clone() };
         alternatives.push(Interpretation { dimensions: usual.dimensions.iter().map(by_names).collect(), ..usual });
+        // The region of several statements does not show which of its terms belongs to which.
+        if is_joined {
+            alternatives.extend(computation.arrays[index].iter().map(|access| access.interpretation.clone()));
+        }
     }
     alternatives
 }

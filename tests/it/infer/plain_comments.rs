@@ -100,6 +100,7 @@ fn check_accepts_the_comments_on_constants_and_time_levels() {
         "q(1,j) = p(m+1,2) - p(m,2); q(new,j) = p(i,new+1)*p(i,new)",
         "p(i,1) = p(i,m+1) - 2*p(i,m) + p(i,m-1)",
         "q(i,new) = a(i-1); q(0,j) = a(1)*a(0)",
+        "p(i,j) = p(n,j) + p(m,2); p(1,m) = p(m,2)*p(m,1)",
         "q(i,2) = a(i); q(new,j) = a(new)",
         "b(n) = a(n); a(0) = a(m+1) - 2*a(m) + a(m-1)",
         "q(j,m) = p(j,m); q(n,m) = p(i-1,n)",

@@ -5,7 +5,8 @@
 //!
 //! In `d(m,j) = f(m-1,j)`, the subscript `m-1` is both a fixed index and the offset -1 from the assigned row. Both
 //! *interpretations* are true. `infer` chooses one by a heuristic, but `check` takes the one that the specification
-//! uses. So no verdict depends on the heuristic, and a specification that ignores an origin holds too.
+//! uses. So a specification that ignores an origin holds too. Only on a line with several statements can a verdict
+//! depend on the heuristic.
 
 mod base;
 mod choice;
