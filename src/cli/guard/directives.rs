@@ -55,14 +55,14 @@ fn new_findings_in_file(
     let (Ok(old_view), Ok(view)) = (projects[0].read(paths[0]), projects[1].read(paths[1])) else {
         return Vec::new();
     };
-    let mut new = findings(&view, &FAMILIES, levels);
+    let mut new = findings(&view, &FAMILIES, levels, |_| true);
     // A finding in an included file has no single procedure.
     let is_relevant = |finding: &Finding| {
         finding.location.path != paths[1] || procedures.iter().any(|result| concerns(finding, result))
     };
 
     if new.iter().any(|placed| is_relevant(&placed.finding)) {
-        let mut old = findings(&old_view, &FAMILIES, levels);
+        let mut old = findings(&old_view, &FAMILIES, levels, |_| true);
         old.iter_mut().for_each(rename);
         remove_known(&mut new, old.iter().collect());
     }

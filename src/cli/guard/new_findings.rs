@@ -50,11 +50,18 @@ impl PlacedFinding {
 }
 
 /// Returns the findings of some families in all configurations of a file, including those that `lint` calls harmless.
-pub(super) fn findings(view: &FileView<'_>, families: &[&dyn Family], levels: &Levels) -> Vec<PlacedFinding> {
+/// `is_wanted` selects them first, because placing one scans its whole unit.
+pub(super) fn findings(
+    view: &FileView<'_>,
+    families: &[&dyn Family],
+    levels: &Levels,
+    is_wanted: fn(&Finding) -> bool,
+) -> Vec<PlacedFinding> {
     let reporter = Reporter { rules: RULES, levels };
     let analyse = |view: &FileView<'_>| reporter.findings(&FileContext::new(view), None, families, Vec::new());
     let (mut findings, _) = analyse_branches(view, &analyse, |findings| findings);
-    findings.retain(|finding| families.iter().any(|family| family.rules().contains(&finding.rule)));
+    findings
+        .retain(|finding| is_wanted(finding) && families.iter().any(|family| family.rules().contains(&finding.rule)));
     findings.into_iter().map(|finding| PlacedFinding::new(finding, view)).collect()
 }
 

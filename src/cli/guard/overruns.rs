@@ -194,8 +194,7 @@ impl OverrunSearch<'_> {
         let findings = self.driver.map(files, |file| {
             // The comparison has already reported a file that cannot be read.
             let Ok(view) = project.read(&file.path) else { return Vec::new() };
-            let mut findings = new_findings::findings(&view, &families, &self.options.levels);
-            findings.retain(|placed| is_wanted(&placed.finding));
+            let mut findings = new_findings::findings(&view, &families, &self.options.levels, is_wanted);
             for placed in findings.iter_mut().filter(|placed| is_for_other_build(&placed.finding)) {
                 placed.finding.severity = Severity::Error;
             }

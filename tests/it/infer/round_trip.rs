@@ -109,7 +109,8 @@ fn reads_that_openmp_changes_are_not_checked() {
 fn an_openmp_line_concerns_the_callers_of_its_procedure() {
     for (read, is_checked) in [("east(a, i)", false), ("a(i+1)", true)] {
         let text = format!(
-            "module m\ncontains\nfunction east(a, i)\nreal :: a(:)\nk = i + 1\n!$ k = i + 2\neast = a(k)\nend function\n\
+            "module m\ncontains\nfunction east(a, i)\nreal :: a(:)\nk = i + 1\n!$ k = i + 2\n\
+             east = a(k)\nend function\n\
              subroutine s(a, b, n)\nreal :: a(n), b(n)\ndo i = 1, n - 2\n!= stencil diff(dim=1, at=1/2) :: a\n\
              b(i) = {read} - a(i)\nend do\nend subroutine\nend module\n"
         );
