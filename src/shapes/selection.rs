@@ -7,7 +7,7 @@ use camfort_project::program::ProgramModel;
 use camfort_project::program::calls::FileCalls;
 use camfort_project::workspace::{FileView, Project};
 use camfort_semantics::procedures::ProcedureLocation;
-use camfort_syntax::{Tree, UnitId};
+use camfort_syntax::UnitId;
 
 /// The lower-case names of procedures without their modules and hosts, by file. A main program may have the empty name.
 pub type ProcedureNames = BTreeMap<PathBuf, BTreeSet<String>>;
@@ -60,15 +60,10 @@ impl Selection {
 
     /// Returns whether a unit is a root, or is needed by another file.
     pub(super) fn contains(&self, view: &FileView<'_>, unit: UnitId) -> bool {
-        self.procedures.get(view.path()).is_some_and(|names| names.contains(procedure_name(view.tree(), unit)))
+        self.procedures.get(view.path()).is_some_and(|names| names.contains(view.tree().unit_name_text(unit)))
     }
 
     pub(super) fn callee_files(&self, caller: &Path) -> Vec<PathBuf> {
         self.callee_files.get(caller).into_iter().flatten().cloned().collect()
     }
-}
-
-/// Returns the name that a unit has in [`ProcedureNames`].
-pub fn procedure_name(tree: &Tree, unit: UnitId) -> &str {
-    tree.unit_name(unit).map_or("", |name| tree.names.text(name))
 }

@@ -21,7 +21,7 @@ use camfort_project::program::calls::{CallSite, FileCalls};
 use camfort_project::workspace::program::{Program, SourceFile};
 use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions};
 use camfort_semantics::procedures::ProcedureLocation;
-use camfort_shapes::{ProcedureNames, Selection, ShapeOptions, Shapes, procedure_name};
+use camfort_shapes::{ProcedureNames, Selection, ShapeOptions, Shapes};
 use camfort_syntax::UnitId;
 
 use super::GuardRun;
@@ -143,7 +143,7 @@ impl OverrunSearch<'_> {
             for view in primary.configurations() {
                 let calls = FileCalls::new(&view, &program.calls);
                 let units = view.tree().units.indices().filter(|&unit| self.is_affected(&file.name, &calls, unit));
-                names.extend(units.map(|unit| procedure_name(view.tree(), unit).to_owned()));
+                names.extend(units.map(|unit| view.tree().unit_name_text(unit).to_owned()));
             }
         }
         procedures
@@ -153,13 +153,13 @@ impl OverrunSearch<'_> {
     /// the statement does not name.
     fn is_affected(&self, file: &str, calls: &FileCalls<'_>, unit: UnitId) -> bool {
         let tree = calls.procedures.tree;
-        let name = procedure_name(tree, unit);
+        let name = tree.unit_name_text(unit);
         calls.procedures.statements(unit).iter().any(|&id| {
             let span = tree.statements[id].span;
             let unit_name = (!name.is_empty() && tree.source.texts.is_in_root(span)).then_some(name);
             let text = String::from_utf8_lossy(tree.source.texts.bytes(span)).to_lowercase();
             let callees = calls.sites(id).iter().flat_map(CallSite::candidates).flatten().map(|callee| match callee {
-                ProcedureLocation::ThisFile(callee) => procedure_name(tree, callee),
+                ProcedureLocation::ThisFile(callee) => tree.unit_name_text(callee),
                 ProcedureLocation::OtherFile { name, .. } => name,
             });
             callees.chain([text.as_str()]).any(|code| self.changes.cause(file, unit_name, code).is_some())

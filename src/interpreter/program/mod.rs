@@ -67,7 +67,7 @@ impl<'p> ProgramUnit<'p> {
 
     /// Returns the unit's own name, which is empty if it has none.
     pub fn name(self) -> &'p str {
-        self.file.tree.unit_name(self.id).map_or("", |name| self.file.text(name))
+        self.file.tree.unit_name_text(self.id)
     }
 
     /// Returns the scope of the unit's own names.

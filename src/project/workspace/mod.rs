@@ -66,7 +66,7 @@ pub use module_search::{FileModules, ModuleSearch, SummaryCache};
 pub use options::{DEFAULT_MAX_CONFIGURATIONS, SourceOptions};
 pub use order::FileDependencies;
 pub use outline::FileOutline;
-pub use procedure_texts::{ProcedureTexts, outermost_procedure};
+pub use procedure_texts::ProcedureTexts;
 pub use project::Project;
 pub use reading::parse;
 pub use roots::SourceRoots;

@@ -7,7 +7,7 @@ use std::mem::discriminant;
 use camfort_semantics::names::{Resolved, Symbol, SymbolKind};
 use camfort_source::Span;
 use camfort_syntax::visit::walk_references;
-use camfort_syntax::{StatementId, Tree, UnitId, UnitKind};
+use camfort_syntax::{StatementId, Tree, UnitId};
 use rustc_hash::FxHashSet;
 
 use super::digest::{WideHasher, digest};
@@ -25,7 +25,7 @@ pub struct ProcedureTexts {
 
 impl ProcedureTexts {
     pub(super) fn new(tree: &Tree, resolved: &Resolved) -> Self {
-        let owners: Vec<Option<UnitId>> = tree.units.indices().map(|unit| outermost_procedure(tree, unit)).collect();
+        let owners: Vec<Option<UnitId>> = tree.units.indices().map(|unit| tree.outermost_procedure(unit)).collect();
         let mut context_hasher = WideHasher::default();
         for id in tree.statements.indices() {
             // The END of a module moves whenever a line is added to any of its procedures.
@@ -52,15 +52,6 @@ impl ProcedureTexts {
     pub(super) fn contains(&self, digest: u128) -> bool {
         self.all.contains(&digest)
     }
-}
-
-/// Returns the outermost procedure or main program that is a unit or contains it.
-pub fn outermost_procedure(tree: &Tree, unit: UnitId) -> Option<UnitId> {
-    let is_procedure = |unit: &UnitId| {
-        let kind = tree.units[*unit].kind;
-        kind == UnitKind::MainProgram || kind.is_subprogram()
-    };
-    std::iter::successors(Some(unit), |&inner| tree.units[inner].parent).filter(is_procedure).last()
 }
 
 fn digest_of_procedure(tree: &Tree, resolved: &Resolved, unit: UnitId) -> u128 {

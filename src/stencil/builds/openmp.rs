@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use camfort_project::workspace::{FileView, outermost_procedure};
+use camfort_project::workspace::FileView;
 use camfort_semantics::procedures::FileProcedures;
 use camfort_source::{Comment, Span, is_conditional_line};
 use camfort_syntax::{StatementId, Tree, UnitId};
@@ -106,7 +106,7 @@ impl<'t> OpenMpBuild<'t> {
 /// host and internal procedures, and their callers. Any other line concerns all units.
 fn affected_units(view: &FileView<'_>, mut units: BTreeSet<UnitId>) -> BTreeSet<UnitId> {
     let tree = view.tree();
-    let procedure_at = |index: u32| outermost_procedure(tree, (*tree.unit_of.get(StatementId::from_raw(index))?)?);
+    let procedure_at = |index: u32| tree.outermost_procedure((*tree.unit_of.get(StatementId::from_raw(index))?)?);
     let procedure_around = |line: &Comment| {
         let previous = procedure_at(line.statements_before.checked_sub(1)?)?;
         (procedure_at(line.statements_before) == Some(previous)).then_some(previous)
@@ -119,7 +119,7 @@ fn affected_units(view: &FileView<'_>, mut units: BTreeSet<UnitId>) -> BTreeSet<
     }
 
     let procedures = FileProcedures::new(tree, view.names());
-    let is_changed = |unit| outermost_procedure(tree, unit).is_some_and(|procedure| changed.contains(&procedure));
+    let is_changed = |unit| tree.outermost_procedure(unit).is_some_and(|procedure| changed.contains(&procedure));
     units.retain(|&unit| is_changed(unit) || procedures.with_callees(vec![unit]).into_iter().any(is_changed));
     units
 }

@@ -241,6 +241,20 @@ impl Tree {
         }
     }
 
+    /// Returns the lower-case name of a unit, or an empty text if it has none.
+    pub fn unit_name_text(&self, unit: UnitId) -> &str {
+        self.unit_name(unit).map_or("", |name| self.names.text(name))
+    }
+
+    /// Returns the outermost procedure or main program that is a unit or contains it.
+    pub fn outermost_procedure(&self, unit: UnitId) -> Option<UnitId> {
+        let is_procedure = |unit: &UnitId| {
+            let kind = self.units[*unit].kind;
+            kind == UnitKind::MainProgram || kind.is_subprogram()
+        };
+        std::iter::successors(Some(unit), |&inner| self.units[inner].parent).filter(is_procedure).last()
+    }
+
     /// Returns the name of a unit, qualified by the names of its hosts: `module::procedure`. Unnamed units are called
     /// `main program` and `block data`.
     pub fn unit_path(&self, unit: UnitId) -> String {

@@ -53,7 +53,7 @@ pub(crate) struct AppliedFacts<'t> {
 
 impl<'t> AppliedFacts<'t> {
     pub(super) fn new(code: &UnitCode<'t>, program: ProgramFacts<'t>) -> Self {
-        let procedure = code.tree.unit_name(code.flow.unit).map_or("", |name| code.tree.names.text(name));
+        let procedure = code.tree.unit_name_text(code.flow.unit);
         let is_fixed = |&symbol: &SymbolId| {
             let class = data_class(code.tree, code.resolved, symbol, &[]);
             matches!(class, DataClass::Size(name) if program.is_fixed_in(&name, procedure))
