@@ -6,7 +6,7 @@
 //!
 //! A header of build options gives a circuit thousands of nodes. A change of an input therefore re-evaluates only the
 //! nodes that it affects. Gates that exclude each other are recognised by their [`Implications`], because backtracking
-//! would try every way to set the macros that they test.
+//! would try every way to set the macros that they test. So is an input that contradicts a required gate.
 
 use fixedbitset::FixedBitSet;
 
@@ -107,33 +107,54 @@ impl<'c> CircuitSearch<'c> {
 
     /// Sets further inputs so that all required gates are true. Returns false, and sets none, if that fails.
     fn satisfy(&mut self) -> bool {
-        // The inputs that this call has decided. Each is tried as `SET` first and as `CLEARED` second.
-        let mut decided_inputs: Vec<usize> = Vec::new();
+        // The inputs that this call has decided, each with the number of implications before it. An input is tried as
+        // `SET` first and as `CLEARED` second.
+        let mut decisions: Vec<(usize, usize)> = Vec::new();
+        let implied_count = self.implications.count();
         let mut decision_count = 0;
-        loop {
-            self.steps += self.required.len();
-            let failing_gates = self.required.iter().copied().filter(|&gate| !self.holds(gate));
-            let Some(hardest_gate) = failing_gates.max_by_key(|&gate| self.cost(gate)) else {
-                // An input that was cleared as a dead end may still serve a later requirement.
-                let (set_inputs, cleared_inputs): (Vec<usize>, Vec<usize>) =
-                    decided_inputs.iter().partition(|&&input| self.states[input].value);
-                self.release(&cleared_inputs);
-                return self.assume(&Vec::from_iter(set_inputs.into_iter().map(Gate::from_node)));
-            };
-            if self.cost(hardest_gate) != IMPOSSIBLE && !limits::exceeds!(decision_count, MAX_DECISIONS) {
-                let input = self.cheapest_input(hardest_gate);
-                self.assign(input, SET);
-                decided_inputs.push(input);
+        while let Some(gate) = self.hardest_failing_gate() {
+            let mut is_consistent = false;
+            if self.cost(gate) != IMPOSSIBLE && !limits::exceeds!(decision_count, MAX_DECISIONS) {
+                let input = self.cheapest_input(gate);
+                decisions.push((input, self.implications.count()));
                 decision_count += 1;
-            } else if let Some(last) = decided_inputs.iter().rposition(|&input| self.states[input].value) {
-                decided_inputs.drain(last + 1..).for_each(|input| self.assign(input, FREE));
-                self.assign(decided_inputs[last], CLEARED);
-            } else {
-                self.release(&decided_inputs);
+                self.assign(input, SET);
+                is_consistent = self.assume(&[Gate::from_node(input)]);
+            }
+            let can_continue = is_consistent || self.backtrack(&mut decisions);
+            self.evaluate();
+            if !can_continue {
                 return false;
             }
-            self.evaluate();
         }
+
+        // An input that was cleared as a dead end may still serve a later requirement.
+        let (set_inputs, cleared_inputs): (Vec<usize>, Vec<usize>) =
+            decisions.iter().map(|&(input, _)| input).partition(|&input| self.states[input].value);
+        cleared_inputs.into_iter().for_each(|input| self.assign(input, FREE));
+        self.evaluate();
+        self.implications.retract_to(implied_count);
+        self.assume(&Vec::from_iter(set_inputs.into_iter().map(Gate::from_node)))
+    }
+
+    fn hardest_failing_gate(&mut self) -> Option<Gate> {
+        self.steps += self.required.len();
+        self.required.iter().copied().filter(|&gate| !self.holds(gate)).max_by_key(|&gate| self.cost(gate))
+    }
+
+    /// Clears the last input that is set and may be false, and undoes the later decisions. Returns false, with all
+    /// decisions undone, if there is none.
+    fn backtrack(&mut self, decisions: &mut Vec<(usize, usize)>) -> bool {
+        while let Some(&(input, implied_count)) = decisions.last() {
+            self.implications.retract_to(implied_count);
+            if self.states[input] == SET && self.assume(&[!Gate::from_node(input)]) {
+                self.assign(input, CLEARED);
+                return true;
+            }
+            self.assign(input, FREE);
+            decisions.pop();
+        }
+        false
     }
 
     /// Returns a subset of the inputs that keeps the gates true, and from which no single input can be removed.
@@ -148,11 +169,6 @@ impl<'c> CircuitSearch<'c> {
             }
         }
         required_inputs
-    }
-
-    fn release(&mut self, inputs: &[usize]) {
-        inputs.iter().for_each(|&input| self.assign(input, FREE));
-        self.evaluate();
     }
 
     fn cost(&self, gate: Gate) -> u32 {
@@ -224,6 +240,22 @@ mod tests {
         let mut search = CircuitSearch::new(&circuit, &[branch]);
         assert!(search.require(&[!derived_macro]) && !search.require(&[branch]));
         assert!(search.steps < 3 * circuit.node_count(), "{}", search.steps);
+    }
+
+    #[test]
+    fn an_input_that_contradicts_a_requirement_is_given_up_at_once() {
+        // With `trap`, `switch` must be both true and false. Only the inputs for `costly` lead around it.
+        let mut circuit = Circuit::new();
+        let [trap, switch, first, second] = [(); 4].map(|()| circuit.input());
+        let mut gates = vec![circuit.or(!trap, switch), circuit.or(!trap, !switch)];
+        for _ in 0..16 {
+            let [left, right] = [(); 2].map(|()| circuit.input());
+            gates.push(circuit.or(left, right));
+        }
+        let costly = circuit.and(first, second);
+        gates.push(circuit.or(trap, costly));
+        let mut search = CircuitSearch::new(&circuit, &gates);
+        assert!(search.require(&gates) && !search.holds(trap));
     }
 
     proptest! {
