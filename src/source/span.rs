@@ -56,7 +56,7 @@ pub struct SourceText {
     /// The offset of the first byte of each line within this file, computed on first use.
     line_starts: Arc<OnceLock<Vec<u32>>>,
     /// Whether the text is ASCII, computed on first use. Columns then need no counting, however long a line is.
-    is_ascii: OnceLock<bool>,
+    is_ascii: Arc<OnceLock<bool>>,
     /// The statements and comments without their layout, computed on first use.
     plain: OnceLock<PlainText>,
     /// The byte that ends a line: LF, or CR if the text has no LF.
@@ -79,7 +79,7 @@ impl SourceText {
             bytes: Arc::new(bytes),
             base: 0,
             line_starts: Arc::default(),
-            is_ascii: OnceLock::new(),
+            is_ascii: Arc::default(),
             plain: OnceLock::new(),
         }
     }

@@ -209,12 +209,10 @@ impl Project {
             varying_files_key().record();
             self.varying_files.iter().flat_map(|file| self.tested_macros(file).0.clone()).collect()
         };
-        let (file_switches, in_modules) =
-            (self.tested_macros(file), self.module_macros.get_or_init(collect_module_macros));
-        configuration
-            .overrides
-            .iter()
-            .any(|setting| file_switches.0.contains(&setting.name) || in_modules.contains(&setting.name))
+        let overrides_any =
+            |macros: &FxHashSet<String>| configuration.overrides.iter().any(|setting| macros.contains(&setting.name));
+        overrides_any(&self.tested_macros(file).0)
+            || overrides_any(self.module_macros.get_or_init(collect_module_macros))
     }
 
     /// Returns the macros that are tested by the preprocessor conditionals in a file and in its included files.

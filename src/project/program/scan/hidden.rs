@@ -7,6 +7,7 @@ use rustc_hash::FxHashSet;
 
 use super::callee::{CalleeId, CalleeName, CalleeTable, PassedArgument};
 use super::writes::{FileWrites, WriteKind};
+use crate::workspace::digest;
 
 /// A write to a designator whose declaration is unknown, so that only its names identify it.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -118,23 +119,34 @@ impl HiddenAccesses {
 pub(crate) fn inactive_tree(tree: &Tree, is_analysed: &dyn Fn(u32) -> bool) -> Option<Tree> {
     let source = &tree.source;
     let mut text = Vec::new();
+    let mut included_branches = FxHashSet::default();
     for &span in &source.inactive_spans {
-        let (mut is_continued_directive, mut start) = (false, span.start);
-        for line in source.texts.bytes(span).split(|&byte| byte == b'\n') {
-            let content = line.trim_ascii();
-            let is_directive = is_continued_directive || content.starts_with(b"#") && !line.starts_with(b"     #");
-            is_continued_directive = is_directive && content.ends_with(b"\\");
-            let indent = line.iter().take_while(|byte| byte.is_ascii_whitespace() || byte.is_ascii_digit()).count();
-            let offset = start + indent as u32;
-            start += line.len() as u32 + 1;
-            if !is_directive && !content.is_empty() && !is_analysed(offset) {
-                text.extend_from_slice(line);
-                text.push(b'\n');
-            }
+        let start = text.len();
+        append_code(source.texts.bytes(span), span.start, is_analysed, &mut text);
+        // Each procedure includes the same headers, and a further copy of a branch adds no name.
+        if !source.texts.is_in_root(span) && !included_branches.insert(digest(&text[start..])) {
+            text.truncate(start);
         }
     }
     for comment in &source.comments {
         append_conditional_code(source.texts.bytes(comment.span), &mut text);
     }
     (!text.is_empty()).then(|| parse_fragment(tree, text))
+}
+
+/// Appends the lines that [`inactive_tree`] needs from a branch that begins at the offset `start`.
+fn append_code(branch: &[u8], mut start: u32, is_analysed: &dyn Fn(u32) -> bool, text: &mut Vec<u8>) {
+    let mut is_continued_directive = false;
+    for line in branch.split(|&byte| byte == b'\n') {
+        let content = line.trim_ascii();
+        let is_directive = is_continued_directive || content.starts_with(b"#") && !line.starts_with(b"     #");
+        is_continued_directive = is_directive && content.ends_with(b"\\");
+        let indent = line.iter().take_while(|byte| byte.is_ascii_whitespace() || byte.is_ascii_digit()).count();
+        let offset = start + indent as u32;
+        start += line.len() as u32 + 1;
+        if !is_directive && !content.is_empty() && !is_analysed(offset) {
+            text.extend_from_slice(line);
+            text.push(b'\n');
+        }
+    }
 }
