@@ -32,6 +32,11 @@ impl Budget {
         if limits::reached!(self.steps, self.is_exhausted()) { Err(BudgetExhausted) } else { Ok(()) }
     }
 
+    /// Returns the number of steps that remain, or `None` once a request was refused.
+    pub fn remaining(&self) -> Option<u64> {
+        self.remaining
+    }
+
     /// Returns whether a request was refused, so that the search is incomplete.
     pub fn is_exhausted(&self) -> bool {
         self.remaining.is_none()

@@ -40,6 +40,8 @@ pub struct GridFormula {
     spellings: BTreeSet<Box<str>>,
     /// The hash of the formula and its samples, which all arrays share. It is computed on first use.
     digest: OnceLock<u128>,
+    /// The [elements that can have a weight](Formula::arithmetic_elements), found on first use.
+    arithmetic_elements: OnceLock<FxHashSet<ElementId>>,
 }
 
 impl GridFormula {
@@ -50,6 +52,12 @@ impl GridFormula {
     /// If a read is not one element of the formula.
     pub fn weights<'f>(&'f self, access: &ArrayAccess, names: StatedNames<'f>) -> Result<ArrayWeights<'f>, Obstacle> {
         Ok(ArrayWeights::new(&self.formula, &self.samples, self.reads(access)?, names))
+    }
+
+    /// Returns false if an array is read only inside functions and choices, as in `max(a(i-1), a(i))`.
+    pub(crate) fn may_have_weights(&self, access: &ArrayAccess) -> bool {
+        let elements = self.arithmetic_elements.get_or_init(|| self.formula.arithmetic_elements().collect());
+        access.reads.iter().filter_map(|read| read.element).any(|element| elements.contains(&element))
     }
 
     /// Returns a hash of everything on which the weights of an array depend, unless a read is not an element. Of the
@@ -197,7 +205,16 @@ impl SplicedFormula {
         }
 
         let spellings = self.formula.nodes.iter().filter_map(|node| capitalised_name(unit, node)).collect();
-        GridFormula { samples, definitions, index_hashes, spellings, formula: self.formula, digest: OnceLock::new() }
+        let (digest, arithmetic_elements) = Default::default();
+        GridFormula {
+            samples,
+            definitions,
+            index_hashes,
+            spellings,
+            formula: self.formula,
+            digest,
+            arithmetic_elements,
+        }
     }
 }
 

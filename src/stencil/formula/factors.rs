@@ -9,6 +9,7 @@ use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Variable, Vocabulary, WeightGroup};
 
 use super::derivatives::{Factor, Setting};
+use super::naming::TriedReadings;
 use super::weights::Groups;
 use super::{ArrayWeights, FactoredGroup, MAX_SEARCH_STEPS, MAX_WEIGHT_STEPS, Operation, StatedNames};
 use crate::spec::is_factor_name;
@@ -51,8 +52,9 @@ impl<'f> ArrayWeights<'f> {
         if !matches!(self.dependence()?, Dependence::Linear | Dependence::Scaled) {
             return None;
         }
-        let groups = match self.shortest_candidate(Vocabulary::Schemes, &mut Budget::new(MAX_SEARCH_STEPS)) {
-            Some(candidate) => candidate.weights.groups,
+        let tried = &mut TriedReadings::default();
+        let groups = match self.shortest_candidate(Vocabulary::Schemes, tried, &mut Budget::new(MAX_SEARCH_STEPS)) {
+            Some(candidate) => candidate.weights.groups.clone(),
             None => self.groups(self.structure.numerals(), &mut Budget::new(MAX_SEARCH_STEPS))?,
         };
         (!groups.is_empty()).then(|| groups.into_iter().map(|group| group.merged).collect())

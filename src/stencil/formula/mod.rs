@@ -212,10 +212,20 @@ pub(crate) fn base_name(text: &str) -> Cow<'_, str> {
 impl Formula {
     /// Returns the nodes on which the result depends, in order.
     pub fn used_nodes(&self) -> impl Iterator<Item = (NodeId, &Node)> + Clone {
+        self.nodes_below(|_| true)
+    }
+
+    /// Returns the elements that are not only arguments of opaque operations. No other element has a weight.
+    pub(crate) fn arithmetic_elements(&self) -> impl Iterator<Item = ElementId> {
+        self.nodes_below(|operation| !matches!(operation, Operation::Opaque(..))).filter_map(|(_, node)| node.element())
+    }
+
+    /// Returns the nodes to which the result leads through the operations that `is_followed` accepts, in order.
+    fn nodes_below(&self, is_followed: fn(&Operation) -> bool) -> impl Iterator<Item = (NodeId, &Node)> + Clone {
         let mut is_used = vec![false; self.nodes.len()];
         for (id, node) in self.nodes.iter_enumerated().rev() {
-            if is_used[id.index()] || id == self.nodes.last_idx() {
-                is_used[id.index()] = true;
+            is_used[id.index()] |= id == self.nodes.last_idx();
+            if is_used[id.index()] && is_followed(&node.operation) {
                 node.operation.operands().into_iter().for_each(|operand| is_used[operand.index()] = true);
             }
         }

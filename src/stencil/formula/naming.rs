@@ -3,6 +3,7 @@
 //! A *reading* of the formula says which of its named parts stay whole, and which are replaced by their definitions.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use camfort_math::Budget;
 use camfort_math::operator::{Operator, OperatorSum, Rational, Term, Vocabulary, WeightGroup, Weights};
@@ -38,7 +39,25 @@ pub(super) struct Candidate<'f> {
     sum: OperatorSum,
     vocabulary: Vocabulary,
     reading: Reading,
-    pub weights: Groups<'f>,
+    pub weights: Rc<Groups<'f>>,
+}
+
+/// The weights of one array in the readings that have been tried, if it has any, each with the steps that they took.
+#[derive(Default)]
+pub(super) struct TriedReadings<'f>(FxHashMap<Reading, (Option<Rc<Groups<'f>>>, u64)>);
+
+impl<'f> TriedReadings<'f> {
+    /// Returns the weights in a reading. Known weights are charged to the budget as if they were derived again.
+    fn weights(&mut self, array: &ArrayWeights<'f>, reading: Reading, budget: &mut Budget) -> Option<Rc<Groups<'f>>> {
+        if let Some((weights, steps)) = self.0.get(&reading) {
+            budget.spend(*steps as usize).ok()?;
+            return weights.clone();
+        }
+        let steps_before = budget.remaining()?;
+        let weights = array.groups_in(reading, &Setting::default(), budget).ok().map(Rc::new);
+        self.0.insert(reading, (weights.clone(), steps_before - budget.remaining()?));
+        weights
+    }
 }
 
 impl Formula {
@@ -84,10 +103,11 @@ impl<'f> ArrayWeights<'f> {
     /// Returns the operator that describes the weights, if there is one. It states the spacing of each derivative, the
     /// scalar that probably makes up for a numeric factor, and the named constants that stay symbolic.
     pub fn operator(&self) -> Option<NamedWeights> {
+        let tried = &mut TriedReadings::default();
         // `r*u(i-1) + (1 - 2*r)*u(i) + r*u(i+1)` is three elements in its first reading, but a scheme in a later one.
         let candidate = [Vocabulary::Schemes, Vocabulary::Elements]
             .into_iter()
-            .find_map(|vocabulary| self.shortest_candidate(vocabulary, &mut Budget::new(MAX_SEARCH_STEPS)))?;
+            .find_map(|vocabulary| self.shortest_candidate(vocabulary, tried, &mut Budget::new(MAX_SEARCH_STEPS)))?;
         if has_partial_numbers(&candidate) {
             return None;
         }
@@ -128,7 +148,7 @@ impl<'f> ArrayWeights<'f> {
         let mut best: Option<(usize, OperatorSum)> = None;
         for reading in named.structure.readings_like(&self.structure, plain.reading) {
             let Ok(weights) = named.groups_in(reading, &Setting::default(), budget) else { break };
-            let Some(Candidate { sum, .. }) = named.candidate(plain.vocabulary, reading, weights, budget) else {
+            let Some(Candidate { sum, .. }) = named.candidate(plain.vocabulary, reading, weights.into(), budget) else {
                 continue;
             };
             let count = sum.terms.iter().filter_map(spacing_of).count();
@@ -163,7 +183,12 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns the best candidate with the fewest replaced sums, unless it gets shorter if the coefficients are frozen.
     /// The two fluxes of a diffusion step then make one `diff2`.
-    pub(super) fn shortest_candidate(&self, vocabulary: Vocabulary, budget: &mut Budget) -> Option<Candidate<'f>> {
+    pub(super) fn shortest_candidate(
+        &self,
+        vocabulary: Vocabulary,
+        tried: &mut TriedReadings<'f>,
+        budget: &mut Budget,
+    ) -> Option<Candidate<'f>> {
         if vocabulary == Vocabulary::Schemes && !self.structure.has_sum {
             return None;
         }
@@ -171,7 +196,7 @@ impl<'f> ArrayWeights<'f> {
         let mut best: Option<Candidate<'f>> = None;
         let rank = |Candidate { sum, .. }: &Candidate<'f>| (sum.terms.len(), !has_unit_factors(sum));
         for base in self.structure.bases() {
-            let other = self.best_candidate(vocabulary, base, budget);
+            let other = self.best_candidate(vocabulary, base, tried, budget);
             best = best.into_iter().chain(other).min_by_key(rank);
             // No other candidate can have a better rank.
             if best.as_ref().is_some_and(|best| best.sum.terms.len() == 1 && has_unit_factors(&best.sum)) {
@@ -183,12 +208,18 @@ impl<'f> ArrayWeights<'f> {
 
     /// Returns the operator with the fewest replaced scalars in which all factors are 1 or -1, or else the one with the
     /// fewest replaced scalars. `base` has the other parts that are replaced.
-    fn best_candidate(&self, vocabulary: Vocabulary, base: Reading, budget: &mut Budget) -> Option<Candidate<'f>> {
+    fn best_candidate(
+        &self,
+        vocabulary: Vocabulary,
+        base: Reading,
+        tried: &mut TriedReadings<'f>,
+        budget: &mut Budget,
+    ) -> Option<Candidate<'f>> {
         let (numerals, tunable_constants) = (self.structure.numerals(), self.structure.tunable_constants());
         let mut first: Option<Candidate<'f>> = None;
         for (index, reading) in self.structure.readings_from(base | numerals).into_iter().enumerate() {
             // Replacing more scalars removes no obstacle.
-            let Ok(weights) = self.groups_in(reading, &Setting::default(), budget) else { break };
+            let Some(weights) = tried.weights(self, reading, budget) else { break };
             let Some(candidate) = self.candidate(vocabulary, reading, weights, budget) else { continue };
             let terms = &candidate.sum.terms;
 
@@ -222,7 +253,7 @@ impl<'f> ArrayWeights<'f> {
         &self,
         vocabulary: Vocabulary,
         reading: Reading,
-        weights: Groups<'f>,
+        weights: Rc<Groups<'f>>,
         budget: &mut Budget,
     ) -> Option<Candidate<'f>> {
         let cost = weights.groups.iter().map(|group| NAMING_STEPS * group.merged.weights.len()).sum();
@@ -265,7 +296,7 @@ impl<'f> ArrayWeights<'f> {
         if !candidate.sum.terms.iter().any(|term| magnitude(term) > Rational::ONE) {
             return Vec::new();
         }
-        let Groups { groups, factors, .. } = &candidate.weights;
+        let Groups { groups, factors, .. } = &*candidate.weights;
         groups.iter().filter_map(|group| self.missing_number(group, factors)).collect()
     }
 

@@ -34,6 +34,10 @@ impl ValueContext<'_> {
     /// executions are history, and do not count. But a value that enters the variable from elsewhere in the loop can
     /// then have any age.
     pub fn age_of_reads(&self, index: usize, reaching: ReachingDefinition) -> Option<Distance> {
+        self.memo.ages.get_or_compute((index, reaching.definition), || self.find_age_of_reads(index, reaching))
+    }
+
+    fn find_age_of_reads(&self, index: usize, reaching: ReachingDefinition) -> Option<Distance> {
         let flow = self.flow;
         let usage = self.flow.effects.uses[index];
         let position = flow.effects.definitions[reaching.definition].position;

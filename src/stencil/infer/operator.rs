@@ -119,7 +119,7 @@ fn derived_operator(
     let formula = computation.formula_for(index).ok()?;
     // The weight of a single element in place, such as `rho(i)`, is not part of a stencil.
     let is_one_element = access.reads.iter().all(|read| read.offsets == access.reads[0].offsets);
-    if is_one_element && !access.reads_neighbour() {
+    if is_one_element && !access.reads_neighbour() || !formula.may_have_weights(access) {
         return None;
     }
     let rank = access.default_dimensions.len();

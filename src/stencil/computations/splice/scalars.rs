@@ -147,10 +147,7 @@ impl Splice<'_, '_> {
         let distance = if is_direct || !self.values.is_in_nest_of(self.root, position) {
             Distance::new()
         } else {
-            values
-                .memo
-                .ages
-                .get_or_compute((use_index, reaching.definition), || values.age_of_reads(use_index, reaching))?
+            values.age_of_reads(use_index, reaching)?
         };
         let is_result = definition.kind == DefinitionKind::CallArgument && definition.kills;
         Some(Source { position, is_assignment, is_result, distance })
