@@ -50,8 +50,8 @@ pub(super) struct CheckArguments {
     /// With --fix or --diff, also correct the code where a finding suggests exactly one replacement; review the result
     #[arg(long, requires = "mode")]
     pub fix_code: bool,
-    /// Also report the missing specifications that `infer` would write, and fail if the code was not read
-    #[arg(long, hide_short_help = true)]
+    /// Also fail if a statement such as `b(i) = a(i+1)` lacks its specification, or could not be parsed
+    #[arg(long)]
     pub require: bool,
 
     #[command(flatten)]

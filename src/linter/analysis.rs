@@ -127,6 +127,13 @@ impl Analysis for Lint {
         self.report(&file, &self.check_program(&file, context))
     }
 
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> LintOutcome {
+        Lint::merge_branches(view, &|view| self.analyse_configuration(view, context))
+    }
+}
+
+impl Lint {
+    /// Returns the outcome for all configurations of a file, given a function that analyses one.
     fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> LintOutcome) -> LintOutcome {
         let (mut merged_outcome, further_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         further_outcomes
@@ -134,9 +141,7 @@ impl Analysis for Lint {
             .for_each(|outcome| merged_outcome.verdicts.add_configuration(view, outcome.verdicts));
         merged_outcome
     }
-}
 
-impl Lint {
     /// Returns the result for a file in all its configurations, from the cache if possible.
     ///
     /// The families that need facts from other files always run, and have their own cached results. If they find the

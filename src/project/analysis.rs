@@ -51,13 +51,18 @@ pub trait Analysis: Sync {
     /// summary.
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, Self::Summary>) -> Self::Summary;
 
-    /// Analyses one file.
+    /// Analyses a file in one configuration, for which `context` must be made.
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> Self::Outcome;
 
-    /// Returns the outcome for all [configurations](FileView::configurations) of a file, given a function that analyses
-    /// one configuration. The default analyses only the primary configuration.
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> Self::Outcome) -> Self::Outcome {
-        analyse(view)
+    /// Like [`Analysis::analyse`], but `context` may belong to another configuration.
+    fn analyse_configuration(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> Self::Outcome {
+        self.analyse(view, &context.for_view(view))
+    }
+
+    /// Returns the outcome for all [configurations](FileView::configurations) of a file. The default analyses only the
+    /// primary one.
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> Self::Outcome {
+        self.analyse(view, context)
     }
 }
 
@@ -67,6 +72,13 @@ pub struct Context<'c, S> {
     pub project: &'c Project,
     /// The summaries that this analysis computes for the project's files.
     pub summaries: SummaryLookup<'c, S>,
+}
+
+impl<S> Context<'_, S> {
+    /// Returns the context for the preprocessor configuration of a view.
+    pub fn for_view<'v>(&'v self, view: &'v FileView<'_>) -> Context<'v, S> {
+        Context { project: self.project, summaries: self.summaries.in_configuration(view.configuration()) }
+    }
 }
 
 /// An analysis, together with the file summaries that it has computed so far. The state must be used with the files of
@@ -150,7 +162,7 @@ impl<'p, A: Analysis> Session<'p, A> {
 
     /// Analyses a file in all its preprocessor configurations.
     pub fn analyse(&self, view: &FileView<'_>) -> A::Outcome {
-        A::merge_branches(view, &|view| self.query_file(view, |analysis, context| analysis.analyse(view, context)))
+        self.query_file(view, |analysis, context| analysis.analyse_file(view, context))
     }
 
     /// Calls `query` with the analysis and the context for a view's preprocessor configuration.

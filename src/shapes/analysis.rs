@@ -158,7 +158,8 @@ impl Analysis for Shapes {
 
     /// Merges the results of all preprocessor configurations. Obligations are counted each time that their procedure
     /// is analysed.
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> ShapesOutcome) -> ShapesOutcome {
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> ShapesOutcome {
+        let analyse = &|view: &FileView<'_>| self.analyse_configuration(view, context);
         let (mut merged, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         for outcome in other_outcomes {
             merged.counts.add(&outcome.counts);

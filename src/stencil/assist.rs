@@ -197,16 +197,21 @@ impl Analysis for Assist {
         }
     }
 
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> AssistOutcome) -> AssistOutcome {
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> AssistOutcome {
+        Assist::merge_branches(view, &|view| self.analyse_configuration(view, context))
+    }
+}
+
+impl Assist {
+    /// Returns the outcome for all configurations of a file, given a function that analyses one.
+    pub fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> AssistOutcome) -> AssistOutcome {
         let (mut merged_outcome, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
         for (further_view, outcome) in view.configurations()[1..].iter().zip(other_outcomes) {
             merged_outcome.add_configuration(further_view, outcome);
         }
         merged_outcome
     }
-}
 
-impl Assist {
     /// Returns the options that this analysis shares with the other stencil analyses.
     pub fn options(&self) -> &StencilOptions {
         &self.stencils.options

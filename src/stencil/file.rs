@@ -10,6 +10,7 @@ use camfort_project::program::definitions::{Definitions, Formulas};
 use camfort_project::workspace::{FileView, PerFile, Project, SummaryLookup};
 use camfort_solve::{AnswerCache, DecisionProcedure, Solver};
 use camfort_source::SourceText;
+use camfort_syntax::StatementId;
 
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::builds::{self, OpenMpBuild, Variations};
@@ -84,13 +85,21 @@ pub enum AnalysisDepth {
     Specified,
     /// All computations.
     Computations,
-    /// Like `StencilInference`, but only the specifications that the file lacks are inferred.
+    /// Like `Lines`, with the statements that show a neighbour, and the specifications that these seem to lack. `infer`
+    /// may write fewer.
     MissingStencils,
     /// Like `Inference`, but a computation that is evidently pointwise and has no specification may list no arrays, and
     /// a part has only the specifications that a plain `infer` may write.
     StencilInference,
     /// All computations, with their inferred specifications.
     Inference,
+}
+
+impl AnalysisDepth {
+    /// Returns whether single lines are analysed, which can confirm a specification but not explain a failure.
+    fn is_by_lines(self) -> bool {
+        matches!(self, AnalysisDepth::Lines | AnalysisDepth::MissingStencils)
+    }
 }
 
 /// The options and caches of a stencil analysis, which last for a whole run.
@@ -138,16 +147,16 @@ impl Stencils {
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
     ) -> StencilFile<'v> {
-        self.analyse_units(view, context, depth, &|_| true)
+        self.analyse_statements(view, context, depth, &|_| true)
     }
 
-    /// Like [`Stencils::analyse_file`], but omits the units without a specification that `is_wanted` rejects.
-    pub(crate) fn analyse_units<'v>(
+    /// Like [`Stencils::analyse_file`], but may omit the computations of the statements that `is_wanted` rejects.
+    pub(crate) fn analyse_statements<'v>(
         &'v self,
         view: &'v FileView<'v>,
         context: &'v Context<'_, FileReadSummaries>,
         depth: AnalysisDepth,
-        is_wanted: &dyn Fn(&str) -> bool,
+        is_wanted: &dyn Fn(StatementId) -> bool,
     ) -> StencilFile<'v> {
         let paper_mode = self.options.paper;
         let needs_all_units = !matches!(depth, AnalysisDepth::Lines | AnalysisDepth::Specified);
@@ -176,7 +185,7 @@ impl Stencils {
         &self,
         file: &mut StencilFile<'_>,
         context: &Context<'_, FileReadSummaries>,
-        is_wanted: &dyn Fn(&str) -> bool,
+        is_wanted: &dyn Fn(StatementId) -> bool,
     ) {
         let view = file.view.clone();
         let paper_mode = self.options.paper;
@@ -208,14 +217,21 @@ impl Stencils {
 
         // Inference comes first, because a comment can change how the reads of its arrays are described.
         if let Some(demand) = file.demand() {
-            file.inference =
-                infer::infer_demanded(view.tree(), &file.computations, &demand, &self.options, &self.drafts);
+            let has_builds = builds::has_conditional_code(file.configured_view);
+            file.inference = infer::infer_demanded(
+                view.tree(),
+                &file.computations,
+                &demand,
+                has_builds,
+                &self.options,
+                &self.drafts,
+            );
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
         apply_descriptions(&mut file.computations, descriptions, &withdraw);
 
         if let Some(builds) = &builds
-            && file.depth != AnalysisDepth::Lines
+            && !file.depth.is_by_lines()
         {
             let library = ProgramLibrary {
                 summaries: library,
@@ -276,8 +292,7 @@ impl Stencils {
     ) -> CheckedFile {
         let request = CheckRequest {
             require,
-            wants_hints: self.options.finds_hints
-                && !matches!(file.depth, AnalysisDepth::Lines | AnalysisDepth::MissingStencils),
+            wants_hints: self.options.finds_hints && !file.depth.is_by_lines(),
             options: &self.options,
             is_input_file: &|path| context.project.contains_file(path),
             is_compiled_elsewhere: &|path, line| {
@@ -285,6 +300,7 @@ impl Stencils {
             },
             knows_includers: &|path| !context.project.includers(path).is_empty(),
             has_all_branches: context.project.options().max_configurations > 0,
+            is_auxiliary: builds::is_auxiliary(file.configured_view),
             filter,
         };
         check::check(
@@ -355,10 +371,9 @@ impl StencilFile<'_> {
             AnalysisDepth::Lines => Selection::SpecifiedLines,
             AnalysisDepth::Specified => Selection::SpecifiedUnits,
             AnalysisDepth::Computations => Selection::Roots,
-            AnalysisDepth::MissingStencils | AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
-            AnalysisDepth::MissingStencils | AnalysisDepth::StencilInference | AnalysisDepth::Inference => {
-                Selection::All
-            }
+            AnalysisDepth::MissingStencils => Selection::ShownNeighbours,
+            AnalysisDepth::StencilInference if !has_construct => Selection::Stencils,
+            AnalysisDepth::StencilInference | AnalysisDepth::Inference => Selection::All,
         }
     }
 

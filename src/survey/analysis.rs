@@ -45,7 +45,8 @@ impl Analysis for Survey {
 
     /// Merges the results of all preprocessor configurations. Each assignment is counted once, in the first
     /// configuration that contains it.
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> FileSurvey) -> FileSurvey {
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> FileSurvey {
+        let analyse = &|view: &FileView<'_>| self.analyse_configuration(view, context);
         let mut merged = analyse(view);
         let location_of = |assignment: &Assignment| (assignment.unit.clone(), assignment.line, assignment.column);
         for configuration in view.configurations()[1..].iter().map(analyse) {

@@ -100,7 +100,8 @@ impl Analysis for Guard {
         }
     }
 
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> RecordedFile) -> RecordedFile {
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> RecordedFile {
+        let analyse = &|view: &FileView<'_>| self.analyse_configuration(view, context);
         let mut result = analyse(view);
         let views = configuration_views(view);
         for configuration in views[1..].iter().map(analyse) {

@@ -10,7 +10,7 @@ use camfort_source::{DependentLines, Span};
 use camfort_syntax::{ConstructKind, StatementId, Tree};
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::{assigned_names, lower_case, word_ranges};
+use super::{assigned_names, has_conditional_code, lower_case, word_ranges};
 
 /// The configurations that some statements need in addition to [`FileView::configurations`].
 #[derive(Default)]
@@ -27,7 +27,7 @@ impl<'p> Combinations<'p> {
     /// Finds the combinations for `statements`, whose spans refer to [`FileView::all_texts`].
     pub(crate) fn new(view: &FileView<'p>, statements: &BTreeSet<Span>) -> Self {
         let limit = view.project().options().max_configurations;
-        if limit == 0 || statements.is_empty() || view.tree().source.conditionals.is_empty() {
+        if limit == 0 || statements.is_empty() || !has_conditional_code(view) {
             return Combinations::default();
         }
         let (views, texts) = (view.configurations(), view.all_texts());

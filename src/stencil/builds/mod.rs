@@ -10,8 +10,6 @@
 //!
 //! The `#if` branches of the file itself are analysed as configurations. `combinations` adds the configurations in
 //! which a statement meets the branches that it depends on.
-//!
-//! [`FileView::in_any_build`]: camfort_project::workspace::FileView::in_any_build
 
 mod combinations;
 mod openmp;
@@ -25,7 +23,38 @@ pub(crate) use variation::Variations;
 
 use std::ops::Range;
 
+use camfort_project::workspace::FileView;
 use camfort_source::is_name_byte;
+use camfort_syntax::{StatementId, declarative};
+
+use crate::computations::first_on_line;
+
+/// Returns whether the statements of a file may depend on `#if` branches. They do not if only a header of macros has
+/// any.
+pub(crate) fn has_conditional_code(view: &FileView<'_>) -> bool {
+    let primary = view.primary();
+    let source = &primary.tree().source;
+    !source.conditionals.is_empty()
+        && (source.conditionals.iter().any(|&span| source.texts.is_in_root(span))
+            || source.statements.iter().any(|statement| !source.texts.is_in_root(statement.span))
+            || primary.configurations().len() > 1)
+}
+
+/// Returns whether a view only confirms a finding or combines branches, and is not among the
+/// [configurations](FileView::configurations) of its file. Missing and inactive specifications do not matter there.
+pub(crate) fn is_auxiliary(view: &FileView<'_>) -> bool {
+    !view.configuration().is_primary()
+        && view.primary().configurations().iter().all(|other| other.configuration() != view.configuration())
+}
+
+/// Returns the executable statements of a configuration, each with a number that identifies its line in all
+/// configurations: the offset of the line's first statement in [`FileView::all_texts`].
+pub(crate) fn line_starts<'v>(view: &'v FileView<'_>) -> impl Iterator<Item = (StatementId, u32)> + use<'v> {
+    let tree = view.tree();
+    let translate = view.primary().all_texts().span_converter(view.texts());
+    let executable = tree.statements.indices().filter(|&id| !matches!(tree.statements[id].kind, declarative!()));
+    executable.map(move |id| (id, translate(tree.statements[first_on_line(tree, id)].span).start))
+}
 
 /// Returns the positions of the names and numbers in source text, except those in `!` comments.
 fn word_ranges(text: &[u8]) -> impl Iterator<Item = Range<usize>> {

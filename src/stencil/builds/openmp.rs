@@ -51,11 +51,13 @@ impl<'t> OpenMpBuild<'t> {
         let originals = BTreeMap::from_iter(specified.filter_map(|id| Some((build.counterpart(id)?, id))));
         let has_operator = &|id| originals.get(&id).is_some_and(|&original| (request.has_operator)(original));
         let unit_paths = BTreeSet::from_iter(build.units.iter().map(|&unit| tree.unit_path(unit)));
-        let is_wanted = &|path: &str| unit_paths.contains(path);
+        let (tree, resolved) = (parallel_view.tree(), parallel_view.names());
+        let units =
+            BTreeSet::from_iter(tree.units.indices().filter(|&unit| unit_paths.contains(&tree.unit_path(unit))));
+        let is_wanted = &|id: StatementId| tree.unit_of[id].is_some_and(|unit| units.contains(&unit));
 
         // A statement may be pointwise only with OpenMP, and its arrays must still be compared.
         let selection = if request.selection == Selection::Stencils { Selection::All } else { request.selection };
-        let (tree, resolved) = (parallel_view.tree(), parallel_view.names());
         let request = Request { selection, is_wanted, has_operator, ..request };
         build.computations = computations(tree, resolved, &originals.keys().copied().collect(), request);
         Some(build)

@@ -1,19 +1,19 @@
 //! The analysis `check`: verifies every specification of a file against its code.
 
+use std::cell::{LazyCell, RefCell};
 use std::collections::BTreeSet;
-use std::fmt;
-use std::sync::Arc;
 
 use camfort_diagnostics::{Finding, Location, Note, Rule, sort_findings};
-use camfort_project::analysis::{Analysis, AnalysisState, Context};
+use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, SummaryLookup, analyse_branches, with_condition};
 use camfort_solve::Solver;
 use camfort_syntax::nesting::Omission;
 
 use super::input::{CheckInput, CheckedFile, ClaimFilter};
+use super::missing::MissingSpecifications;
 use super::verdict::{SpecificationVerdicts, Verdict};
 use crate::attach::specified_spans;
-use crate::builds::Combinations;
+use crate::builds::{Combinations, has_conditional_code, is_auxiliary};
 use crate::computations::FileReadSummaries;
 use crate::infer::without_covered;
 use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, Stencils, rules};
@@ -22,7 +22,7 @@ use crate::{AnalysisDepth, Infer, InferOptions, InferOutcome, StencilOptions, St
 #[derive(Clone, Debug, Default)]
 pub struct CheckOptions {
     pub stencils: StencilOptions,
-    /// Whether the specifications that `infer` would write must be present.
+    /// Whether the statements that show a neighbour must have the specifications that `infer` would write.
     pub require: bool,
 }
 
@@ -32,48 +32,15 @@ pub struct CheckOutcome {
     /// The findings, sorted by location.
     pub findings: Vec<Finding>,
     pub verdicts: SpecificationVerdicts,
-    is_paper: bool,
-    required: RequiredComments,
 }
 
-/// The analysis that would write the required specifications. All files share it, because the includers of a header
-/// need each other's results.
-#[derive(Clone)]
-struct RequiredComments(Arc<AnalysisState<Infer>>);
-
-impl fmt::Debug for RequiredComments {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str("RequiredComments")
+impl From<CheckedFile> for CheckOutcome {
+    fn from(CheckedFile { findings, verdicts, .. }: CheckedFile) -> Self {
+        CheckOutcome { findings, verdicts }
     }
 }
 
 impl CheckOutcome {
-    /// Removes the findings for missing specifications that `infer` would not write, because the builds or the users of
-    /// an included file need different ones.
-    fn withdraw_impossible_requirements(&mut self, view: &FileView<'_>) {
-        let has_builds = !view.tree().source.conditionals.is_empty();
-        let is_doubtful = |finding: &Finding| {
-            let has_inferred_text = finding.notes.iter().any(|note| matches!(note, Note::Inferred(_)));
-            finding.rule == &rules::MISSING_SPECIFICATION
-                && has_inferred_text
-                && (has_builds || finding.location.path != view.path())
-        };
-        if !self.findings.iter().any(is_doubtful) {
-            return;
-        }
-
-        let InferOutcome { inference, covered, .. } =
-            Infer::merge_branches(view, &|view| self.required.0.analyse(view));
-        let mut missing = BTreeSet::new();
-        for computation in &inference.computations {
-            let covered_names = covered.get(&computation.id());
-            if computation.specifications.iter().any(|line| without_covered(line, covered_names).is_some()) {
-                missing.insert(Location::from_span(view.all_texts(), computation.span));
-            }
-        }
-        self.findings.retain(|finding| !is_doubtful(finding) || missing.contains(&finding.location));
-    }
-
     /// Adds the wrong reads that occur only where a statement meets other `#if` branches. Other findings are not added,
     /// because such a combination may lack declarations and never be built.
     fn add_combinations(&mut self, view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) {
@@ -101,7 +68,7 @@ impl CheckOutcome {
         views.extend(Combinations::new(view, &statements).views);
 
         for combination in views {
-            let CheckOutcome { mut findings, verdicts, .. } = analyse(&combination);
+            let CheckOutcome { mut findings, verdicts } = analyse(&combination);
             findings.retain(|new| {
                 let is_same = |old: &Finding| old.rule == new.rule && old.location == new.location;
                 read_rules.contains(&new.rule) && !self.findings.iter().any(is_same)
@@ -117,12 +84,17 @@ impl CheckOutcome {
     }
 }
 
+fn all_hold(file: &CheckedFile) -> bool {
+    file.verdicts.attached.iter().all(|(_, verdict)| *verdict == Verdict::Holds)
+}
+
 /// The analysis `check`, which verifies stencil specifications against the code.
 #[derive(Debug)]
 pub struct Check {
     stencils: Stencils,
     require: bool,
-    required: RequiredComments,
+    /// The analysis that would write the required specifications.
+    infer: Infer,
 }
 
 impl Analysis for Check {
@@ -139,8 +111,7 @@ impl Analysis for Check {
 
         let without_hints = StencilOptions { finds_hints: false, ..stencils.clone() };
         let options = InferOptions { stencils: without_hints, omits_pointwise: true, ..InferOptions::default() };
-        let required = RequiredComments(Arc::new(AnalysisState::new(options)));
-        Check { stencils: Stencils::new(stencils), require, required }
+        Check { stencils: Stencils::new(stencils), require, infer: Infer::new(options) }
     }
 
     fn summarise(&self, view: &FileView<'_>, summaries: &SummaryLookup<'_, FileReadSummaries>) -> FileReadSummaries {
@@ -151,20 +122,80 @@ impl Analysis for Check {
         self.check(view, context, None)
     }
 
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
-        let (mut merged_outcome, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        other_outcomes
-            .into_iter()
-            .for_each(|outcome| merged_outcome.verdicts.add_configuration(view, outcome.verdicts));
-        if !merged_outcome.is_paper {
-            merged_outcome.add_combinations(view, analyse);
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, Self::Summary>) -> CheckOutcome {
+        // `infer` writes no comment on which the builds, or the users of an included file, disagree.
+        let writable = LazyCell::new(|| self.statements_to_comment(view, context));
+        let has_builds = LazyCell::new(|| has_conditional_code(view));
+        let StencilOptions { paper, annotates_all, .. } = self.stencils.options;
+        if self.require && !(paper || annotates_all) {
+            let missing = RefCell::default();
+            let outcome = self.merge_branches(view, &|view| {
+                self.check_lines(view, &context.for_view(view), &mut missing.borrow_mut())
+            });
+            if missing.borrow().is_empty() || *has_builds && writable.is_empty() {
+                return outcome;
+            }
         }
-        merged_outcome.withdraw_impossible_requirements(view);
-        merged_outcome
+
+        let mut outcome = self.merge_branches(view, &|view| self.analyse_configuration(view, context));
+        let is_doubtful = |finding: &Finding| {
+            finding.rule == &rules::MISSING_SPECIFICATION
+                && finding.notes.iter().any(|note| matches!(note, Note::Inferred(_)))
+                && (finding.location.path != view.path() || *has_builds)
+        };
+        outcome.findings.retain(|finding| !is_doubtful(finding) || writable.contains(&finding.location));
+        outcome
     }
 }
 
 impl Check {
+    /// Returns the outcome for all configurations of a file and their combinations, given a function that checks one.
+    fn merge_branches(&self, view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> CheckOutcome) -> CheckOutcome {
+        let (mut merged, others) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        others.into_iter().for_each(|outcome| merged.verdicts.add_configuration(view, outcome.verdicts));
+        if !self.stencils.options.paper {
+            merged.add_combinations(view, analyse);
+        }
+        merged
+    }
+
+    /// Returns the statements to which `infer` would add a specification.
+    fn statements_to_comment(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+    ) -> BTreeSet<Location> {
+        let InferOutcome { inference, covered, .. } = self.infer.analyse_file(view, context);
+        let mut statements = BTreeSet::new();
+        for computation in &inference.computations {
+            let covered_names = covered.get(&computation.id());
+            if computation.specifications.iter().any(|line| without_covered(line, covered_names).is_some()) {
+                statements.insert(Location::from_span(view.all_texts(), computation.span));
+            }
+        }
+        statements
+    }
+
+    /// Checks one configuration of a file. The specifications that it lacks are added to `missing`, and not reported.
+    fn check_lines(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+        missing: &mut MissingSpecifications,
+    ) -> CheckOutcome {
+        let open_statements = missing.open_statements(view);
+        let is_open = |id| open_statements.contains(&id);
+        let mut file = self.stencils.analyse_statements(view, context, AnalysisDepth::MissingStencils, &is_open);
+        let inference = std::mem::take(&mut file.inference);
+        let checked_file = self.stencils.check(&file, context, true, None);
+        missing.add(view, inference, &checked_file.covered);
+        if all_hold(&checked_file) {
+            return checked_file.into();
+        }
+        let file = self.stencils.analyse_file(view, context, AnalysisDepth::Specified);
+        self.stencils.check(&file, context, true, None).into()
+    }
+
     /// Checks the specifications of a file. If a filter is given, only the claims (pairs of a specification and an
     /// array) that it selects are reported.
     pub fn check(
@@ -173,23 +204,17 @@ impl Check {
         context: &Context<'_, FileReadSummaries>,
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckOutcome {
-        // Other views only confirm a finding, or combine branches. No missing specification is reported for them.
-        let is_this_view = |other: &FileView<'_>| other.configuration() == view.configuration();
-        let require = self.require && view.primary().configurations().iter().any(is_this_view);
+        let require = self.require && !is_auxiliary(view);
         let check =
             |depth| self.stencils.check(&self.stencils.analyse_file(view, context, depth), context, require, filter);
-        let all_hold =
-            |file: &CheckedFile| file.verdicts.attached.iter().all(|(_, verdict)| *verdict == Verdict::Holds);
 
         // A quick analysis can show that all specifications hold, but the explanation of a failure needs more.
         let (quick_depth, depth) = match (require, self.stencils.options.annotates_all) {
             (false, _) => (Some(AnalysisDepth::Lines), AnalysisDepth::Specified),
-            (true, false) => (Some(AnalysisDepth::MissingStencils), AnalysisDepth::Inference),
+            (true, false) => (Some(AnalysisDepth::StencilInference), AnalysisDepth::Inference),
             (true, true) => (None, AnalysisDepth::Inference),
         };
-        let CheckedFile { findings, verdicts, .. } =
-            quick_depth.map(check).filter(all_hold).unwrap_or_else(|| check(depth));
-        CheckOutcome { findings, verdicts, is_paper: self.stencils.options.paper, required: self.required.clone() }
+        quick_depth.map(check).filter(all_hold).unwrap_or_else(|| check(depth)).into()
     }
 
     /// Calls `action` on the specifications and computations of a file and on a solver, so that another analysis can

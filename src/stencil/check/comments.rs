@@ -56,6 +56,9 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
 /// Returns the findings for specifications in inactive preprocessor branches (S009), and the number of `stencil` and
 /// `access` specifications in those branches. If the user has excluded the other branches, they are only counted.
 pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
+    if request.is_auxiliary {
+        return (Vec::new(), 0);
+    }
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
     // An included file that is also an input reports its specifications itself. A line that another inclusion
@@ -120,14 +123,7 @@ pub(super) fn missing_specification_findings(
         return findings;
     }
     let style = LazyCell::new(|| CommentStyle::new(tree, request.options));
-    // A file that was annotated with `--regions` need not have the operators of the default.
-    let attached = &input.specifications.attached;
-    let has_only_regions =
-        !attached.is_empty() && attached.iter().all(|comment| comment.specification.operator().is_none());
-    let coverage = match request.options.into() {
-        Coverage::Formulas if has_only_regions => Coverage::Neighbours,
-        coverage => coverage,
-    };
+    let coverage = if request.options.annotates_all { Coverage::All } else { Coverage::Neighbours };
     let inference = input.inference.clone().selected(coverage, covered_arrays, |_| Default::default());
     for computation in &inference.computations {
         let covered_names = covered_arrays.get(&computation.id());

@@ -20,7 +20,7 @@ pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> Option<Vec<String>> + 'o;
 /// The options for checking one file.
 #[derive(Clone, Copy)]
 pub struct CheckRequest<'d> {
-    /// Whether the specifications that `infer` would write must be present.
+    /// Whether the statements that show a neighbour must have the specifications that `infer` would write.
     pub require: bool,
     /// Whether to search for changes of the code that would remove the findings.
     pub wants_hints: bool,
@@ -35,6 +35,8 @@ pub struct CheckRequest<'d> {
     pub knows_includers: &'d dyn Fn(&Path) -> bool,
     /// Whether the branches of the preprocessor are analysed, and not only its primary configuration.
     pub has_all_branches: bool,
+    /// Whether the configuration only confirms a finding or combines branches, so that inactive text does not matter.
+    pub is_auxiliary: bool,
     /// If present, only the claims that this filter selects are reported.
     pub filter: Option<&'d ClaimFilter<'d>>,
 }

@@ -23,6 +23,7 @@ mod fix;
 mod input;
 mod interpret;
 mod locate;
+mod missing;
 mod notation;
 mod repair;
 mod sets;

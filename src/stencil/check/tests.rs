@@ -54,6 +54,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
         is_compiled_elsewhere: &|_, _| false,
         knows_includers: &|_| true,
         has_all_branches: true,
+        is_auxiliary: false,
         filter: None,
     };
     check(input, &mut ConstantSolver(answer), request, Vec::new())

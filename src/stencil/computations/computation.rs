@@ -197,7 +197,7 @@ pub struct Computation {
     /// section, or reads a neighbour or two elements of one array. Any other statement is described only at the
     /// caller's request.
     pub is_root: bool,
-    /// Whether the statement assigns a scalar that flows to a root, and may get a comment in place of that root.
+    /// Whether the statement may get a comment without being a root, as an assignment to a scalar that flows to one may.
     pub is_part: bool,
     /// The assignments to the scalars that flow to this statement, in source order. The list is empty if it would be
     /// too long.

@@ -19,6 +19,21 @@ pub(crate) fn first_on_line(tree: &Tree, statement: StatementId) -> StatementId 
     StatementId::from_raw(statement.raw().saturating_sub(tree.source.statements[statement.index()].position_on_line))
 }
 
+pub(super) fn is_alone_on_line(tree: &Tree, statement: StatementId) -> bool {
+    statements_on_line(tree, statement) == (statement..statement + 1)
+}
+
+/// Returns all statements on the lines of some statements, which must be in ascending order.
+pub(super) fn whole_lines(
+    tree: &Tree,
+    statements: impl IntoIterator<Item = StatementId>,
+) -> impl Iterator<Item = StatementId> {
+    let mut line_starts = Vec::from_iter(statements.into_iter().map(|statement| first_on_line(tree, statement)));
+    line_starts.dedup();
+    let lines = line_starts.into_iter().map(|first| statements_on_line(tree, first));
+    lines.flat_map(|line| line.start.raw()..line.end.raw()).map(StatementId::from_raw)
+}
+
 /// Returns whether no other statement on the line of an assignment is one too.
 pub(super) fn is_only_assignment(tree: &Tree, statement: StatementId) -> bool {
     let statements = tree.statements[statements_on_line(tree, statement)].iter();

@@ -81,7 +81,7 @@ use camfort_syntax::{StatementId, StatementKind, Tree, UnitId};
 
 use crate::formula::Obstacle;
 use crate::indices::ValueContext;
-use lines::is_only_assignment;
+use lines::{is_alone_on_line, is_only_assignment, whole_lines};
 use lower::is_array_valued;
 use origins::GridDimensions;
 use roots::may_read_neighbour;
@@ -94,10 +94,13 @@ pub enum Selection {
     SpecifiedLines,
     /// The roots of the program units that hold a specification.
     SpecifiedUnits,
+    /// The statements that show a neighbour. It is not decided which computations are roots, and all those of wanted
+    /// statements count as parts.
+    ShownNeighbours,
     /// All roots. One without a specification has a formula only if it may combine elements of one array.
     Roots,
     /// Like `All`, but the arrays of a root are omitted if it [is pointwise](Computation::is_pointwise), and it may
-    /// lack its formula if it reads no neighbour.
+    /// lack its formula if it reads no neighbour. A part is omitted if it evidently gets no comment.
     Stencils,
     /// All roots, and the parts of those that are not pointwise.
     All,
@@ -108,8 +111,8 @@ pub enum Selection {
 pub struct Request<'r> {
     pub paper_mode: bool,
     pub selection: Selection,
-    /// Returns whether a program unit, given as `module::procedure`, is analysed even if it has no specification.
-    pub is_wanted: &'r dyn Fn(&str) -> bool,
+    /// Returns whether the computations of a statement are needed. Others may be in the result too.
+    pub is_wanted: &'r dyn Fn(StatementId) -> bool,
     /// Returns whether the comments above a statement state an operator.
     pub has_operator: &'r dyn Fn(StatementId) -> bool,
     /// Whether some operator has a factor with subscripts, such as `dz(k+1)`.
@@ -140,10 +143,11 @@ pub fn computations(
     let Request { paper_mode, selection, is_wanted, library, .. } = request;
     let may_be_root =
         |id| may_be_in_root(tree, resolved, paper_mode, id) || !paper_mode && may_read_neighbour(tree, id);
-    let is_needed = |unit, statements: &[StatementId]| {
-        statements.iter().any(|id| specified_statements.contains(id))
-            || selection >= Selection::Roots
-                && is_wanted(&tree.unit_path(unit))
+    let has_specification = |statements: &[StatementId]| statements.iter().any(|id| specified_statements.contains(id));
+    let is_needed = |_, statements: &[StatementId]| {
+        has_specification(statements)
+            || selection > Selection::SpecifiedUnits
+                && statements.iter().any(|&id| is_wanted(id))
                 && statements.iter().any(|&id| may_be_root(id))
     };
     let mut computations = Vec::new();
@@ -151,6 +155,10 @@ pub fn computations(
     let model = if paper_mode { Model::Paper } else { Model::Origins };
     for_each_unit(tree, resolved, model, library, is_needed, |unit| {
         unit.records_subscripts = request.has_element_factor;
+        // A specification of a construct, and the explanation of a failure, need all roots of their unit.
+        if selection == Selection::Stencils || !has_specification(&unit.values.flow.statements.raw) {
+            unit.restrict_to(is_wanted);
+        }
         let mut unit_computations = unit_computations(unit, grids.as_ref(), specified_statements, request);
         // Only the check of a specification needs all classified reads, so a file without one saves that memory.
         if specified_statements.is_empty() {
@@ -202,7 +210,7 @@ fn unit_computations(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     specified_statements: &BTreeSet<StatementId>,
-    Request { selection, has_operator, .. }: Request<'_>,
+    Request { selection, is_wanted, has_operator, .. }: Request<'_>,
 ) -> Vec<Computation> {
     let ValueContext { tree, flow, paper_mode, .. } = unit.values;
     let describe = |root: &Root| {
@@ -213,6 +221,7 @@ fn unit_computations(
             _ if paper_mode => false,
             _ if has_operator(lines::first_on_line(tree, statement)) => true,
             Selection::SpecifiedLines => false,
+            Selection::ShownNeighbours => !specified_statements.contains(&first_on_line(tree, statement)),
             Selection::Roots if !specified_statements.contains(&statement) => describe::may_combine_elements(&by_array),
             Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
                 !describe::is_pointwise(unit, root)
@@ -235,7 +244,7 @@ fn unit_computations(
 
     let mut search = FlowSearch::new(unit);
     let mut computations = Vec::new();
-    if selection != Selection::SpecifiedLines {
+    if !matches!(selection, Selection::SpecifiedLines | Selection::ShownNeighbours) {
         let describe_root = |root: &Root| {
             let statement = flow.statements[root.position];
             let is_pointwise = !paper_mode
@@ -259,7 +268,23 @@ fn unit_computations(
         }
     }
 
-    add_non_roots(unit, &mut search, specified_statements, selection, &describe, &mut computations);
+    let parts = match selection {
+        Selection::ShownNeighbours => {
+            let is_specified = |id| specified_statements.contains(&first_on_line(tree, id));
+            let wanted = flow.statements.iter_enumerated().filter(|&(_, &id)| is_wanted(id));
+            let stencils = wanted.filter(|&(position, &id)| is_specified(id) || unit.shows_neighbour(grids, position));
+            stencils.map(|(_, &id)| id).collect()
+        }
+        Selection::Stencils | Selection::All if !paper_mode => {
+            computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts).copied().collect()
+        }
+        Selection::SpecifiedLines
+        | Selection::SpecifiedUnits
+        | Selection::Roots
+        | Selection::Stencils
+        | Selection::All => BTreeSet::new(),
+    };
+    add_non_roots(unit, &mut search, specified_statements, &parts, selection, &describe, &mut computations);
     computations.sort_by_key(Computation::id);
     if paper_mode {
         return computations;
@@ -281,6 +306,7 @@ fn add_non_roots(
     unit: &UnitContext<'_>,
     search: &mut FlowSearch<'_, '_>,
     specified_statements: &BTreeSet<StatementId>,
+    parts: &BTreeSet<StatementId>,
     selection: Selection,
     describe: &dyn Fn(&Root) -> Computation,
     computations: &mut Vec<Computation>,
@@ -289,46 +315,38 @@ fn add_non_roots(
     let range = flow.statements.first().zip(flow.statements.last());
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
-    let mut parts = BTreeSet::<StatementId>::new();
     if !paper_mode {
-        if selection >= Selection::Stencils {
-            parts.extend(computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts));
-            statements.extend(&parts);
-        }
+        statements.extend(parts);
         // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.
         let sharing_roots =
             computations.iter().filter(|root| !root.is_assignment || !is_alone_on_line(tree, root.statement));
         statements.extend(sharing_roots.map(|root| root.statement));
-        statements = whole_lines(tree, &statements);
+        statements = whole_lines(tree, statements).collect();
     }
 
     let roots: BTreeSet<ComputationId> = computations.iter().map(Computation::id).collect();
     for statement in statements {
+        let Some(position) = flow.position(statement) else { continue };
+        let is_optional = selection == Selection::Stencils
+            && !specified_statements.contains(&statement)
+            && is_alone_on_line(tree, statement)
+            && !has_specifiable_operands(&tree.statements[statement].kind);
+        if is_optional && unit.is_skipped(position) {
+            continue;
+        }
         let missing = [false, true]
             .into_iter()
             .filter(|&is_assignment| !roots.contains(&ComputationId { statement, is_assignment }));
-        let non_roots =
-            missing.filter_map(|is_assignment| unit.non_root(search, flow.position(statement)?, is_assignment));
-        for root in non_roots {
+        let non_roots = missing.filter_map(|is_assignment| unit.non_root(search, position, is_assignment));
+        for root in non_roots.filter(|root| !(is_optional && describe::is_pointwise(unit, root))) {
             let has_reads = !root.contributions.is_empty();
-            let is_part = root.is_assignment && parts.contains(&statement);
+            let is_part = (root.is_assignment || selection == Selection::ShownNeighbours) && parts.contains(&statement);
             // A part such as `half = 0.5` has nothing to annotate, but a comment above it must still be checked.
             if has_reads || root.is_assignment && (!is_part || specified_statements.contains(&statement)) {
                 computations.push(Computation { is_part, ..describe(&root) });
             }
         }
     }
-}
-
-fn is_alone_on_line(tree: &Tree, statement: StatementId) -> bool {
-    statements_on_line(tree, statement) == (statement..statement + 1)
-}
-
-/// Returns all statements on the lines of some statements.
-fn whole_lines(tree: &Tree, statements: &BTreeSet<StatementId>) -> BTreeSet<StatementId> {
-    let lines = statements.iter().map(|&statement| statements_on_line(tree, statement));
-    let distinct_lines = BTreeSet::from_iter(lines.map(|line| (line.start.raw(), line.end.raw())));
-    distinct_lines.into_iter().flat_map(|(start, end)| start..end).map(StatementId::from_raw).collect()
 }
 
 /// Returns the computations of a file for the survey, in source order. Besides the roots, these are the assignments in

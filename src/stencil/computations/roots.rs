@@ -9,13 +9,26 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
-use super::lower::{has_specifiable_operands, is_array_valued, is_in_association, lower_operands, operands};
-use super::origins::is_shifted;
+use super::describe::{describe, group_by_array, is_pointwise};
+use super::lower::{
+    LoweredStatement, has_specifiable_operands, is_array_valued, is_in_association, lower_operands, operands,
+};
+use super::origins::{GridDimensions, is_shifted};
 use super::search::FlowSearch;
 use super::subscript::{ArrayReference, Subscript, SubscriptKind};
 use super::unit::UnitContext;
 use super::{Computation, Reason};
+use crate::formula::Obstacle;
 use crate::indices::{Index, ValueContext};
+
+/// The condition, mask, bounds or arguments of a statement.
+struct Operands {
+    lowered: LoweredStatement,
+    /// Whether a comment can describe them.
+    is_specifiable: bool,
+    /// Whether they may read two elements of one array.
+    has_two_elements: bool,
+}
 
 impl UnitContext<'_> {
     /// Calls `describe` on each root that varies with a loop or section, in source order, and returns the results with
@@ -32,7 +45,8 @@ impl UnitContext<'_> {
             let Some((target, value)) = self.values.assignment(position) else { return false };
             let assigns_array =
                 || !self.values.paper_mode && is_array_valued(self.values.expression_context(position), target);
-            (flow.loops.innermost(position).is_some() || assigns_array())
+            !self.is_skipped(position)
+                && (flow.loops.innermost(position).is_some() || assigns_array())
                 && !self.reads_nothing(position, target, value)
         };
         let (mut scalars, elements): (Vec<_>, Vec<_>) =
@@ -92,12 +106,15 @@ impl UnitContext<'_> {
                     .assignment(position)
                     .is_some_and(|(target, value)| !self.reads_nothing(position, target, value))
         };
-        let (scalars, mut candidates): (Vec<_>, Vec<_>) =
+        let (mut scalars, mut candidates): (Vec<_>, Vec<_>) =
             flow.statements.indices().filter(is_candidate).partition(|&position| self.defines_scalar(position));
         let mut computations = Vec::new();
         if !scalars.iter().chain(&candidates).any(|&position| may_read_neighbour(tree, flow.statements[position])) {
             return computations;
         }
+
+        scalars.retain(|&position| !self.is_skipped(position));
+        candidates.retain(|&position| !self.is_skipped(position));
 
         // A consumer covers the statements that flow to it, so it must come before them.
         candidates.extend(search.consumers_first(&scalars));
@@ -135,26 +152,9 @@ impl UnitContext<'_> {
         let ValueContext { tree, flow, .. } = self.values;
         let mut computations = Vec::new();
         for (position, &statement) in flow.statements.iter_enumerated() {
-            let kind = &tree.statements[statement].kind;
-            // After `associate (east => a(i+1))`, a plain name reads a neighbour.
-            let is_associated = is_in_association(tree, statement);
-            let has_subscripts = |operand| is_associated || has_subscripts(operand);
-            // The flag of `operands` and `lower_operands` includes any action, such as the PRINT in
-            // `if (c) print *, a(i)`. No specification describes that, so it is left out if `c` has subscripts.
-            let is_specifiable =
-                has_specifiable_operands(kind) && operands(tree, kind, false).into_iter().any(has_subscripts);
-            if !is_specifiable && !operands(tree, kind, true).into_iter().any(has_subscripts) {
+            let Some(Operands { lowered, is_specifiable, has_two_elements }) = self.operands_at(position) else {
                 continue;
-            }
-
-            let lowered = lower_operands(self, position, !is_specifiable);
-            let has_two_elements = has_two_elements(lowered.reads.iter().map(|read| &**read));
-            if !has_two_elements
-                && (!is_specifiable || !lowered.reads.iter().flat_map(|read| &read.subscripts).any(may_be_neighbour))
-            {
-                continue;
-            }
-
+            };
             let mut computation =
                 Computation { is_origin_root: true, ..describe(&search.operand_reads(position, lowered)) };
             // No comment can describe these operands, but the report lists their arrays with that reason.
@@ -166,6 +166,50 @@ impl UnitContext<'_> {
             }
         }
         computations
+    }
+
+    /// Returns the operands of the statement at a position, if they may read a neighbour or two elements of one array.
+    fn operands_at(&self, position: FlowPosition) -> Option<Operands> {
+        if self.is_skipped(position) {
+            return None;
+        }
+        let (tree, statement) = (self.values.tree, self.values.flow.statements[position]);
+        let kind = &tree.statements[statement].kind;
+        // After `associate (east => a(i+1))`, a plain name reads a neighbour.
+        let has_subscripts = |operand| has_subscripts(operand) || is_in_association(tree, statement);
+        // The flag of `operands` and `lower_operands` includes any action, such as the PRINT in
+        // `if (c) print *, a(i)`. No specification describes that, so it is left out if `c` has subscripts.
+        let is_specifiable =
+            has_specifiable_operands(kind) && operands(tree, kind, false).into_iter().any(has_subscripts);
+        if !is_specifiable && !operands(tree, kind, true).into_iter().any(has_subscripts) {
+            return None;
+        }
+
+        let lowered = lower_operands(self, position, !is_specifiable);
+        let has_two_elements = has_two_elements(lowered.reads.iter().map(|read| &**read));
+        let has_offset = lowered.reads.iter().flat_map(|read| &read.subscripts).any(may_be_neighbour);
+        (has_two_elements || is_specifiable && has_offset).then_some(Operands {
+            lowered,
+            is_specifiable,
+            has_two_elements,
+        })
+    }
+
+    /// Returns whether the statement at a position reads a neighbour, even without the reads that its scalars bring.
+    pub(super) fn shows_neighbour(&self, grids: Option<&GridDimensions<'_>>, position: FlowPosition) -> bool {
+        let reads_neighbour = |statement, is_assignment| {
+            let root = Root::without_inflow(position, statement, is_assignment);
+            !is_pointwise(self, &root)
+                && describe(self, grids, &root, &group_by_array(self, &root), Err(Obstacle::NoFormula)).reads_neighbour
+        };
+        let has_reads = |(target, value)| !self.reads_nothing(position, target, value);
+        let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;
+        self.values.assignment(position).is_some_and(has_reads)
+            && self.assignment(position).is_some_and(|statement| reads_neighbour(statement, true))
+            || has_specifiable_operands(kind)
+                && self
+                    .operands_at(position)
+                    .is_some_and(|operands| operands.is_specifiable && reads_neighbour(operands.lowered.into(), false))
     }
 
     /// Describes the assignment or the operands of the statement at a position, although they are not a root.

@@ -8,10 +8,12 @@ use camfort_semantics::names::SymbolId;
 use camfort_source::limits;
 use camfort_syntax::visit::walk_references;
 use camfort_syntax::{Name, StatementId, StatementKind};
+use fixedbitset::FixedBitSet;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::frames::Frames;
 use super::function::ReadSummaries;
+use super::lines::whole_lines;
 use super::lower::{LoweredStatement, lower_assignment};
 use super::subscript::ReadId;
 use crate::indices::{Cache, ValueContext};
@@ -29,6 +31,8 @@ pub struct UnitContext<'t> {
     pub uses_origins: bool,
     /// Whether the elements of formulas keep their subscripts, by which an operator or a definition may name them.
     pub(super) records_subscripts: bool,
+    /// The positions at which no root is wanted.
+    skipped_positions: FixedBitSet,
     pub(super) memo: UnitMemo,
 }
 
@@ -58,7 +62,34 @@ pub(super) struct UnitMemo {
 impl<'t> UnitContext<'t> {
     /// Creates the context, with empty caches.
     pub fn new(values: ValueContext<'t>, functions: &'t ReadSummaries<'t>, uses_origins: bool) -> Self {
-        UnitContext { values, functions, uses_origins, records_subscripts: true, memo: UnitMemo::default() }
+        let (skipped_positions, memo) = Default::default();
+        UnitContext { values, functions, uses_origins, records_subscripts: true, skipped_positions, memo }
+    }
+
+    /// Skips the statements on which the comments of the wanted ones do not depend. The comment on a scalar depends on
+    /// the statements that it flows to. These are in its loop, or else outside all loops.
+    pub(super) fn restrict_to(&mut self, is_wanted: &dyn Fn(StatementId) -> bool) {
+        let ValueContext { tree, flow, .. } = self.values;
+        let statements = flow.statements.iter().copied().filter(|&id| is_wanted(id));
+        let mut positions = FixedBitSet::with_capacity(flow.statements.len());
+        let mut scalar_loops = FxHashSet::default();
+        for position in whole_lines(tree, statements).filter_map(|id| flow.position(id)) {
+            positions.insert(position.index());
+            scalar_loops.extend(self.defines_scalar(position).then(|| flow.loops.innermost(position)));
+        }
+        for body in scalar_loops.iter().flatten().map(|&id| flow.positions_of(id)) {
+            positions.insert_range(body.start().index()..body.end().index() + 1);
+        }
+        if scalar_loops.contains(&None) {
+            let outside_loops = flow.statements.indices().filter(|&position| flow.loops.innermost(position).is_none());
+            positions.extend(outside_loops.map(FlowPosition::index));
+        }
+        positions.toggle_range(..);
+        self.skipped_positions = positions;
+    }
+
+    pub(super) fn is_skipped(&self, position: FlowPosition) -> bool {
+        self.skipped_positions.contains(position.index())
     }
 
     /// Returns the assignment at a position in lowered form, or `None` for any other statement.

@@ -1,5 +1,6 @@
 //! The analysis `infer`: finds the specifications of a file's computations, and selects the ones to insert.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -8,12 +9,13 @@ use camfort_diagnostics::{Finding, Rule, Severity};
 use camfort_project::analysis::{Analysis, Context};
 use camfort_project::workspace::{FileView, PerFile, SummaryLookup, analyse_branches, digest};
 use camfort_source::dependencies::Traced;
-use camfort_source::{Configuration, SourceNote};
+use camfort_source::{Configuration, SourceNote, Span};
 use camfort_syntax::nesting::Omission;
 use camfort_syntax::{StatementId, Tree};
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions};
+use super::branches::Candidates;
+use super::included::{IncludedInsertions, Inclusion, InclusionAgreement, inclusions, is_shared};
 use super::outcome::InferOutcome;
 use super::{CommentStyle, DraftCache, Inference, InferenceFilter, branches, infer};
 use crate::builds::Combinations;
@@ -54,8 +56,6 @@ pub struct Infer {
     inclusions: PerFile<Vec<Inclusion>>,
     /// The results that were computed for `inclusions`, until the analysis of their own file takes them.
     early_results: Mutex<FxHashMap<ViewKey, Traced<(Inference, CheckedFile)>>>,
-    /// The program units in which the primary configuration of each file infers a specification.
-    annotated_units: PerFile<BTreeSet<String>>,
 }
 
 impl Analysis for Infer {
@@ -74,7 +74,6 @@ impl Analysis for Infer {
             options,
             inclusions: PerFile::default(),
             early_results: Mutex::default(),
-            annotated_units: PerFile::default(),
         }
     }
 
@@ -83,11 +82,33 @@ impl Analysis for Infer {
     }
 
     fn analyse(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
+        self.outcome(view, context, &mut Candidates::default())
+    }
+
+    fn analyse_file(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> InferOutcome {
+        let candidates = RefCell::default();
+        let analyse = &|view: &FileView<'_>| self.outcome(view, &context.for_view(view), &mut candidates.borrow_mut());
+        let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
+        branches::merge_configurations(view, primary, other_outcomes, &|combination, statements| {
+            self.infer_in_combination(combination, context, statements).0
+        })
+    }
+}
+
+impl Infer {
+    /// Analyses the next configuration of a file, and adds it to the `candidates`.
+    fn outcome(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+        candidates: &mut Candidates,
+    ) -> InferOutcome {
         let has_inclusions = self.inclusions.get(view.path()).is_some();
         // The analysis of another file may already have analysed this one, to agree on a file that both include.
         let early_result = if has_inclusions { self.early_results().remove(&view_key(view)) } else { None };
         let (mut inference, mut checked_file) =
-            early_result.map_or_else(|| self.infer_and_check(view, context), Traced::into_inner);
+            early_result.map_or_else(|| self.infer_and_check(view, context, candidates), Traced::into_inner);
+        candidates.add(view, &inference);
         let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
         self.options.filter.apply(view.texts(), &mut inference);
 
@@ -113,13 +134,6 @@ impl Analysis for Infer {
         }
     }
 
-    fn merge_branches(view: &FileView<'_>, analyse: &dyn Fn(&FileView<'_>) -> InferOutcome) -> InferOutcome {
-        let (primary, other_outcomes) = analyse_branches(view, analyse, |outcome| &mut outcome.findings);
-        branches::merge_configurations(view, primary, other_outcomes, analyse)
-    }
-}
-
-impl Infer {
     /// Infers the specifications of the roots of a file. Their parts matter only for placing comments, and a chain of
     /// them takes quadratic time.
     pub(super) fn infer_roots(&self, view: &FileView<'_>, context: &Context<'_, FileReadSummaries>) -> Inference {
@@ -129,16 +143,41 @@ impl Infer {
         inference
     }
 
-    /// Infers the specifications of a file, and checks its existing ones.
+    /// Infers the specifications that a configuration of a file may still add, and checks the existing ones.
     fn infer_and_check(
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,
+        candidates: &Candidates,
     ) -> (Inference, CheckedFile) {
-        let wanted_units = self.wanted_units(view);
-        let is_wanted = |unit: &str| wanted_units.as_ref().is_none_or(|units| units.contains(unit));
+        let open_statements = candidates.open_statements(view);
+        self.infer_statements(view, context, &|id| open_statements.contains(&id))
+    }
+
+    /// Infers the specifications of some statements in one of the [`Combinations`], which only votes on these. Their
+    /// spans refer to [`FileView::all_texts`].
+    fn infer_in_combination(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+        statements: &BTreeSet<Span>,
+    ) -> (Inference, CheckedFile) {
+        let translate = view.primary().all_texts().span_converter(view.texts());
+        // A statement with a conditional continuation line ends elsewhere in each configuration.
+        let starts = FxHashSet::from_iter(statements.iter().map(|span| span.start));
+        let is_wanted = |id: StatementId| starts.contains(&translate(view.tree().statements[id].span).start);
+        self.infer_statements(view, &context.for_view(view), &is_wanted)
+    }
+
+    /// Like [`Infer::infer_and_check`], but the result is complete only for the wanted statements.
+    fn infer_statements(
+        &self,
+        view: &FileView<'_>,
+        context: &Context<'_, FileReadSummaries>,
+        is_wanted: &dyn Fn(StatementId) -> bool,
+    ) -> (Inference, CheckedFile) {
         let analyse = |depth| {
-            let file = self.stencils.analyse_units(view, context, depth, &is_wanted);
+            let file = self.stencils.analyse_statements(view, context, depth, is_wanted);
             (self.stencils.check(&file, context, false, None), file)
         };
 
@@ -147,23 +186,7 @@ impl Infer {
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
         remove_check_only_findings(&mut checked_file);
-
-        let inference = self.selected(view, file.inference, &checked_file);
-        if view.configuration().is_primary() {
-            self.annotated_units.get_or_compute(view.path(), |_| Some(annotated_units(&inference)));
-        }
-        (inference, checked_file)
-    }
-
-    /// Returns the units that a further configuration must analyse, or `None` for all. A statement that the primary
-    /// configuration compiles too gets a comment only if both agree on it.
-    fn wanted_units(&self, view: &FileView<'_>) -> Option<BTreeSet<String>> {
-        let added_statements = view.added_statements()?;
-        let mut units = BTreeSet::clone(&*self.annotated_units.get(view.path())?);
-        let units_with_additions: BTreeSet<_> =
-            added_statements.into_iter().filter_map(|id| view.tree().unit_of[id]).collect();
-        units.extend(units_with_additions.into_iter().map(|unit| view.tree().unit_path(unit)));
-        Some(units)
+        (self.selected(view, file.inference, &checked_file), checked_file)
     }
 
     /// Returns the specifications that are to be written, and those of the requested arrays.
@@ -199,23 +222,27 @@ impl Infer {
             return Some(inclusions);
         }
 
-        let mut statements = BTreeSet::from_iter(branches::annotated_spans(view, view, primary.0));
-        let mut add = |configured_view: &FileView<'_>| {
-            let (inference, checked_file) = self.infer_in_configuration_of(configured_view, context);
-            inclusions.extend(self.configuration_inclusions(configured_view, &inference, &checked_file)?);
-            Some(inference)
-        };
+        let mut candidates = Candidates::default();
+        candidates.add(view, primary.0);
         for configured_view in &view.configurations()[1..] {
-            statements.extend(branches::annotated_spans(view, configured_view, &add(configured_view)?));
+            let (inference, checked_file) = self.infer_in_configuration_of(configured_view, context, &candidates);
+            inclusions.extend(self.configuration_inclusions(configured_view, &inference, &checked_file)?);
+            candidates.add(configured_view, &inference);
         }
         if !self.stencils.options.paper {
+            let is_shared = is_shared(view);
+            let statements = BTreeSet::from_iter(candidates.spans().filter(|&span| is_shared(span)));
             let Combinations { views, untested } = Combinations::new(view, &statements);
             for combination in &views {
-                add(combination)?;
+                let (inference, checked_file) = self.infer_in_combination(combination, context, &statements);
+                inclusions.extend(self.configuration_inclusions(combination, &inference, &checked_file)?);
             }
             // A combination that was not analysed may read other elements, so it counts as a disagreement.
             inclusions.extend(untested.into_iter().filter_map(|span| Inclusion::objection(view.all_texts(), span)));
         }
+        // Most headers have the same lines in all procedures and configurations.
+        let mut seen = FxHashSet::default();
+        inclusions.retain(|inclusion| seen.insert(digest(inclusion)));
         Some(inclusions)
     }
 
@@ -224,9 +251,9 @@ impl Infer {
         &self,
         view: &FileView<'_>,
         context: &Context<'_, FileReadSummaries>,
+        candidates: &Candidates,
     ) -> (Inference, CheckedFile) {
-        let summaries = context.summaries.in_configuration(view.configuration());
-        let result = Traced::new(|| self.infer_and_check(view, &Context { summaries, ..*context }));
+        let result = Traced::new(|| self.infer_and_check(view, &context.for_view(view), candidates));
         self.early_results().insert(view_key(view), result.clone());
         result.into_inner()
     }
@@ -258,7 +285,7 @@ impl Infer {
         let inclusions_for = |path: &Path| {
             self.inclusions.get_or_compute(path, |path| {
                 let view = context.project.read(path).ok()?;
-                let (inference, checked_file) = self.infer_in_configuration_of(&view, context);
+                let (inference, checked_file) = self.infer_in_configuration_of(&view, context, &Candidates::default());
                 self.all_inclusions(&view, context, (&inference, &checked_file))
             })
         };
@@ -267,7 +294,7 @@ impl Infer {
             options: &self.stencils.options,
             inclusions: &inclusions_for,
         };
-        if agreement.included_computations(tree, inference).is_empty() {
+        if agreement.included_computations(view, inference).is_empty() {
             return Vec::new();
         }
 
@@ -278,7 +305,7 @@ impl Infer {
         } else {
             inclusions_for(view.path())
         };
-        agreement.withdraw_disputed(tree, agreement.included_computations(tree, inference));
+        agreement.withdraw_disputed(tree, agreement.included_computations(view, inference));
 
         let mut included_files =
             file_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
@@ -288,11 +315,6 @@ impl Infer {
         }
         included_files
     }
-}
-
-fn annotated_units(inference: &Inference) -> BTreeSet<String> {
-    let annotated = inference.computations.iter().filter(|computation| !computation.specifications.is_empty());
-    annotated.map(|computation| computation.unit.clone()).collect()
 }
 
 /// Removes the findings that matter only for `check`. For example, a specification in an inactive preprocessor branch

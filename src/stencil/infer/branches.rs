@@ -11,9 +11,13 @@ use camfort_syntax::StatementId;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::convert::as_bound;
+use super::included::is_shared;
 use super::{Approximation, InferOutcome, Inference, InferredComputation, InferredSpecification, Reason};
-use crate::builds::Combinations;
+use crate::builds::{Combinations, has_conditional_code, line_starts};
 use crate::computations::ComputationId;
+
+/// Infers the specifications of the statements with some spans in one of the [`Combinations`].
+type Vote<'v> = dyn Fn(&FileView<'_>, &BTreeSet<Span>) -> Inference + 'v;
 
 /// Merges the outcomes of the other preprocessor configurations into the outcome of the primary configuration.
 ///
@@ -23,15 +27,15 @@ pub(super) fn merge_configurations(
     view: &FileView<'_>,
     mut merged: InferOutcome,
     mut other_outcomes: Vec<InferOutcome>,
-    analyse: &dyn Fn(&FileView<'_>) -> InferOutcome,
+    vote: &Vote<'_>,
 ) -> InferOutcome {
-    if view.tree().source.conditionals.is_empty() {
+    if !has_conditional_code(view) {
         return merged;
     }
 
     let views = view.configurations();
     let mut outcomes: Vec<&mut InferOutcome> = [&mut merged].into_iter().chain(&mut other_outcomes).collect();
-    withdraw_disputed(&views, &mut outcomes, analyse);
+    withdraw_disputed(&views, &mut outcomes, vote);
 
     // The first configuration that has comments for a line supplies them.
     let mut insertions = BTreeMap::new();
@@ -85,12 +89,38 @@ pub(super) fn merge_configurations(
     merged
 }
 
-/// Returns the spans of the statements that get a specification in one configuration of `view`. The spans refer to
-/// [`FileView::all_texts`].
-pub(super) fn annotated_spans(view: &FileView<'_>, configured_view: &FileView<'_>, inference: &Inference) -> Vec<Span> {
-    let translate = view.all_texts().span_converter(configured_view.texts());
-    let computations = inference.computations.iter().filter(|computation| !computation.specifications.is_empty());
-    computations.map(|computation| translate(computation.span)).collect()
+/// The statements of a file that have a specification in all configurations so far that compile them. No other
+/// statement gets a comment, so a further configuration need not analyse it. Spans refer to [`FileView::all_texts`].
+#[derive(Default)]
+pub(super) struct Candidates {
+    /// The spans of the statements that have had a specification, by their [line](line_starts).
+    annotated: BTreeSet<(u32, Span)>,
+    /// The lines that some configuration compiles without a specification.
+    plain_lines: FxHashSet<u32>,
+}
+
+impl Candidates {
+    /// Returns the statements that a configuration must analyse.
+    pub(super) fn open_statements(&self, view: &FileView<'_>) -> FxHashSet<StatementId> {
+        line_starts(view).filter_map(|(id, line)| (!self.plain_lines.contains(&line)).then_some(id)).collect()
+    }
+
+    /// Adds the result of a configuration.
+    pub(super) fn add(&mut self, view: &FileView<'_>, inference: &Inference) {
+        let lines = FxHashMap::from_iter(line_starts(view));
+        let translate = view.primary().all_texts().span_converter(view.texts());
+        let mut annotated_lines = FxHashSet::default();
+        for computation in inference.computations.iter().filter(|found| !found.specifications.is_empty()) {
+            let Some(&line) = lines.get(&computation.statement) else { continue };
+            annotated_lines.insert(line);
+            self.annotated.insert((line, translate(computation.span)));
+        }
+        self.plain_lines.extend(lines.into_values().filter(|line| !annotated_lines.contains(line)));
+    }
+
+    pub(super) fn spans(&self) -> impl Iterator<Item = Span> {
+        self.annotated.iter().filter_map(|(line, span)| (!self.plain_lines.contains(line)).then_some(*span))
+    }
 }
 
 /// The specifications that one configuration proposes above one line, by lower-case array name.
@@ -149,24 +179,23 @@ fn insertion_line(view: &FileView<'_>, computation: &InferredComputation) -> Opt
 
 /// Weakens or withdraws each specification unless every configuration that compiles its line proposes it. `outcomes`
 /// holds the outcome of each view.
-fn withdraw_disputed(
-    views: &[FileView<'_>],
-    outcomes: &mut [&mut InferOutcome],
-    analyse: &dyn Fn(&FileView<'_>) -> InferOutcome,
-) {
+fn withdraw_disputed(views: &[FileView<'_>], outcomes: &mut [&mut InferOutcome], vote: &Vote<'_>) {
     let primary = &views[0];
     let paper_mode = outcomes[0].is_paper;
     let mut votes = Vec::new();
-    let mut statements = BTreeSet::new();
+    let mut candidates = Candidates::default();
     for (view, outcome) in views.iter().zip(&*outcomes) {
         votes.push((view, proposals(view, &outcome.inference)));
-        statements.extend(annotated_spans(primary, view, &outcome.inference));
+        candidates.add(view, &outcome.inference);
     }
 
-    statements.retain(|&span| primary.texts().is_in_root(span));
+    // The combinations for a statement in an included file have voted with its includers.
+    let is_shared = is_shared(primary);
+    let is_untried = |&span: &Span| primary.texts().is_in_root(span) && (paper_mode || !is_shared(span));
+    let statements = BTreeSet::from_iter(candidates.spans().filter(is_untried));
     // Two `#if` branches may change the reads only together, so their combinations vote too.
     let Combinations { views: combinations, untested } = Combinations::new(primary, &statements);
-    votes.extend(combinations.iter().map(|view| (view, proposals(view, &analyse(view).inference))));
+    votes.extend(combinations.iter().map(|view| (view, proposals(view, &vote(view, &statements)))));
 
     for (view, outcome) in views.iter().zip(outcomes) {
         for computation in outcome.inference.computations.iter_mut().filter(|found| !found.specifications.is_empty()) {

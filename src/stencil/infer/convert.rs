@@ -50,14 +50,16 @@ impl From<&StencilOptions> for Language {
 
 /// Infers the specifications of all computations of a file.
 pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions, cache: &DraftCache) -> Inference {
-    infer_demanded(tree, computations, &Demand::All, options, cache)
+    infer_demanded(tree, computations, &Demand::All, false, options, cache)
 }
 
-/// Like [`infer`], but may omit the specifications that are not demanded.
+/// Like [`infer`], but may omit the specifications that are not demanded. With `has_builds`, it adds the weaker
+/// alternatives on which preprocessor configurations may agree.
 pub(crate) fn infer_demanded(
     tree: &Tree,
     computations: &[Computation],
     demand: &Demand,
+    has_builds: bool,
     options: &StencilOptions,
     cache: &DraftCache,
 ) -> Inference {
@@ -65,7 +67,7 @@ pub(crate) fn infer_demanded(
     let mut filter = DemandFilter::new(demand);
     let mut inference = Inference::default();
     for computation in computations.iter().rev().filter(|computation| computation.is_root || computation.is_part) {
-        let inferred = infer_computation(tree, computation, &points, &filter, options, cache);
+        let inferred = infer_computation(tree, computation, &points, &filter, has_builds, options, cache);
         filter.record(&inferred);
         inference.computations.push(inferred);
     }
@@ -300,6 +302,7 @@ fn infer_computation(
     computation: &Computation,
     points: &InsertionPoints<'_>,
     filter: &DemandFilter<'_>,
+    has_builds: bool,
     options: &StencilOptions,
     cache: &DraftCache,
 ) -> InferredComputation {
@@ -348,7 +351,7 @@ fn infer_computation(
         }
         let shows_neighbour = source.shows_neighbour;
         let language = Language { regions: language.regions || need == Need::Regions, ..language };
-        let needs_alternatives = !tree.source.conditionals.is_empty() && need == Need::Specifications;
+        let needs_alternatives = has_builds && need == Need::Specifications;
         let writer = ArrayWriter { computation, index, access, shows_neighbour, needs_alternatives, language, cache };
         let (specifications, alternatives) = writer.specifications();
         let obstacle = points.obstacle(computation, &access.spelling);

@@ -7,7 +7,7 @@ use camfort_syntax::StatementId;
 
 use super::placement::ArraySource;
 use super::{CoveredArrays, InferredComputation};
-use crate::computations::{ArrayAccess, Computation, ComputationId};
+use crate::computations::{ArrayAccess, Computation};
 
 /// The specifications that an inference must contain.
 pub(crate) enum Demand {
@@ -15,7 +15,7 @@ pub(crate) enum Demand {
     All,
     /// Those that a plain `infer` may write, and the regions of the roots, which it counts.
     Written,
-    /// Those that a plain `infer` may add, given the arrays that have a specification.
+    /// Those of the arrays that a statement names, apart from the given ones, which have a specification.
     Missing(CoveredArrays),
 }
 
@@ -45,26 +45,24 @@ impl<'d> DemandFilter<'d> {
         let is_settled =
             self.settled_parts.get(&source.name).is_some_and(|parts| parts.contains(&computation.statement));
         let may_bring_scheme = source.reads_neighbour && access.reads.len() > 1 && !is_settled;
-        let may_be_written = computation.reads_neighbour && (source.is_named || may_bring_scheme);
-        let is_covered = self.covered_names(computation.id()).any(|name| *name == source.name);
         match self.demand {
             Demand::All => Need::Specifications,
-            // Only its operator shows whether a far offset is a reason to specify the other arrays.
-            _ if may_be_written && (!is_covered || source.is_far) => Need::Specifications,
+            Demand::Written if computation.reads_neighbour && (source.is_named || may_bring_scheme) => {
+                Need::Specifications
+            }
             Demand::Written if computation.is_root => Need::Regions,
+            Demand::Missing(covered) if computation.reads_neighbour && source.is_named => {
+                let is_covered = covered.get(&computation.id()).is_some_and(|names| names.contains(&source.name));
+                // Only its operator shows whether a far offset is a reason to specify the other arrays.
+                if is_covered && !source.is_far { Need::Nothing } else { Need::Specifications }
+            }
             Demand::Written | Demand::Missing(_) => Need::Nothing,
         }
     }
 
-    /// Returns the arrays of a computation that are known to have a specification.
-    fn covered_names(&self, id: ComputationId) -> impl Iterator<Item = &'d String> + use<'d> {
-        let names = if let Demand::Missing(covered) = self.demand { covered.get(&id) } else { None };
-        names.into_iter().flatten()
-    }
-
     /// Records the arrays that a computation describes for its parts.
     pub(super) fn record(&mut self, computation: &InferredComputation) {
-        for name in computation.weighed_arrays().cloned().chain(self.covered_names(computation.id()).cloned()) {
+        for name in computation.weighed_arrays().cloned() {
             self.settled_parts.entry(name).or_default().extend(computation.subordinate_parts());
         }
     }

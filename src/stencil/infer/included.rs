@@ -1,6 +1,7 @@
 //! Computations in included files. Their comments are inserted only if all including files infer the same
 //! specifications. If the included file is also an input, the specifications inferred for it directly must agree too.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -8,7 +9,8 @@ use std::sync::Arc;
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_project::workspace::{FileView, Project};
 use camfort_source::{SourceTexts, Span, contains_word, is_name_byte};
-use camfort_syntax::{StatementId, Tree};
+use camfort_syntax::{StatementKind, Tree};
+use rustc_hash::FxHashSet;
 
 use super::insertions::{CommentStyle, CoveredArrays, NewComment, NewComments, laid_out};
 use super::{Inference, InferredComputation, Reason};
@@ -16,7 +18,7 @@ use crate::StencilOptions;
 
 /// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
 /// number.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, Hash, Debug)]
 pub(super) struct Inclusion {
     /// The path of the included file, as recorded when it was read.
     path: PathBuf,
@@ -49,13 +51,20 @@ pub(super) fn inclusions(
     let text_base = |span: Span| texts.text_at(span.start).base;
     let mut starts: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
     for statement in &tree.statements {
-        starts.entry(text_base(statement.span)).or_default().push(statement.span.start);
+        let text_starts = starts.entry(text_base(statement.span)).or_default();
+        // No includer has a comment for these lines, of which a header may have thousands.
+        if !matches!(
+            statement.kind,
+            StatementKind::Common(_) | StatementKind::TypeDeclaration(_) | StatementKind::Parameter(_)
+        ) {
+            text_starts.push(statement.span.start);
+        }
     }
 
     let inclusion = |(base, starts): (u32, Vec<u32>)| {
         let text = texts.text_at(base);
         // Every compiled line gets an entry. An empty one disputes the comment that another includer proposes.
-        let line_of = |start: u32| (text.line_column(start - base).line, NewComment::default());
+        let line_of = |start: u32| (text.line_at(start - base), NewComment::default());
         let mut lines: NewComments = starts.into_iter().map(line_of).collect();
         let computations = inference.computations.iter();
         let file_computations =
@@ -73,6 +82,12 @@ fn may_assign_sections(text: &[u8]) -> bool {
         let after_name = &line[line.iter().take_while(|&&byte| is_name_byte(byte)).count()..];
         after_name.trim_ascii_start().starts_with(b"=") && (line.contains(&b':') || contains_word(line, b"shift"))
     })
+}
+
+/// Returns a test for whether a span of a view lies in a file that is included, by this file or by another.
+pub(super) fn is_shared<'v>(view: &'v FileView<'_>) -> impl Fn(Span) -> bool + 'v {
+    let is_included = LazyCell::new(|| !view.project().includers(view.path()).is_empty());
+    move |span| !view.texts().is_in_root(span) || *is_included
 }
 
 /// The insertions for an included file.
@@ -100,15 +115,15 @@ impl InclusionAgreement<'_> {
     /// agree on these specifications before they are inserted.
     pub(super) fn included_computations<'i>(
         &self,
-        tree: &Tree,
+        view: &FileView<'_>,
         inference: &'i mut Inference,
     ) -> Vec<&'i mut InferredComputation> {
-        let texts = &tree.source.texts;
-        let is_included = !inference.computations.is_empty() && !self.project.includers(&texts.root().path).is_empty();
-        let is_shared = |statement: StatementId| is_included || !texts.is_in_root(tree.statements[statement].span);
+        let is_shared = is_shared(view);
         let computations =
             inference.computations.iter_mut().filter(|computation| !computation.specifications.is_empty());
-        computations.filter(|computation| is_shared(computation.insertion_statement)).collect()
+        computations
+            .filter(|computation| is_shared(view.tree().statements[computation.insertion_statement].span))
+            .collect()
     }
 
     /// Withdraws the specifications of each computation on which the including files disagree, and records the reason.
@@ -149,9 +164,12 @@ impl InclusionAgreement<'_> {
     pub(super) fn insertions(&self, view: &FileView<'_>, inclusions: &[Inclusion]) -> Vec<IncludedInsertions> {
         let (tree, includer) = (view.tree(), view.path());
         let mut included_files: Vec<IncludedInsertions> = Vec::new();
-        for Inclusion { path, real_path, .. } in inclusions {
+        let mut seen_paths = FxHashSet::default();
+        for Inclusion { path, real_path, .. } in
+            inclusions.iter().filter(|inclusion| seen_paths.insert(&inclusion.path))
+        {
             let is_first = self.project.includers(path).first().is_some_and(|first| first == includer);
-            if !is_first || self.project.contains_file(path) || included_files.iter().any(|file| file.path == *path) {
+            if !is_first || self.project.contains_file(path) {
                 continue;
             }
 

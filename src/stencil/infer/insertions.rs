@@ -19,7 +19,7 @@ pub type CoveredArrays = BTreeMap<ComputationId, BTreeSet<String>>;
 pub(super) type NewComments = BTreeMap<u32, NewComment>;
 
 /// The specifications to insert above one line.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct NewComment {
     /// The start of each comment line: blanks, comment sign and marker.
     prefix: Vec<u8>,

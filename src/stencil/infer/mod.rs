@@ -195,7 +195,7 @@ impl InferredSpecification {
     }
 
     /// Returns the specification of each of its arrays.
-    fn by_array(&self) -> impl Iterator<Item = InferredSpecification> {
+    pub(crate) fn by_array(&self) -> impl Iterator<Item = InferredSpecification> {
         self.variables.iter().map(|name| InferredSpecification {
             variables: vec![name.clone()],
             region: self.other_regions.get(name).unwrap_or(&self.region).clone(),

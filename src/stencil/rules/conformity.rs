@@ -312,8 +312,9 @@ pub static MISSING_SPECIFICATION: Rule = Rule {
     name: "missing-specification",
     level: Level::Off,
     explanation: "\
-**What it does.** Reports an array that has no specification, although `camfort-rs infer` would write one. It also
-reports an assignment that could not be parsed and may read an array.
+**What it does.** Reports an array that has no specification, in a statement that shows a neighbour such as `a(i+1)`,
+if `camfort-rs infer` would write one. A statement that gets its neighbours only through scalars needs none. The rule
+also reports an assignment that could not be parsed and may read an array.
 
 **Why it matters.** Without a specification, a later mistake in the subscripts goes unnoticed.
 

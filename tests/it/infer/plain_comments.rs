@@ -58,12 +58,25 @@ fn the_last_statement_repeats_a_difference_or_an_interpolation() {
 }
 
 #[test]
-fn the_operator_of_a_last_statement_is_required() {
-    let part = "!= stencil diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)\ny = 2*x";
-    for (last, line) in [("b(i) = c(i) - y", 9), ("b(i) = max(y, c(i))", 8)] {
-        let folder = Folder::with(&[("a.f90", &procedure(&format!("{part}\n{last}")))]);
-        let output = folder.run(&["check", "--require", "--format", "concise", "a.f90"]).output;
-        assert!(output.starts_with(&format!("a.f90:{line}:1: S020")) && output.lines().count() == 1, "{output}");
+fn only_a_statement_that_shows_a_neighbour_needs_a_comment() {
+    let part = "!= stencil diff(dim=1, at=1/2) :: a\nx = a(i+1) - a(i)";
+    for (rest, missing) in [
+        ("b(i) = c(i) - x", None),
+        ("b(i) = c(i-1) - x", Some("'c'")),
+        ("k = i + 1\nb(i) = c(k) - x", Some("'c'")),
+        ("b(i+1) = c(i)", Some("'c'")),
+        ("b(i) = 0; y = q(i,j-1)", Some("'q'")),
+        ("if (c(i+1) > x) b(i) = 0", Some("'c'")),
+        ("p(2:n,j) = q(1:n-1,j)", Some("'q'")),
+        ("associate (east => c(i+1))\nb(i) = east\nend associate", Some("'c'")),
+        ("!= stencil value(dim=1, at=1) :: c\nb(i) = c(i+1)*q(i,j)", Some("'q'")),
+        ("#ifdef WET\nb(i) = c(i+1)\n#endif", Some("'c'")),
+        ("#ifdef WET\nk = 1\n#else\nk = -1\n#endif\nb(i) = c(i+k)", None),
+    ] {
+        let folder = Folder::with(&[("a.F90", &procedure(&format!("{part}\n{rest}")))]);
+        let output = folder.run(&["check", "--require", "--format", "concise"]).output;
+        let names = output.lines().filter_map(|line| line.split("No specification for ").nth(1)?.get(..3));
+        assert_eq!(Vec::from_iter(names), Vec::from_iter(missing), "{rest}: {output}");
     }
 }
 
