@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-// The names are part of the JSON document, and `docs/reference/same-results.md` lists them.
+// The names are part of the JSON document, and `docs/schemas/guard.schema.json` lists them.
 /// The kind of reason why a procedure or another change is not compared.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

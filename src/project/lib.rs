@@ -24,7 +24,7 @@
 //! - *Summaries cross files in dependency order.* An analysis such as `shapes` declares the files on which each file
 //!   depends. It then summarises each file once, after its dependencies (`workspace/order.rs`). Within a dependency
 //!   cycle, a call chain is analysed across only a few files.
-//! - *Calls are resolved once*, in [`program::calls`] (see `docs/design/calls.md`). `shapes`, `requires`, `inputs` and
+//! - *Calls are resolved once*, in [`program::calls`]. `shapes`, `requires`, `inputs` and
 //!   L007 take every call from `FileCalls`; `tests/it/consistency/call_forms.rs` tests each form of call with each of
 //!   the three commands. `guard` selects overloads with `call_site`, which reads no other file, and the interpreter
 //!   applies the same rules to dynamic types. The stencil analyses and the file-local rules follow only calls of a
