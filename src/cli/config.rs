@@ -65,7 +65,7 @@ pub(super) struct Config {
     /// The severity of rules, by code or name.
     #[cfg_attr(all(test, feature = "schema"), schemars(schema_with = "super::schema_tests::rules_schema"))]
     pub rules: RuleTable,
-    /// Whether `check` requires the specifications that `infer` would write.
+    /// Whether `check` requires specifications on the statements that show a neighbour.
     pub require: Option<Located<bool>>,
     /// Whether to infer as the paper and CamFort do.
     pub paper: Option<Located<bool>>,

@@ -46,7 +46,7 @@ pub(super) struct Settings {
     pub baseline: Option<PathBuf>,
     /// The baseline and the revisions that narrow the run.
     pub known_findings: Arc<KnownFindings>,
-    /// Whether the specifications that `infer` would write must be present.
+    /// Whether the statements that show a neighbour must have specifications.
     pub require: bool,
     /// The statements that `requires` and `inputs` treat as failures.
     pub failures: FailureOptions,

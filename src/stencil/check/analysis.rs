@@ -128,11 +128,12 @@ impl Analysis for Check {
         let has_builds = LazyCell::new(|| has_conditional_code(view));
         let StencilOptions { paper, annotates_all, .. } = self.stencils.options;
         if self.require && !(paper || annotates_all) {
+            // Most files lack nothing, and a quick search shows that. The others are analysed again for the findings.
             let missing = RefCell::default();
             let outcome = self.merge_branches(view, &|view| {
                 self.check_lines(view, &context.for_view(view), &mut missing.borrow_mut())
             });
-            if missing.borrow().is_empty() || *has_builds && writable.is_empty() {
+            if missing.borrow().is_empty() || (*has_builds && writable.is_empty()) {
                 return outcome;
             }
         }

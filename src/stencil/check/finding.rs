@@ -56,7 +56,7 @@ pub(super) fn violation_finding(
     match violation {
         Violation::Kind => {
             let (actual, explanation) = match access.kind {
-                ComputationKind::Stencil => ("a stencil", "The left side has a subscript that varies with the loop"),
+                ComputationKind::Stencil => ("a stencil", "The reads are relative to the element on the left side"),
                 ComputationKind::Access => ("an access", "The left side has no subscript that varies with the loop"),
             };
             let label = format!("says {}", specification.kind);

@@ -2,7 +2,7 @@
 //!
 //! The search examines only the statements that show a neighbour. A specification is required only if all
 //! configurations that compile its statement agree on it, so a further configuration examines only its new statements
-//! and those that are still suspect.
+//! and those that are still suspect. The bounds that `infer` writes where configurations disagree are optional.
 
 use std::collections::BTreeSet;
 

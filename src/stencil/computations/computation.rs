@@ -10,10 +10,13 @@ use camfort_source::Span;
 use camfort_syntax::{StatementId, UnitId};
 
 use super::coordinate::{ClassifiedRead, Coordinate, LeftSide};
-use super::relative::{StatementReads, relate};
+use super::relative::{StatementReads, relate, to_paper_model};
 use super::{GridFormula, Interpretation, Reason};
 use crate::formula::{ElementId, Obstacle};
 use crate::spec::ComputationKind;
+
+/// The largest offset that is taken for a neighbour, outside a named scheme. `w(i+32)` selects a part of a table.
+pub(crate) const MAX_OFFSET: u64 = 4;
 
 /// The indices of one read, which the paper calls a subscript scheme. Each dimension has an encoded index (see
 /// [`camfort_math::region::DecodedIndex`]), or `None` if it is unconstrained.
@@ -95,6 +98,12 @@ impl ArrayAccess {
     /// Returns whether some read is of a neighbour.
     pub fn reads_neighbour(&self) -> bool {
         self.reads.iter().any(|read| read.is_neighbour)
+    }
+
+    /// Returns whether some offset exceeds [`MAX_OFFSET`].
+    pub(crate) fn has_far_offset(&self) -> bool {
+        let mut offsets = self.reads.iter().flat_map(|read| to_paper_model(&read.offsets)).flatten();
+        offsets.any(|offset| offset.unsigned_abs() > MAX_OFFSET)
     }
 
     /// Returns the dimensions, from 0, in which an operator need not say `free`. Their subscripts vary with a loop that
@@ -197,7 +206,7 @@ pub struct Computation {
     /// section, or reads a neighbour or two elements of one array. Any other statement is described only at the
     /// caller's request.
     pub is_root: bool,
-    /// Whether the statement may get a comment without being a root, as an assignment to a scalar that flows to one may.
+    /// Whether the statement may get a comment although it is not a root. A scalar that flows to a root may.
     pub is_part: bool,
     /// The assignments to the scalars that flow to this statement, in source order. The list is empty if it would be
     /// too long.

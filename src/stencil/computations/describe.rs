@@ -125,7 +125,7 @@ pub(super) fn has_offset_in_loop(unit: &UnitContext<'_>, root: &Root) -> bool {
 }
 
 /// Returns whether a subscript adds no constant, as `i` and `2` do not, either in its text or in its value.
-fn has_no_offset(subscript: &Subscript) -> bool {
+pub(super) fn has_no_offset(subscript: &Subscript) -> bool {
     match (&subscript.kind, subscript.values()) {
         (SubscriptKind::Aligned { offset, .. }, _) => *offset == Ok(0),
         (_, [index]) => {

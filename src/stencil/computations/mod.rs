@@ -45,6 +45,7 @@ mod unit;
 mod weights;
 
 pub use compared::RootKind;
+pub(crate) use computation::MAX_OFFSET;
 pub use computation::{
     ArrayAccess, Computation, ComputationId, ConstantNames, Description, Offsets, OpenSubscript, RelativeRead,
     UndescribedArray, parts_of,
@@ -239,7 +240,13 @@ fn unit_computations(
             && is_alone_on_line(tree, statement)
             && !describe::has_offset_in_loop(unit, root);
         let without_formula = is_doubtful.then(|| describe_with(false)).filter(|found| !found.reads_neighbour);
-        Computation { loops, ..without_formula.unwrap_or_else(|| describe_with(needs_formula)) }
+        let computation = without_formula.unwrap_or_else(|| describe_with(needs_formula));
+
+        // Only its operator shows whether a far offset needs a comment.
+        let lacks_formula = selection == Selection::ShownNeighbours
+            && !needs_formula
+            && computation.arrays.iter().flatten().any(ArrayAccess::has_far_offset);
+        Computation { loops, ..if lacks_formula { describe_with(true) } else { computation } }
     };
 
     let mut search = FlowSearch::new(unit);
@@ -270,9 +277,12 @@ fn unit_computations(
 
     let parts = match selection {
         Selection::ShownNeighbours => {
-            let is_specified = |id| specified_statements.contains(&first_on_line(tree, id));
             let wanted = flow.statements.iter_enumerated().filter(|&(_, &id)| is_wanted(id));
-            let stencils = wanted.filter(|&(position, &id)| is_specified(id) || unit.shows_neighbour(grids, position));
+            let stencils = wanted.filter(|&(position, &id)| {
+                specified_statements.contains(&id)
+                    || !is_alone_on_line(tree, id)
+                    || unit.may_show_neighbour(grids, position)
+            });
             stencils.map(|(_, &id)| id).collect()
         }
         Selection::Stencils | Selection::All if !paper_mode => {

@@ -9,7 +9,7 @@ use fixedbitset::FixedBitSet;
 use rustc_hash::FxHashMap;
 
 use super::contribution::{Contribution, Root};
-use super::describe::{describe, group_by_array, is_pointwise};
+use super::describe::{describe, group_by_array, has_no_offset, is_pointwise};
 use super::lower::{
     LoweredStatement, has_specifiable_operands, is_array_valued, is_in_association, lower_operands, operands,
 };
@@ -195,12 +195,16 @@ impl UnitContext<'_> {
         })
     }
 
-    /// Returns whether the statement at a position reads a neighbour, even without the reads that its scalars bring.
-    pub(super) fn shows_neighbour(&self, grids: Option<&GridDimensions<'_>>, position: FlowPosition) -> bool {
+    /// Returns whether the statement at a position may show a neighbour, without following its scalars. `a(k+1)` may
+    /// be one, because a scalar may bring `a(k)`.
+    pub(super) fn may_show_neighbour(&self, grids: Option<&GridDimensions<'_>>, position: FlowPosition) -> bool {
         let reads_neighbour = |statement, is_assignment| {
             let root = Root::without_inflow(position, statement, is_assignment);
-            !is_pointwise(self, &root)
-                && describe(self, grids, &root, &group_by_array(self, &root), Err(Obstacle::NoFormula)).reads_neighbour
+            if is_pointwise(self, &root) {
+                return false;
+            }
+            !root.contributions.iter().flat_map(|contribution| &contribution.read.subscripts).all(has_no_offset)
+                || describe(self, grids, &root, &group_by_array(self, &root), Err(Obstacle::NoFormula)).reads_neighbour
         };
         let has_reads = |(target, value)| !self.reads_nothing(position, target, value);
         let kind = &self.values.tree.statements[self.values.flow.statements[position]].kind;

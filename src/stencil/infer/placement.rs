@@ -20,10 +20,7 @@ use camfort_syntax::{StatementId, Tree};
 
 use super::{CoveredArrays, Inference, InferredComputation};
 use crate::StencilOptions;
-use crate::computations::{ArrayAccess, Computation, ComputationId, RelativeRead, statements_on_line, to_paper_model};
-
-/// The largest offset that is taken for a neighbour, outside a named scheme. `w(i+32)` selects a part of a table.
-const MAX_OFFSET: u64 = 4;
+use crate::computations::{ArrayAccess, Computation, ComputationId, MAX_OFFSET, RelativeRead, statements_on_line};
 
 /// The reason why an array is left out of the comment on a statement, although it could be specified there.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -92,14 +89,13 @@ impl ArraySource {
         // The `n+1` in `call define(names(n+1,:))` is not a row of a grid.
         let is_boundary_rule = computation.is_assignment && computation.boundary_arrays.contains(&index);
         let is_neighbour = |read: &RelativeRead| computation.reads_neighbour && (read.is_neighbour || is_boundary_rule);
-        let mut offsets = access.reads.iter().flat_map(|read| to_paper_model(&read.offsets)).flatten();
         ArraySource {
             name: access.spelling.to_ascii_lowercase(),
             other_statements: others.iter().map(|read| read.statement).collect(),
             is_named: !direct.is_empty(),
             reads_neighbour: access.reads.iter().any(is_neighbour),
             shows_neighbour: direct.into_iter().any(is_neighbour),
-            is_far: offsets.any(|offset| offset.unsigned_abs() > MAX_OFFSET),
+            is_far: access.has_far_offset(),
         }
     }
 }

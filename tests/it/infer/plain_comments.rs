@@ -70,6 +70,13 @@ fn only_a_statement_that_shows_a_neighbour_needs_a_comment() {
         ("p(2:n,j) = q(1:n-1,j)", Some("'q'")),
         ("associate (east => c(i+1))\nb(i) = east\nend associate", Some("'c'")),
         ("!= stencil value(dim=1, at=1) :: c\nb(i) = c(i+1)*q(i,j)", Some("'q'")),
+        ("y = c(2*i)\nb(i) = c(2*i+1) - y", Some("'c'")),
+        ("y = c(i); b(i+1) = y", Some("'c'")),
+        (
+            "!= stencil pointed(dim=1) :: a\nb(i) = a(i) + (2100*(c(i+1) - c(i-1)) - 600*(c(i+2) - c(i-2)) &\n\
+             + 150*(c(i+3) - c(i-3)) - 25*(c(i+4) - c(i-4)) + 2*(c(i+5) - c(i-5)))/2520",
+            Some("'c'"),
+        ),
         ("#ifdef WET\nb(i) = c(i+1)\n#endif", Some("'c'")),
         ("#ifdef WET\nk = 1\n#else\nk = -1\n#endif\nb(i) = c(i+k)", None),
     ] {
