@@ -34,6 +34,8 @@ crate::reasons! {
         NoEffect => Note: "No result of the procedure depends on this value",
         /// The wrong value reaches nothing but local variables and messages.
         OnlyInMessage => Note: "The value only appears in a message",
+        /// The statement reports a failure, and the program then ends.
+        BeforeFailure => Note: "The statement only reports a failure, after which the program ends",
         /// See [`Rule::is_rarely_harmful`](super::Rule::is_rarely_harmful).
         RarelyHarmful => Note: "In code that has been in use, such a fault hardly ever changes a result; it keeps \
             its severity with --since, --staged or --select",
@@ -47,6 +49,7 @@ impl Harmless {
         Self::InfeasiblePath,
         Self::NoEffect,
         Self::OnlyInMessage,
+        Self::BeforeFailure,
         Self::RarelyHarmful,
     ];
 
@@ -79,6 +82,7 @@ impl Harmless {
             Self::InfeasiblePath => "on infeasible paths",
             Self::NoEffect => "without effect",
             Self::OnlyInMessage => "only in messages",
+            Self::BeforeFailure => "in reports of failures",
             Self::RarelyHarmful => "rarely harmful in old code",
         }
     }

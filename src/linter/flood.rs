@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, Location, Severity, rules};
-use camfort_lint_rules::undefined;
+use camfort_lint_rules::{formats, undefined};
 use camfort_project::analysis::Analysis;
 use camfort_shapes::Shapes;
 use camfort_syntax::Tree;
@@ -82,15 +82,19 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
 /// Merges each large group of findings into its first finding, which then lists the other locations.
 ///
 /// The findings of a group have the same rule, severity and file. They also have a common cause: they concern the
-/// same names, they are on one statement, or they suggest a change at the same location (as when one directive
-/// lacks several private variables). A group with one change is merged however small it is.
+/// same names, they repeat one slip in a format, they are on one statement, or they suggest a change at the same
+/// location (as when one directive lacks several private variables). A group with one change is merged however small.
 pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
     let by_change = merge_groups(findings, &|finding| Some(FloodCause::Change(finding.change_location()?.clone())));
     let by_names = merge_groups(by_change, &|finding| {
         (!finding.subjects.is_empty() && finding.repeats.is_empty())
             .then(|| FloodCause::Names(finding.subjects.clone()))
     });
-    merge_groups(by_names, &|finding| {
+    let by_mismatch = merge_groups(by_names, &|finding| {
+        let mismatch = formats::mismatch_text(finding)?;
+        finding.repeats.is_empty().then(|| FloodCause::FormatMismatch(mismatch.to_owned()))
+    });
+    merge_groups(by_mismatch, &|finding| {
         finding.repeats.is_empty().then(|| FloodCause::Statement(finding.location.clone()))
     })
 }
@@ -100,6 +104,7 @@ pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
 enum FloodCause {
     Change(Location),
     Names(BTreeSet<String>),
+    FormatMismatch(String),
     Statement(Location),
 }
 
@@ -108,7 +113,7 @@ impl FloodCause {
     fn max_separate(&self) -> usize {
         match self {
             FloodCause::Change(_) => 1,
-            FloodCause::Names(_) | FloodCause::Statement(_) => MAX_REPEATS,
+            FloodCause::Names(_) | FloodCause::FormatMismatch(_) | FloodCause::Statement(_) => MAX_REPEATS,
         }
     }
 }

@@ -80,7 +80,7 @@ impl Reporter<'_> {
         consequence::lower_harmless(file, program, &mut findings);
         for finding in &mut findings {
             let is_requested = self.levels.is_requested(finding.rule, &finding.location.path);
-            if finding.severity > Severity::Note && is_rarely_harmful(finding) && !is_requested {
+            if finding.severity > Severity::Note && undefined::is_rarely_harmful(finding) && !is_requested {
                 Harmless::RarelyHarmful.lower(finding);
             }
         }
@@ -88,10 +88,6 @@ impl Reporter<'_> {
         findings.extend(suppressions.unused_findings(was_run));
         findings
     }
-}
-
-fn is_rarely_harmful(finding: &Finding) -> bool {
-    finding.rule.is_rarely_harmful || undefined::may_read_value_of_caller(finding)
 }
 
 /// Removes the findings that depend on the control flow of a procedure whose constructs do not nest.

@@ -281,6 +281,20 @@ impl<'a, 't> ValueTrace<'a, 't> {
         end > id && end.index() - header.index() - 1 <= MAX_ERROR_BRANCH_LENGTH && is_wanted(end - 1)
     }
 
+    /// Tests whether a statement is output, and only further output separates it from a failure that ends its branch.
+    pub(super) fn reports_failure(&self, id: StatementId) -> bool {
+        let is_output = |id: StatementId| {
+            matches!(self.tree.statements[id].kind.executed_statement(), StatementKind::InputOutput(output)
+                if matches!(output.operation, IoOperation::Write | IoOperation::Print | IoOperation::Flush))
+        };
+        self.ends_branch_with(id, |last| {
+            id < last
+                && self.tree.statements[last].kind.action().is_none()
+                && self.is_failure(last)
+                && (id.raw()..last.raw()).map(StatementId::from_raw).all(is_output)
+        })
+    }
+
     /// Tests whether a statement ends the program with a code or an abort.
     fn is_failure(&self, id: StatementId) -> bool {
         let (tree, kind) = (self.tree, self.tree.statements[id].kind.executed_statement());

@@ -115,14 +115,18 @@ impl Consequences<'_, '_> {
         let locations = marks.map(|mark| &mark.location).chain(&finding.repeats).chain([finding.suspect_location()]);
         let sites = locations.flat_map(|location| self.sites(location));
         let sites = Vec::from_iter(sites.filter(|site| tree.unit_of[site.statement] == Some(unit)));
-        unreachable_reason(unit).or_else(|| match finding.rule.harm {
+        let reason = unreachable_reason(unit).or_else(|| match finding.rule.harm {
             _ if sites.is_empty() => None,
             Harm::Value => trace.trace_values(&sites),
             Harm::Element if !self.may_access_wrong_memory(unit, main_site.statement) => trace.trace_values(&sites),
             Harm::Allocation if only_nullifies(self.file.accesses(), main_site.statement) => Some(Harmless::NoEffect),
             Harm::Allocation if self.is_used_unallocated(unit, self.blamed_access(finding, unit)?) => None,
             _ => sites.iter().all(self.is_infeasible).then_some(Harmless::InfeasiblePath),
-        })
+        });
+        let reports_failure = finding.rule.harm == Harm::Statement
+            && trace.reports_failure(main_site.statement)
+            && finding.repeats.is_empty();
+        reason.or(reports_failure.then_some(Harmless::BeforeFailure))
     }
 
     /// Tests whether a statement that reads a missing element also writes an element, or uses one as a subscript.

@@ -122,6 +122,12 @@ impl Family for Formats {
     }
 }
 
+/// Returns the part of a C003 message that the copies of one slip share: the type and the descriptor.
+pub fn mismatch_text(finding: &Finding) -> Option<&str> {
+    let (_, mismatch) = finding.message.rsplit_once('\'')?;
+    (finding.rule == &FORMAT_MISMATCH).then_some(mismatch)
+}
+
 /// Returns the format of a READ, WRITE or PRINT statement that has items.
 fn format_specifier<'t>(file: &FileContext<'_>, transfer: &'t InputOutput) -> Option<&'t Expression> {
     let is_transfer = matches!(transfer.operation, IoOperation::Read | IoOperation::Write | IoOperation::Print);

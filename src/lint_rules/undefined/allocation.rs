@@ -76,6 +76,9 @@ pub(super) fn finding<'a>(
         }
         Some(_) => {}
     }
+    if is_never_set && variable.symbol.is_allocatable && certain_fault.is_some() {
+        finding.lower_severity(UndefinedReason::NeverAllocated);
+    }
     Some(finding)
 }
 

@@ -100,9 +100,12 @@ impl Family for Undefined {
     }
 }
 
-/// Returns whether a finding is about an INTENT(OUT) argument that, in practice, keeps the value of the caller.
-pub fn may_read_value_of_caller(finding: &Finding) -> bool {
-    finding.reasons.iter().any(|name| *name == reason_name(UndefinedReason::CallersValue.identifier()))
+/// Returns whether a finding is of a kind that hardly ever changes a result in old code. That depends on its rule,
+/// except for a variable that nothing allocates, and for an INTENT(OUT) argument that keeps the value of the caller.
+pub fn is_rarely_harmful(finding: &Finding) -> bool {
+    let has_reason = |reason: UndefinedReason| finding.reasons.contains(&reason_name(reason.identifier()));
+    finding.rule.is_rarely_harmful && !has_reason(UndefinedReason::NeverAllocated)
+        || has_reason(UndefinedReason::CallersValue)
 }
 
 /// Returns whether a name is a macro that the configuration sets. Such a macro is not expanded, so it looks like an

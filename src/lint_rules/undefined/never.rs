@@ -175,7 +175,7 @@ fn report(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &Data
         variable.cite_declaration(&mut finding, "INTENT(OUT) makes it undefined on entry");
         finding.set_help(format!("declare '{name}' with INTENT(INOUT) if the caller provides its value"));
     } else if let Some(write) = first_write.filter(|write| write.statement > read.statement) {
-        finding.cite(variable.location(write.span), "the first definition comes later");
+        finding.cite(variable.location(write.span), "it gets its first value here, after the read");
     } else if let Some(write) = first_write.filter(|write| write.statement < read.statement) {
         finding.cite(variable.location(write.span), "this definition never reaches the read");
     } else {
@@ -183,6 +183,8 @@ fn report(tracker: &Tracker<'_, '_>, variable: &TrackedVariable<'_>, read: &Data
     }
     if finding.help.is_none() && first_write.is_some_and(|write| write.statement == read.statement) {
         finding.set_help(format!("give '{name}' an initial value before this update"));
+    } else if variable.symbol.declaration_span.is_none() && !variable.symbol.is_dummy && first_write.is_some() {
+        finding.set_help(format!("'{name}' is not declared; is a USE or COMMON statement missing?"));
     }
     finding
 }

@@ -1,7 +1,7 @@
-//! The reasons for which a finding of a U rule is less severe than its rule.
+//! The reasons that decide the severity of a finding of a U rule.
 
 camfort_diagnostics::reasons! {
-    /// A sign that an undefined value may be harmless, or may not be undefined at all.
+    /// A sign of how certain and how harmful an undefined value is.
     pub(super) enum UndefinedReason {
         // U001
         MaskedValue => Warning: "A mask may make the value irrelevant",
@@ -34,6 +34,7 @@ camfort_diagnostics::reasons! {
         OnlyPassedOn => Note: "The value is only copied or passed to a procedure, and may never be used",
 
         // U004
+        NeverAllocated => Error: "Nothing allocates this variable, so the statement fails whenever it runs",
         Placeholder => Note: "The variable is only passed to procedures, which may not use this argument",
 
         // Several rules
