@@ -1,8 +1,11 @@
 //! Arguments that do not match their dummy arguments: shifted arrays (A007) and short strings (A008).
 
 use camfort_math::symbolic::{Condition, Term, constant, sum};
+use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
-use camfort_syntax::{Expression, ExpressionKind, LiteralKind, Reference, StatementId};
+use camfort_syntax::{
+    ArgumentValue, DoControl, Expression, ExpressionKind, LiteralKind, Reference, Section, StatementId, StatementKind,
+};
 
 use super::collect::ObligationCollector;
 use super::reasons::Mitigation;
@@ -78,6 +81,36 @@ impl ObligationCollector {
         Some(())
     }
 
+    /// Checks that a whole row of a global array is not passed to a dummy argument that covers only a subdomain. The
+    /// caller shows that both use the same indices, if it runs through the row over the bounds of the dummy argument.
+    pub(super) fn check_subdomain(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
+        let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
+        let ([lower], [extent]) = (&lower_bounds[..], &extents[..]) else { return None };
+        if lower.as_constant().is_some() {
+            return None;
+        }
+        let array = as_reference(actual).filter(|array| array.parts.len() == 1)?;
+        let dimensions = point.dimensions(array)?;
+        let index = whole_dimension(array, dimensions.len())?;
+        let [first, last] = [dimensions[index].lower.as_constant()?, dimensions[index].upper.as_ref()?.as_constant()?];
+        let upper = sum(lower, extent)?.checked_add_constant(-1)?;
+        let mut loops = loops_over(point, array, index).into_iter();
+        loops.find(|[start, end]| point.integer(start) == *lower && point.integer(end) == upper)?;
+
+        let (text, variables) = (point.text(actual.span), &point.unit.store.variables);
+        let message = format!(
+            "'{text}' has the bounds ({first}:{last}), but the dummy argument '{dummy}' has ({0}:{1}), so the elements \
+             are shifted unless {0} is {first}",
+            variables.text(lower),
+            variables.text(&upper)
+        );
+        self.under_condition(Condition::equal(lower, &constant(first))?.not(), |collector| {
+            let subjects = vec![text, dummy.to_string()];
+            collector.record_anomaly(&rules::DUMMY_BOUNDS_DIFFER, actual.span, Condition::False, message, subjects);
+        });
+        Some(())
+    }
+
     /// Checks that each string argument of a call is at least as long as its scalar dummy argument (Fortran 2023,
     /// 15.5.2.5).
     pub(super) fn check_string_lengths(&mut self, point: &mut Point<'_, '_>, call: &ProcedureCall<'_>) -> Option<()> {
@@ -106,6 +139,33 @@ impl ObligationCollector {
         }
         Some(())
     }
+}
+
+/// Returns the dimension, from 0, of a vector `a` or of the colon in `a(:,j)`.
+fn whole_dimension(array: &Reference, rank: usize) -> Option<usize> {
+    if array.as_name().is_some() {
+        return (rank == 1).then_some(0);
+    }
+    let sections = array.arguments().take(rank).enumerate().filter(|(_, subscript)| subscript.expression().is_none());
+    let [(index, section)] = Vec::from_iter(sections)[..] else { return None };
+    (section.value == ArgumentValue::Section(Section { lower: None, upper: None, stride: None })).then_some(index)
+}
+
+/// Returns the bounds of the DO loops whose variable is the subscript of an array in a dimension.
+fn loops_over<'t>(point: &Point<'_, 't>, array: &Reference, dimension: usize) -> Vec<[&'t Expression; 2]> {
+    let (tree, mut bounds) = (point.unit.code.tree, Vec::<[&Expression; 2]>::new());
+    for (id, reference, _) in array_mentions(point, array) {
+        let subscript = reference.arguments().nth(dimension).and_then(|subscript| as_name(subscript.expression()?));
+        for &header in tree.constructs_around(id).flat_map(|construct| construct.headers.first()) {
+            if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } =
+                &tree.statements[header].kind
+                && subscript == Some(variable.parts[0].name.name)
+            {
+                bounds.push([lower, upper]);
+            }
+        }
+    }
+    bounds
 }
 
 /// Returns whether a unit neither prepares nor uses the values in an array that it passes to a procedure, so that their

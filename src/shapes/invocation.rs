@@ -57,6 +57,7 @@ impl ObligationCollector {
         self.check_string_lengths(point, call);
         for argument in explicit_arguments(point, call) {
             self.check_dummy_bounds(point, &argument);
+            self.check_subdomain(point, &argument);
             let ExplicitArgument { dummy, actual, is_changed, extents, accessed_positions: accessed, .. } = argument;
             if let Some(message) = permuted_extents_message(point, &self.guard(), &dummy, actual, &extents)
                 && !(is_changed && is_work_space(point, actual))

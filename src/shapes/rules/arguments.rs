@@ -62,7 +62,8 @@ two disagree about the position of the elements. Either an extent other than the
 and the extent of a dimension differ. Arrays with equal extents are never reported. Nor is a deliberate view of the
 same number of elements in another shape, such as `a(nx*ny,nz)` passed to `b(nx,ny*nz)`. The rule also ignores a
 dummy argument whose first extent is 1, and a shift in the last dimension of a local array that is only passed to
-procedures. The finding on an array of rank 1 is a note.
+procedures. The finding on an array of rank 1 is a note. A whole row of fixed size that is passed to `b(first:last)` is
+reported if the caller itself runs through that row from `first` to `last`.
 
 **Why it matters.** The procedure sees the elements shifted, and no compiler checks this. A typical cause is a halo
 that only one side declares. Pass a section, or declare the same bounds.",

@@ -65,3 +65,21 @@ fn debug_obligations_knows_the_modules_of_the_project() {
     let outcome = folder.run(&["debug", "obligations", "src/a.f90"]);
     assert!(outcome.output.contains("fails"), "{}{}", outcome.output, outcome.notes);
 }
+
+#[test]
+fn a_count_that_is_read_again_may_be_the_same() {
+    for (between, may_fail) in [
+        ("close (20)\nopen (20, file='cells.dat')", false),
+        ("rewind 20", false),
+        ("backspace 20", false),
+        ("close (20)\nopen (20, file='other.dat')", true),
+        ("continue", true),
+    ] {
+        let source = format!(
+            "integer, allocatable :: cell(:)\nopen (20, file='cells.dat')\nread (20,*) n\nallocate (cell(n))\n\
+             {between}\nread (20,*) n\ndo k = 1, n\nread (20,*) cell(k)\nend do\nprint *, cell\nend\n"
+        );
+        let output = Folder::with(&[("a.f90", &source)]).run(&["shapes", "--possible"]).output;
+        assert_eq!(output.contains("A020"), may_fail, "{between}: {output}");
+    }
+}

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use camfort_math::symbolic::{Condition, Term, constant, evaluate_term};
 use camfort_solve::conditions::{ConditionSolver, Satisfiable};
+use camfort_syntax::Tree;
 
 use crate::forward::entry::EntryValues;
 use crate::forward::exits::UnitExits;
@@ -12,6 +13,7 @@ use crate::forward::unit::SymbolicUnit;
 
 /// Decides the obligations of a unit. It borrows the parts of the unit that this needs.
 pub struct ObligationChecker<'u> {
+    pub(super) tree: &'u Tree,
     pub(super) store: &'u mut ValueStore,
     pub(super) solver: &'u mut ConditionSolver,
     pub(super) facts: &'u mut Facts,
@@ -21,8 +23,8 @@ pub struct ObligationChecker<'u> {
 
 impl SymbolicUnit<'_> {
     pub fn checker(&mut self) -> ObligationChecker<'_> {
-        let SymbolicUnit { store, solver, facts, entry_values, exits, .. } = self;
-        ObligationChecker { store, solver, facts, entry_values, exits }
+        let SymbolicUnit { code, store, solver, facts, entry_values, exits, .. } = self;
+        ObligationChecker { tree: code.tree, store, solver, facts, entry_values, exits }
     }
 }
 

@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 
 use camfort_math::symbolic::{Condition, Relation, SymbolicVariable, constant, variable_term};
 use camfort_solve::conditions::{Model, Satisfiable};
+use camfort_syntax::forms::form;
+use camfort_syntax::{IoOperation, StatementId, StatementKind};
 
 use super::checker::ObligationChecker;
 use super::verdict::CheckedStatement;
@@ -66,6 +68,7 @@ impl ObligationChecker<'_> {
         if self.has_unknown_test(&reached, &deciding)
             || self.has_counter_with_unknown_range(statement, &deciding)
             || inputs.iter().any(|&input| self.is_from_finished_loop(input, statement))
+            || self.may_be_read_twice(&inputs)
             || inputs.is_empty()
         {
             return Err(Inconclusive);
@@ -135,6 +138,26 @@ impl ObligationChecker<'_> {
             let call_condition = self.exits.call_conditions.get(&variable);
             self.store.inputs_of(variable).iter().any(|read| deciding.contains(read))
                 || call_condition.is_some_and(|test| test.any_variable(&mut |tested| deciding.contains(&tested)))
+        })
+    }
+
+    /// Returns whether two inputs may be the same item, because a file is rewound or opened again between their READs.
+    fn may_be_read_twice(&self, inputs: &[SymbolicVariable]) -> bool {
+        let reads = BTreeSet::from_iter(inputs.iter().map(|input| self.store.read_values[input]));
+        let Some((&first, &last)) = reads.first().zip(reads.last()) else { return false };
+        let start = self.tree.unit_of[first].map_or(first, |unit| self.tree.units[unit].first);
+        let mut opened_files = Vec::new();
+        (start.raw()..last.raw()).map(StatementId::from_raw).any(|id| {
+            let StatementKind::InputOutput(statement) = self.tree.statements[id].kind.executed_statement() else {
+                return false;
+            };
+            let mut goes_back = matches!(statement.operation, IoOperation::Rewind | IoOperation::Backspace);
+            if statement.operation == IoOperation::Open {
+                let file = statement.specifier(&self.tree.names, "file").map(form);
+                goes_back = opened_files.contains(&file);
+                opened_files.push(file);
+            }
+            goes_back && id > first
         })
     }
 
