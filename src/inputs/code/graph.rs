@@ -281,6 +281,8 @@ pub enum ReadForm {
     List,
     /// Formatted. Holds the format text, including its parentheses.
     Formatted(String),
+    /// Formatted, with a format that is held in variables.
+    VariableFormat(DataExpression),
     /// A namelist group and its variables.
     Namelist(String, Vec<PlanGroupVariable>),
     /// A namelist group of a module. The group's variables are filled in when the program is inlined.

@@ -9,7 +9,9 @@ use std::rc::Rc;
 use rustc_hash::FxHashMap;
 
 use super::connections::{ConnectionSource, Connections, FileNames, IoUnit};
-use crate::code::{CodeNodeId, NodeKind, OpenStatement, Positioning, defined_variables, renamed_by, successors};
+use crate::code::{
+    CodeNodeId, NodeKind, OpenStatement, Positioning, ReadForm, defined_variables, renamed_by, successors,
+};
 use crate::evaluate::{DataEvaluator, Store};
 use crate::expression::{DataExpression, DataVariable, DataVariableId, Value, base_variable};
 use crate::inline::InlinedProgram;
@@ -221,8 +223,8 @@ pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames)
     entry_states
 }
 
-/// Returns the variables on which unit numbers depend. With `with_values`, also includes the variables in file names
-/// and in the bounds of loops that contain READs.
+/// Returns the variables on which unit numbers depend. With `with_values`, also includes the variables in file names,
+/// in formats and in the bounds of loops that contain READs.
 fn tracked_variables(flow: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
     let program = flow.program;
     let mut is_relevant = vec![false; program.variables.len()];
@@ -231,7 +233,12 @@ fn tracked_variables(flow: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
     };
     for &node in &flow.order {
         match &program.nodes[node].kind {
-            NodeKind::Read(read) => read.unit.iter().for_each(|unit| mark(unit, &mut is_relevant)),
+            NodeKind::Read(read) => {
+                read.unit.iter().for_each(|unit| mark(unit, &mut is_relevant));
+                if with_values && let ReadForm::VariableFormat(format) = &read.form {
+                    mark(format, &mut is_relevant);
+                }
+            }
             NodeKind::Position(unit, ..) => mark(unit, &mut is_relevant),
             NodeKind::Do(do_loop) if with_values && flow.loop_has_reads(node) => {
                 [&do_loop.lower, &do_loop.upper].into_iter().for_each(|bound| mark(bound, &mut is_relevant))

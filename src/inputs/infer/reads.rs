@@ -1,10 +1,11 @@
 //! Builds the READ steps of a reading plan: the file, the items, the conditions that must hold afterwards, and the
 //! program's error handling.
 
+use super::constants::constant_value;
 use super::structure::PlanBuilder;
 use crate::code::{CodeLine, CodeNodeId, NodeKind, ReadForm, ReadStatement, defined_variables, successors};
 use crate::data::FormatSpecification;
-use crate::expression::{DataExpression, expression_text};
+use crate::expression::{DataExpression, Value, expression_text};
 use crate::plan::*;
 
 impl PlanBuilder<'_, '_> {
@@ -16,7 +17,7 @@ impl PlanBuilder<'_, '_> {
         steps: &mut Vec<Step>,
     ) -> Option<CodeNodeId> {
         let file = self.files.file_of_read(node);
-        let form = self.planned_form(read, file.is_none_or(|file| self.files.is_text(file)));
+        let form = self.planned_form(node, read, file.is_none_or(|file| self.files.is_text(file)));
         let Some(file) = file else {
             // These forms do not read text files, so the text files can still be checked.
             if matches!(read.form, ReadForm::Unmodelled("unformatted" | "direct access" | "stream access")) {
@@ -123,16 +124,25 @@ impl PlanBuilder<'_, '_> {
         FailurePoint { at: plan_site(self.program.nodes[start].site), message: String::new() }
     }
 
-    fn planned_form(&self, read: &ReadStatement, is_text: bool) -> PlannedForm {
+    /// Returns the value of a string at a node, without its blanks at both ends, if it is the same on all paths.
+    fn constant_text(&self, node: CodeNodeId, string: &DataExpression) -> Option<String> {
+        let value = constant_value(self.program, string, &self.states[node].as_ref()?.values)?;
+        let Value::Character(text) = value else { return None };
+        Some(String::from_utf8_lossy(&text).trim().to_owned())
+    }
+
+    fn planned_form(&self, node: CodeNodeId, read: &ReadStatement, is_text: bool) -> PlannedForm {
+        let formatted = |format: Option<String>| {
+            let format = format.filter(|format| FormatSpecification::parse(format).is_some());
+            format.map_or_else(|| PlannedForm::Other("a format".to_owned()), PlannedForm::Format)
+        };
         match &read.form {
             ReadForm::UsedNamelist(group) => PlannedForm::Other(format!("&{}", group.name)),
             ReadForm::Unmodelled(reason) => PlannedForm::Other((*reason).to_owned()),
             _ if !is_text => PlannedForm::Other("not read from the start of a string".to_owned()),
             ReadForm::List => PlannedForm::List,
-            ReadForm::Formatted(format) if FormatSpecification::parse(format).is_none() => {
-                PlannedForm::Other("a format".to_owned())
-            }
-            ReadForm::Formatted(format) => PlannedForm::Format(format.clone()),
+            ReadForm::Formatted(format) => formatted(Some(format.clone())),
+            ReadForm::VariableFormat(format) => formatted(self.constant_text(node, format)),
             ReadForm::Namelist(group, variables) => PlannedForm::Namelist(group.clone(), variables.clone()),
         }
     }

@@ -358,6 +358,8 @@ impl Inliner<'_> {
                 read.items = read.items.iter().map(|item| renamed_item(item, variable_map)).collect();
                 if let ReadForm::Namelist(_, variables) = &mut read.form {
                     variables.iter_mut().for_each(|member| member.variable = variable(&member.variable));
+                } else if let ReadForm::VariableFormat(format) = &mut read.form {
+                    *format = expression(format);
                 }
                 read.next = relocate(&read.next);
                 (read.on_end_of_file, read.on_error) =

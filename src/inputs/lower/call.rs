@@ -3,16 +3,20 @@
 use camfort_project::program::calls::{CallForm, CallSite, SiteArgument};
 use camfort_project::program::{FatalArgument, FatalValue, Termination};
 use camfort_semantics::flow::{FlowPosition, may_jump};
-use camfort_semantics::names::{PartClass, SymbolKind};
+use camfort_semantics::names::{PartClass, SymbolId, SymbolKind};
 use camfort_semantics::procedures::ProcedureLocation;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::print::{Style, expression_text};
+use camfort_syntax::visit::walk_subexpressions;
 use camfort_syntax::{
     Argument as SyntaxArgument, BinaryOperator, Expression, ExpressionKind, StatementId, StatementKind,
 };
 
+use super::expression::data_type;
 use super::references::ProcedureUse;
 use super::unit::UnitLowerer;
 use crate::code::{ActualArgument, CodeNodeId, Invocation, NodeKind, Presence};
-use crate::expression::{DataExpression, DataOperator, Value, base_variable};
+use crate::expression::{DataExpression, DataOperator, DataType, DataVariableId, Value, base_variable};
 
 /// The maximum number of actual arguments that are bound when a call is inlined.
 const MAX_ARGUMENTS: usize = 1000;
@@ -20,7 +24,7 @@ const MAX_ARGUMENTS: usize = 1000;
 const MAX_GRID_RANK: i64 = 7;
 
 impl<'t> UnitLowerer<'t> {
-    /// Returns the principal call of a statement, which is the only call that can be inlined. The principal call is a
+    /// Returns the principal call of a statement, which can be inlined. The principal call is a
     /// CALL, a defined assignment, or a function or defined operation whose result is assigned to a scalar, as in
     /// `status = configure(name)`. It may be the action of an IF statement.
     pub(super) fn principal_call(&self, id: StatementId) -> Option<&'t CallSite<'t>> {
@@ -42,6 +46,41 @@ impl<'t> UnitLowerer<'t> {
         let assignment = sites.last().filter(|call| call.form == CallForm::Assignment);
         let call = assignment.or_else(|| sites.iter().find(|call| is_value(call)).filter(|_| is_scalar()))?;
         call.known_callee().map(|_| call)
+    }
+
+    /// Gives the function that an IF statement tests a variable for its result, so that it can be inlined before the
+    /// test. An operand of .AND. or .OR. gets none, because it need not be evaluated.
+    pub(super) fn declare_tested_result(&mut self, id: StatementId) -> Option<()> {
+        let (tree, resolved, calls) = (self.tree(), self.resolved(), self.calls);
+        let (StatementKind::If { condition, .. } | StatementKind::IfThen(condition)) = &tree.statements[id].kind else {
+            return None;
+        };
+        let [call] = Vec::from_iter(calls.sites(id).iter().filter(|call| call.is_function))[..] else { return None };
+        let (mut result, mut is_conditional) = (None, false);
+        walk_subexpressions(condition, &mut |operand| {
+            if as_reference(operand).is_some_and(|function| call.is_made_by(function)) {
+                result = Some(operand);
+            }
+            is_conditional |= matches!(operand.kind, ExpressionKind::Conditional(..))
+                || matches!(&operand.kind, ExpressionKind::Binary(operations)
+                    if operations.rest.iter().any(|next| matches!(next.0, BinaryOperator::And | BinaryOperator::Or)));
+        });
+        let (result, type_) = (result?, data_type(resolved.type_of(tree, id, call.reference?)?)?);
+        let is_followed = !is_conditional
+            && call.form == CallForm::Direct
+            && call.known_callee().is_some()
+            && !call.arguments.is_empty()
+            && !matches!(type_, DataType::Character(_))
+            && resolved.rank(tree, id, result).is_none_or(|rank| rank == 0);
+        if is_followed {
+            self.expressions.add_result(id, call.symbol?, expression_text(result, &tree.names, Style::Fortran), type_);
+        }
+        Some(())
+    }
+
+    /// Returns the variable that [`Self::declare_tested_result`] has given a call.
+    pub(super) fn tested_result(&self, call: &CallSite<'t>) -> Option<DataVariableId> {
+        self.expressions.tested_results.get(&(call.statement, call.symbol?)).copied()
     }
 
     /// Lowers the call that `principal_call` finds in a statement.
@@ -67,11 +106,12 @@ impl<'t> UnitLowerer<'t> {
         if let Some(node) = self.well_known_call(position, call, arguments, &message, next) {
             return node;
         }
+        let changed = self.changed_symbols(position, position + 1);
         let node = match self.targets(call).as_slice() {
             [] => self.forget_changed(id, position, None, next),
-            [(callee, kind)] => self.invocation(position, call, (callee.clone(), *kind), &message, next),
+            [(callee, kind)] => self.invocation(&changed, call, (callee.clone(), *kind), &message, next),
             callees => callees.iter().fold(next, |next, (callee, kind)| {
-                self.invocation(position, call, (callee.clone(), kind.not_inlined()), &message, next)
+                self.invocation(&changed, call, (callee.clone(), kind.not_inlined()), &message, next)
             }),
         };
         let Some(condition) = fatal_condition else { return node };
@@ -131,10 +171,10 @@ impl<'t> UnitLowerer<'t> {
         })
     }
 
-    /// Adds the node for a call of one procedure.
-    fn invocation(
+    /// Adds the node for a call of one procedure, which may change some symbols.
+    pub(super) fn invocation(
         &mut self,
-        position: FlowPosition,
+        changed_symbols: &[SymbolId],
         call: &CallSite<'t>,
         (callee, kind): ProcedureUse,
         message: &str,
@@ -152,7 +192,7 @@ impl<'t> UnitLowerer<'t> {
         let keywords =
             call.reference.iter().flat_map(|reference| reference.arguments()).filter_map(|argument| argument.keyword);
         let invocation = Invocation {
-            result,
+            result: self.tested_result(call).or(result),
             callee,
             written_name: if call.form == CallForm::Direct { call.name.to_owned() } else { String::new() },
             arguments,
@@ -166,8 +206,7 @@ impl<'t> UnitLowerer<'t> {
             next,
         };
         let node = self.add_node(self.site(id), NodeKind::Call(Box::new(invocation)));
-        let symbols = self.changed_symbols(position, position + 1);
-        self.forgotten_symbols.push((node, symbols));
+        self.forgotten_symbols.push((node, changed_symbols.to_vec()));
         let names = call.arguments.iter().filter_map(|argument| argument.reference()?.as_name());
         let whole_arguments = names.filter_map(|name| self.resolved().symbol_at(id, name.name)).collect();
         self.whole_arguments.insert(node, whole_arguments);

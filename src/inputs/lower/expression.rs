@@ -33,6 +33,8 @@ pub(super) struct ExpressionLowerer<'t> {
     by_name: FxHashMap<(SymbolId, String), DataVariableId>,
     /// The symbol to which each variable belongs, such as `grid` for `grid%nx`.
     pub root_symbols: Vec<SymbolId>,
+    /// The variables that hold the results of tested functions, by the statement and the function.
+    pub tested_results: FxHashMap<(StatementId, SymbolId), DataVariableId>,
     /// A cache of the lowered values from declarations. An entry is `None` while that value is being lowered, because a
     /// value may refer to the shape of its own variable.
     declared_values: FxHashMap<SymbolId, Option<DataExpression>>,
@@ -67,6 +69,7 @@ impl<'t> ExpressionLowerer<'t> {
             variables: Vec::new(),
             by_name: FxHashMap::default(),
             root_symbols: Vec::new(),
+            tested_results: FxHashMap::default(),
             declared_values: FxHashMap::default(),
             last_upper_bounds: FxHashMap::default(),
             has_doubtful_bounds: !includes.is_empty(),
@@ -192,6 +195,20 @@ impl<'t> ExpressionLowerer<'t> {
         id
     }
 
+    /// Creates the variable for the result of a function in one statement. Its name is the text of the call.
+    pub(super) fn add_result(&mut self, statement: StatementId, function: SymbolId, name: String, type_: DataType) {
+        self.tested_results.insert((statement, function), DataVariableId(self.variables.len() as u32));
+        self.root_symbols.push(function);
+        self.variables.push(CodeVariable {
+            variable: DataVariable { name, data_type: Some(type_), bounds: Vec::new(), is_opaque: false },
+            owner: Owner::Unit(self.scope),
+            module_file: None,
+            path: format!("result {}", statement.index()),
+            is_shared: false,
+            initial_value: None,
+        });
+    }
+
     /// Returns the initial value that this file declares for a variable or named constant, and the declaring statement.
     fn declared_value(&self, symbol: SymbolId) -> Option<(StatementId, &'t Syntax)> {
         self.initial_values.variable_value(symbol).or_else(|| match self.owner(symbol) {
@@ -309,6 +326,9 @@ impl<'t> ExpressionLowerer<'t> {
         let Some(symbol) = self.resolved.symbol_at(statement, first.name.name) else {
             return self.intrinsic(statement, reference);
         };
+        if let Some(&result) = self.tested_results.get(&(statement, symbol)) {
+            return DataExpression::Variable(result);
+        }
         let (resolved, tree) = (self.resolved, self.tree);
         let declaration = resolved.symbol(symbol);
         let is_in_template = |span: Span| self.replaceable_includes.contains(&tree.source.texts.index_at(span.start));

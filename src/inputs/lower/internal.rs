@@ -66,7 +66,10 @@ impl<'t> UnitLowerer<'t> {
         let format = match form {
             ReadForm::List => None,
             ReadForm::Formatted(format) => Some(format),
-            ReadForm::Namelist(..) | ReadForm::UsedNamelist(_) | ReadForm::Unmodelled(_) => return None,
+            ReadForm::Namelist(..)
+            | ReadForm::UsedNamelist(_)
+            | ReadForm::VariableFormat(_)
+            | ReadForm::Unmodelled(_) => return None,
         };
         let is_scalar = |expression: &Syntax| self.resolved().rank(self.tree(), id, expression) == Some(0);
         if !is_scalar(unit) || !transfer.items.iter().all(is_scalar) {

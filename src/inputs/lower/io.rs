@@ -195,7 +195,8 @@ impl<'t> UnitLowerer<'t> {
                     DataExpression::Constant(Value::Character(text)) => {
                         ReadForm::Formatted(String::from_utf8_lossy(&text).into_owned())
                     }
-                    _ => UNKNOWN_FORMAT,
+                    format if format.has_unknown() => UNKNOWN_FORMAT,
+                    format => ReadForm::VariableFormat(format),
                 }
             }
             _ => UNKNOWN_FORMAT,

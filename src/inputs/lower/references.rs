@@ -24,6 +24,10 @@ impl<'t> UnitLowerer<'t> {
             let arguments = call.arguments.iter().filter(|_| call.reference.is_some());
             let argument_symbols: Vec<_> = arguments.filter_map(|argument| symbol(argument.reference()?)).collect();
             let targets = self.targets(call);
+            if let ([target], Some(_)) = (&targets[..], self.tested_result(call)) {
+                next = self.invocation(&argument_symbols, call, target.clone(), "", next);
+                continue;
+            }
             if targets.is_empty() {
                 next = self.forget_symbols(self.site(id), argument_symbols.clone(), next);
             }

@@ -302,6 +302,7 @@ impl<'t> UnitLowerer<'t> {
         }
         for (start, end, construct) in elements.into_iter().rev() {
             let id = self.statements[start];
+            self.declare_tested_result(id);
             let node = match construct {
                 Some(construct) => {
                     let node = self.construct(construct, start, end, next);

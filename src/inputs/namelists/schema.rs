@@ -42,10 +42,17 @@ pub fn procedure_schemas(catalogue: &Catalogue, file: &Path, qualified_name: &st
     let groups = catalogue.groups().iter().filter(|group| group.reads.iter().map(CodeRange::location).any(is_reached));
     // No variable is required: a program may use an undefined one without failing, as in `cfg%dt = dt` for a feature
     // that is off.
-    GroupSchemas {
-        properties: group_properties(&Vec::from_iter(groups), group_schema),
-        conditions: catalogue.conditions.schema(&reads),
+    let mut properties = group_properties(&Vec::from_iter(groups), group_schema);
+    // An editor or a form looks for the conditions on a variable beside its type.
+    for ([group, variable], condition) in catalogue.conditions.variable_schemas(&reads) {
+        let pointer = String::from_iter(variable.split('%').map(|name| format!("/properties/{name}")));
+        if let Some(Value::Object(schema)) = properties.get_mut(group).and_then(|group| group.pointer_mut(&pointer))
+            && let Value::Array(conditions) = schema.entry("allOf").or_insert(json!([]))
+        {
+            conditions.push(condition);
+        }
     }
+    GroupSchemas { properties, conditions: catalogue.conditions.schema(&reads) }
 }
 
 /// Returns the schema for each name among groups that are sorted by name.

@@ -6,6 +6,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 
 use super::values::{SymbolicValue, ValueGraph};
+use crate::expression::DataType;
 
 /// The conditions that the programs of a project put on the values in their namelist files.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -82,6 +83,7 @@ pub(super) struct InputVariable {
     /// The variable's name, including components, such as `grid%nx`.
     pub name: String,
     pub is_array: bool,
+    pub data_type: Option<DataType>,
     /// The bounds with which an allocatable array is allocated at the READ, if they can be known.
     pub allocation: Option<SymbolicValue>,
 }

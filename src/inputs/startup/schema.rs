@@ -11,8 +11,8 @@ use serde_json::{Value as Schema, json};
 
 use super::conditions::{ProgramConditions, StartupCondition, StartupConditions};
 use super::values::{SymbolicValue, ValueOperation};
-use crate::evaluate::{Data, apply_operator};
-use crate::expression::{DataOperator, Value};
+use crate::evaluate::{Data, apply_operator, elements};
+use crate::expression::{DataOperator, DataType, Value};
 
 /// The maximum number of operations that are translated for one test. A schema is a tree, so it repeats each value that
 /// the graph shares.
@@ -25,9 +25,7 @@ impl StartupConditions {
     /// programs execute these READs, a document must suit one of them.
     pub(crate) fn schema(&self, reads: &BTreeSet<String>) -> Schema {
         let mut alternatives = Vec::new();
-        for program in
-            self.programs.iter().filter(|program| program.reads.iter().any(|read| reads.contains(&read.location)))
-        {
+        for program in self.readers(reads) {
             let read_of = |input: u32| &program.reads[program.inputs[input as usize].read as usize];
             let mut writer = SchemaWriter::new(program);
             let mut schemas = Vec::new();
@@ -40,6 +38,28 @@ impl StartupConditions {
         }
         if alternatives.is_empty() { Schema::Bool(true) } else { any_of(alternatives) }
     }
+
+    /// Returns the conditions that a variable must meet whatever else the document holds, each with the group and the
+    /// name of the variable. There are none if several programs execute the READs.
+    pub(crate) fn variable_schemas(&self, reads: &BTreeSet<String>) -> Vec<([&str; 2], Schema)> {
+        let [program] = self.readers(reads)[..] else { return Vec::new() };
+        let (mut writer, mut schemas) = (SchemaWriter::new(program), Vec::new());
+        for condition in program.conditions.iter().filter(|condition| condition.is_listed()) {
+            let [input] = condition.inputs[..] else { continue };
+            let variable = &program.inputs[input as usize];
+            let read = &program.reads[variable.read as usize];
+            if reads.contains(&read.location) {
+                writer.subject = Some((input, &read.group));
+                schemas
+                    .extend(writer.condition_schema(condition).map(|schema| ([&*read.group, &*variable.name], schema)));
+            }
+        }
+        schemas
+    }
+
+    fn readers(&self, reads: &BTreeSet<String>) -> Vec<&ProgramConditions> {
+        self.programs.iter().filter(|program| program.reads.iter().any(|read| reads.contains(&read.location))).collect()
+    }
 }
 
 struct SchemaWriter<'p> {
@@ -49,6 +69,8 @@ struct SchemaWriter<'p> {
     assumptions: FxHashMap<(SymbolicValue, bool), Vec<&'p str>>,
     /// The number of operations of the current test that have been translated.
     operation_count: usize,
+    /// An input and its group, if the schemas describe the value of that input, and not the whole document.
+    subject: Option<(u32, &'p str)>,
 }
 
 impl<'p> SchemaWriter<'p> {
@@ -69,7 +91,7 @@ impl<'p> SchemaWriter<'p> {
                 }
             }
         }
-        SchemaWriter { program, assumptions, operation_count: 0 }
+        SchemaWriter { program, assumptions, operation_count: 0, subject: None }
     }
 
     /// Returns the schema that rejects the violations of a condition, unless it would reject nothing.
@@ -107,7 +129,7 @@ impl<'p> SchemaWriter<'p> {
             return NO_DOCUMENT;
         }
         let graph = &self.program.graph;
-        if let Some(Data::Scalar(Some(known))) = graph.constant(value) {
+        if let Some(known) = self.scalar(value) {
             return Schema::Bool(apply_operator(operator, known, constant) == Some(Value::Logical(true)));
         }
         let outcome = if let Value::Logical(truth) = *constant {
@@ -116,9 +138,12 @@ impl<'p> SchemaWriter<'p> {
             None
         };
         if let Some(groups) = outcome.and_then(|outcome| self.assumptions.get(&(value, outcome))) {
-            return any_of(groups.iter().map(|group| json!({ "required": [group] })));
+            return any_of(groups.iter().map(|group| self.has_group(group)));
         }
 
+        if let Some(original) = self.copied_value(value) {
+            return self.comparison(original, operator, constant);
+        }
         let Some((operation, operands)) = graph.parts(value) else { return NO_DOCUMENT };
         match (operation, operands, outcome) {
             (ValueOperation::Input(input), &[default], _) => self.input_comparison(input, default, operator, constant),
@@ -129,27 +154,163 @@ impl<'p> SchemaWriter<'p> {
                 }
                 any_of([all_of([self.outcome(test, true), if_true]), all_of([self.outcome(test, false), if_false])])
             }
-            (ValueOperation::Function(name), &[string], _) if graph.function_name(name) == "trim" => {
-                self.comparison(string, operator, constant)
+            (ValueOperation::Function(name), &[mask], Some(outcome)) => {
+                self.reduction_outcome(graph.function_name(name), mask, outcome).unwrap_or(NO_DOCUMENT)
+            }
+            (ValueOperation::Function(name), _, None) => {
+                self.call_comparison(graph.function_name(name), operands, operator, constant).unwrap_or(NO_DOCUMENT)
+            }
+            (ValueOperation::Binary(sign @ (DataOperator::Add | DataOperator::Subtract)), &[left, right], None)
+                if let (Some(DataType::Integer(_)), Some(term @ Value::Integer(_)), Value::Integer(_)) =
+                    (self.type_of(left), self.scalar(right), constant) =>
+            {
+                let inverse = if sign == DataOperator::Add { DataOperator::Subtract } else { DataOperator::Add };
+                let bound = apply_operator(inverse, constant, term);
+                bound.map_or(NO_DOCUMENT, |bound| self.comparison(left, operator, &bound))
             }
             // A group that the document lacks may be in another file.
             (ValueOperation::GroupFound(read), _, Some(true)) => {
-                json!({ "required": [self.program.reads[read as usize].group] })
+                self.has_group(&self.program.reads[read as usize].group)
             }
             (ValueOperation::Not, &[operand], Some(outcome)) => self.outcome(operand, !outcome),
             (ValueOperation::And | ValueOperation::Or, _, Some(outcome)) => {
                 let parts = operands.iter().map(|&operand| self.outcome(operand, outcome));
                 if outcome == (operation == ValueOperation::And) { all_of(parts) } else { any_of(parts) }
             }
-            (ValueOperation::Binary(relation), &[left, right], Some(outcome)) => {
-                let relation = if outcome { Some(relation) } else { relation.opposite() };
-                match (relation, graph.constant(right)) {
-                    (Some(relation), Some(Data::Scalar(Some(bound)))) => self.comparison(left, relation, bound),
-                    _ => NO_DOCUMENT,
-                }
+            (ValueOperation::Binary(_), _, Some(outcome))
+                if let Some((operand, relation, bounds)) = self.bounded_operand(value, outcome)
+                    && let [bound] = bounds[..] =>
+            {
+                self.comparison(operand, relation, bound)
             }
             _ => NO_DOCUMENT,
         }
+    }
+
+    /// Splits a test with a given outcome into an operand, a relation and the elements of a constant on the right.
+    fn bounded_operand(
+        &self,
+        test: SymbolicValue,
+        outcome: bool,
+    ) -> Option<(SymbolicValue, DataOperator, Vec<&'p Value>)> {
+        let graph = &self.program.graph;
+        let (ValueOperation::Binary(relation), &[left, right]) = graph.parts(test)? else { return None };
+        let relation = if outcome { relation } else { relation.opposite()? };
+        let constants = |value| -> Option<Vec<&'p Value>> {
+            if let (ValueOperation::Array, items) = graph.parts(value)? {
+                return items.iter().map(|&item| self.scalar(item)).collect();
+            }
+            elements(graph.constant(value)?).iter().map(Option::as_ref).collect()
+        };
+        constants(right)
+            .map(|bounds| (left, relation, bounds))
+            .or_else(|| Some((right, mirrored(relation), constants(left)?)))
+    }
+
+    /// Like `outcome`, for ANY or ALL of a comparison: of a scalar with a list, or of an array with one constant.
+    fn reduction_outcome(&mut self, name: &str, mask: SymbolicValue, outcome: bool) -> Option<Schema> {
+        let one_suffices = ["any", "all"].contains(&name).then_some(outcome == (name == "any"))?;
+        let (operand, relation, bounds) = self.bounded_operand(mask, outcome)?;
+        if let ([bound], true) = (&bounds[..], one_suffices) {
+            let element = all_of([json!({ "not": { "type": ["array", "null"] } }), value_schema(relation, bound)?]);
+            return Some(self.set_within(operand, &json!({ "type": "array", "contains": element }), true));
+        }
+        let parts = bounds.into_iter().map(|bound| self.comparison(operand, relation, bound));
+        Some(if one_suffices { any_of(parts) } else { all_of(parts) })
+    }
+
+    /// Like `comparison`, for the result of an intrinsic function.
+    fn call_comparison(
+        &mut self,
+        name: &str,
+        arguments: &[SymbolicValue],
+        operator: DataOperator,
+        constant: &Value,
+    ) -> Option<Schema> {
+        use DataOperator::{Equal, Greater, GreaterEqual, Less, LessEqual, NotEqual, Subtract};
+        let is_upper_bound = matches!(operator, Less | LessEqual);
+        let (operand, equal_values) = match (name, arguments, operator, constant) {
+            ("min" | "max", _, Less | LessEqual | Greater | GreaterEqual, _) => {
+                let parts = arguments.iter().map(|&argument| self.comparison(argument, operator, constant));
+                return Some(if is_upper_bound == (name == "max") { all_of(parts) } else { any_of(parts) });
+            }
+            ("abs", &[number], Less | LessEqual | Greater | GreaterEqual, _)
+                if matches!(self.type_of(number), Some(DataType::Integer(_) | DataType::Real(_))) =>
+            {
+                let negative = apply_operator(Subtract, &Value::Integer(0), constant)?;
+                let parts = [
+                    self.comparison(number, operator, constant),
+                    self.comparison(number, mirrored(operator), &negative),
+                ];
+                return Some(if is_upper_bound { all_of(parts) } else { any_of(parts) });
+            }
+            ("mod" | "modulo", &[number, divisor], Equal | NotEqual, Value::Integer(0)) => {
+                let &Value::Integer(divisor @ 1..) = self.scalar(divisor)? else { return None };
+                (number, json!({ "multipleOf": i64::try_from(divisor).ok()? }))
+            }
+            ("len_trim", &[string], Equal | NotEqual | Greater, Value::Integer(0)) => (string, string_schema("", b"")),
+            ("adjustl", &[string], Equal | NotEqual, Value::Character(text))
+                if text.is_ascii() && !text.starts_with(b" ") =>
+            {
+                (string, string_schema(" *", text))
+            }
+            _ => return None,
+        };
+        Some(self.set_within(operand, &if operator == Equal { equal_values } else { not(equal_values) }, false))
+    }
+
+    /// Returns the documents in which a scalar or an array comes straight from the input, and is among some values.
+    fn set_within(&mut self, value: SymbolicValue, values: &Schema, is_array: bool) -> Schema {
+        self.operation_count += 1;
+        match self.program.graph.parts(value) {
+            _ if limits::exceeds!(self.operation_count, MAX_OPERATIONS) => NO_DOCUMENT,
+            Some((ValueOperation::Input(input), _)) => self.sets_input(input, values.clone(), is_array),
+            Some((ValueOperation::Choice, &[test, if_true, if_false])) => {
+                any_of([(true, if_true), (false, if_false)].map(|(outcome, value)| {
+                    all_of([self.outcome(test, outcome), self.set_within(value, values, is_array)])
+                }))
+            }
+            _ => self.copied_value(value).map_or(NO_DOCUMENT, |original| self.set_within(original, values, is_array)),
+        }
+    }
+
+    /// Returns the operand of an operation that changes no comparison, such as an assignment to a longer string.
+    fn copied_value(&self, value: SymbolicValue) -> Option<SymbolicValue> {
+        let (operation, operands) = self.program.graph.parts(value)?;
+        let is_copy = match (operation, operands) {
+            (ValueOperation::Function(name), _) => self.program.graph.function_name(name) == "trim",
+            (ValueOperation::Select(_), [_, _]) => true,
+            (ValueOperation::Convert(target), &[source]) => match (self.type_of(source)?, target) {
+                (DataType::Integer(from), DataType::Integer(to)) | (DataType::Real(from), DataType::Real(to)) => {
+                    from <= to
+                }
+                (DataType::Character(from), DataType::Character(to)) => from? <= to?,
+                _ => false,
+            },
+            _ => false,
+        };
+        is_copy.then_some(*operands.first()?)
+    }
+
+    /// Returns the type of a value that is an input, or was converted in an assignment.
+    fn type_of(&self, value: SymbolicValue) -> Option<DataType> {
+        match self.program.graph.parts(value)? {
+            (ValueOperation::Input(input), _) => self.program.inputs[input as usize].data_type,
+            (ValueOperation::Convert(target), _) => Some(target),
+            (ValueOperation::Choice, &[_, first, second]) => {
+                self.type_of(if self.scalar(first).is_some() { second } else { first })
+            }
+            _ => None,
+        }
+    }
+
+    fn scalar(&self, value: SymbolicValue) -> Option<&'p Value> {
+        if let Data::Scalar(known) = self.program.graph.constant(value)? { known.as_ref() } else { None }
+    }
+
+    fn has_group(&self, group: &str) -> Schema {
+        self.subject
+            .map_or_else(|| json!({ "required": [group] }), |(_, known_group)| Schema::Bool(group == known_group))
     }
 
     /// Like `comparison`, for a namelist variable that has the value `default` unless the document sets it.
@@ -160,19 +321,46 @@ impl<'p> SchemaWriter<'p> {
         operator: DataOperator,
         constant: &Value,
     ) -> Schema {
+        let by_input =
+            value_schema(operator, constant).map_or(NO_DOCUMENT, |values| self.sets_input(input, values, false));
+        let is_set = self.sets_input(input, Schema::Bool(true), false);
+        if is_set.is_boolean() {
+            return by_input;
+        }
+        let group = &self.program.reads[self.program.inputs[input as usize].read as usize].group;
+        let is_omitted = json!({ "required": [group], "not": is_set });
+        any_of([by_input, all_of([is_omitted, self.comparison(default, operator, constant)])])
+    }
+
+    /// Returns the documents that certainly set a scalar or an array to one of some values.
+    fn sets_input(&self, input: u32, values: Schema, is_array: bool) -> Schema {
         let ProgramConditions { inputs, reads, .. } = self.program;
         let variable = &inputs[input as usize];
         let read = &reads[variable.read as usize];
         // If the group is read from several files, another file may set the variable too.
-        if variable.is_array || reads.iter().any(|other| other.group == read.group && other.file != read.file) {
+        if variable.is_array != is_array
+            || reads.iter().any(|other| other.group == read.group && other.file != read.file)
+        {
             return NO_DOCUMENT;
         }
-        let path = || [read.group.as_str()].into_iter().chain(variable.name.split('%')).rev();
-        let is_set_to =
-            |schema| path().fold(schema, |inner, name| json!({ "required": [name], "properties": { name: inner } }));
-        let is_omitted = json!({ "required": [read.group], "not": is_set_to(Schema::Bool(true)) });
-        let by_default = all_of([is_omitted, self.comparison(default, operator, constant)]);
-        any_of([value_schema(operator, constant).map_or(NO_DOCUMENT, is_set_to), by_default])
+        if let Some((subject, _)) = self.subject {
+            return if subject == input { values } else { NO_DOCUMENT };
+        }
+        let path = [read.group.as_str()].into_iter().chain(variable.name.split('%')).rev();
+        let object =
+            |inner: Schema, name: &str| json!({ "type": "object", "required": [name], "properties": { name: inner } });
+        path.fold(values, object)
+    }
+}
+
+/// Returns the relation that holds after its operands are exchanged.
+fn mirrored(relation: DataOperator) -> DataOperator {
+    match relation {
+        DataOperator::Less => DataOperator::Greater,
+        DataOperator::LessEqual => DataOperator::GreaterEqual,
+        DataOperator::Greater => DataOperator::Less,
+        DataOperator::GreaterEqual => DataOperator::LessEqual,
+        _ => relation,
     }
 }
 
@@ -194,13 +382,16 @@ fn value_schema(operator: DataOperator, constant: &Value) -> Option<Schema> {
         Value::Character(ref text)
             if text.is_ascii() && matches!(operator, DataOperator::Equal | DataOperator::NotEqual) =>
         {
-            // Trailing blanks do not count.
-            let is_equal =
-                json!({ "pattern": format!("^{} *$", String::from_iter(text.iter().copied().map(pattern_for))) });
+            let is_equal = string_schema("", text);
             Some(if operator == DataOperator::Equal { is_equal } else { not(is_equal) })
         }
         Value::Real(..) | Value::Character(_) | Value::Complex(..) => None,
     }
+}
+
+/// Returns the strings that equal a text after a prefix, which is a regular expression. Trailing blanks do not count.
+fn string_schema(prefix: &str, text: &[u8]) -> Schema {
+    json!({ "pattern": format!("^{prefix}{} *$", String::from_iter(text.iter().copied().map(pattern_for))) })
 }
 
 fn pattern_for(character: u8) -> String {

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use crate::common::Folder;
 use crate::common::inputs::{base, command, run_in};
 
 /// Data that was never checked must not count as valid.
@@ -174,5 +175,22 @@ fn the_examples_of_the_manual_are_what_the_program_prints() {
             printed.windows(example_lines.len()).any(|lines| lines == example_lines),
             "{example_lines:#?} is not in {printed:#?}"
         );
+    }
+}
+
+#[test]
+fn a_format_is_followed_through_a_variable() {
+    for (definition, is_rejected) in [
+        ("layout = '(6x,i4)'", true),
+        ("other = '(6x,i4)'\nlayout = other", true),
+        ("layout = '(6x,i4)'\nlayout = '(6x,i2)'", false),
+        ("layout = '(6x,i4)'\nlayout(6:6) = '2'", false),
+        ("layout = '(6x,i4)'\nwrite (layout, '(a)') '(6x,i2)'", false),
+        ("layout = '(6x,i4)'\nif (command_argument_count() > 0) layout = '(6x,i2)'", false),
+    ] {
+        let source = format!("character(40) :: layout, other\n{definition}\nread (*, layout) n\nprint *, n\nend\n");
+        let folder = Folder::with(&[("a.f90", &source), ("atom.inp", "charg= 1.5\n")]);
+        let outcome = folder.run(&["inputs", "--check", "atom.inp"]);
+        assert_eq!(outcome.output.contains("error["), is_rejected, "{definition}: {}", outcome.output);
     }
 }

@@ -391,6 +391,35 @@ mod long {
     }
 
     #[test]
+    fn the_schema_of_a_variable_enforces_its_conditions() {
+        for (test, name, right, wrong) in [
+            ("if (0 > n) error stop", "n", "0", "-1"),
+            ("if (n - 1 < 1) error stop", "n", "2", "1"),
+            ("if (mod(n, 4) /= 0) error stop", "n", "-8", "6"),
+            ("if (min(n, m) < 1) error stop", "n", "1", "0"),
+            ("if (all(n /= [1, 2, 4])) error stop", "n", "4", "3"),
+            ("if (abs(x) > 1) error stop", "x", "-1", "-1.5"),
+            ("y = x\nif (y <= 0) error stop", "x", "0.5", "0"),
+            ("k = x\nif (k > 1 .or. x < 0) error stop", "x", "1.5", "-1"),
+            ("if (any(cells < 1)) error stop", "cells", "[1, null]", "[1, 0]"),
+            ("if (len_trim(mesh) == 0) error stop", "mesh", r#"" a""#, r#"" ""#),
+            ("if (trim(adjustl(mesh)) /= 'even') error stop", "mesh", r#"" even""#, r#""odd""#),
+            ("short = mesh\nif (short /= 'ev' .or. mesh == 'eve') error stop", "mesh", r#""even""#, r#""eve""#),
+            ("select case (mesh)\ncase ('a', 'b')\ncase default\nerror stop\nend select", "mesh", r#""b""#, r#""c""#),
+        ] {
+            let source = format!(
+                "program main\ninteger :: cells(2)\nreal(8) :: y\ncharacter :: mesh*8, short*2\n\
+                 namelist /g/ n, m, x, cells, mesh\nread (*, g)\n{test}\nend\n"
+            );
+            let output = Folder::with(&[("a.f90", &source)]).run(&["requires", "--entry", "main", "--schema"]).output;
+            let schema: Value = serde_json::from_str(&output).unwrap();
+            let validator = jsonschema::draft202012::new(&schema["properties"]["g"]["properties"][name]).unwrap();
+            let verdicts = [right, wrong].map(|value| validator.is_valid(&serde_json::from_str(value).unwrap()));
+            assert_eq!(verdicts, [true, false], "{test}: {schema}");
+        }
+    }
+
+    #[test]
     fn schemas_are_valid_and_judge_the_valuations() {
         let mut valuation_count = 0;
         for case in cases() {

@@ -172,7 +172,7 @@ impl<'f> LinkedProgram<'f> {
                 let module = self.files[*self.by_path.get(group.file.as_str())?].code.modules.get(&group.module)?;
                 Some((&group.name, resolved(module.groups.get(&group.name)?, &module.variables)))
             }
-            ReadForm::List | ReadForm::Formatted(_) | ReadForm::Unmodelled(_) => None,
+            ReadForm::List | ReadForm::Formatted(_) | ReadForm::VariableFormat(_) | ReadForm::Unmodelled(_) => None,
         }
     }
 

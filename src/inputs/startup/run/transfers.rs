@@ -111,7 +111,13 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             let is_array = !member.variable.bounds.is_empty();
             // A later iteration may allocate the array again, for example because it was too small for the data.
             let allocation = (is_array && self.loop_entry.is_none()).then(|| self.load(state, slot + 1));
-            self.trace.inputs.push(InputVariable { read: index, name: name.to_owned(), is_array, allocation });
+            self.trace.inputs.push(InputVariable {
+                read: index,
+                name: name.to_owned(),
+                is_array,
+                data_type: member.variable.data_type,
+                allocation,
+            });
             state.set(slot, Some(self.builder().operation(ValueOperation::Input(input), vec![old_value])));
         }
         self.builder().operation(ValueOperation::GroupFound(index), Vec::new())
