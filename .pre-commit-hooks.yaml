@@ -1,25 +1,21 @@
 # Hooks for https://pre-commit.com. They analyse the whole tree, because a change in one file can cause a finding in
 # another, and report only the findings that the commit introduces. They always run, because an included file can have
-# any name. They refuse warnings too, because pre-commit hides the output of a hook that passes. With `args: []`, they
-# refuse only errors.
-- id: camfort-rs
-  name: camfort-rs lint
-  description: Find new bugs in Fortran code (builds the program; needs Rust and libz3)
-  entry: camfort-rs lint --staged
-  args: [--error-on-warning]
+# any name.
+- id: camfort-rs-check
+  name: camfort-rs check
+  description: Verify the stencils of Fortran code (builds the program; needs Rust and libz3)
+  entry: camfort-rs check --require --staged
   language: rust
   pass_filenames: false
   always_run: true
-- id: camfort-rs-installed
-  name: camfort-rs lint
-  description: Find new bugs in Fortran code with the camfort-rs that is installed
-  entry: camfort-rs lint --staged
-  args: [--error-on-warning]
+- id: camfort-rs-check-installed
+  name: camfort-rs check
+  description: Verify the stencils of Fortran code with the camfort-rs that is installed
+  entry: camfort-rs check --require --staged
   language: system
   pass_filenames: false
   always_run: true
-# These show the stencils that a commit changes. They refuse stale uses of arrays, and a changed stencil whose
-# specification was removed.
+# During a refactoring, set `args: [--same-stencils]`.
 - id: camfort-rs-guard
   name: camfort-rs guard
   description: Guard a refactoring of Fortran code (builds the program; needs Rust and libz3)
@@ -33,6 +29,23 @@
   description: Guard a refactoring of Fortran code with the camfort-rs that is installed
   entry: camfort-rs guard --staged
   verbose: true
+  language: system
+  pass_filenames: false
+  always_run: true
+# These are optional. They refuse warnings too, because pre-commit hides the output of a hook that passes.
+- id: camfort-rs-lint
+  name: camfort-rs lint
+  description: Find new bugs in Fortran code (builds the program; needs Rust and libz3)
+  entry: camfort-rs lint --staged
+  args: [--error-on-warning]
+  language: rust
+  pass_filenames: false
+  always_run: true
+- id: camfort-rs-lint-installed
+  name: camfort-rs lint
+  description: Find new bugs in Fortran code with the camfort-rs that is installed
+  entry: camfort-rs lint --staged
+  args: [--error-on-warning]
   language: system
   pass_filenames: false
   always_run: true

@@ -5,3 +5,8 @@ subroutine step(n, m, dx, t, dtdt, tmax)
     tmax(i,j) = max(t(i-1,j), t(i,j), t(i+1,j))
   end do
 end subroutine
+subroutine peak(t, top)
+  real :: t(8,5), rate(8,5), hot(8,5), top
+  call step(8, 5, 0.1, t, rate, hot)
+  top = hot(4,2)
+end subroutine

@@ -1,5 +1,5 @@
 name: camfort-rs
-description: Finds array bugs in Fortran code, compares array uses with an older revision, and shows findings beside the code
+description: Verifies the stencils of Fortran code, compares it with an older revision, and shows findings beside the code
 inputs:
   install:
     description: The argument for pip, such as the path or URL of a wheel
@@ -7,15 +7,15 @@ inputs:
   paths:
     description: The files and directories to analyse, relative to the working directory
     default: .
-  guard-base:
-    description: A branch, tag or commit whose merge base to compare with (`camfort-rs guard --base`); leave it empty to skip the comparison
-    default: ""
+  base:
+    description: The revision to compare with; by default, the base of the pull request. Without one, only `check` runs
+    default: ${{ github.event.pull_request.base.sha }}
+  same-stencils:
+    description: Whether the change is a refactoring, so that no stencil may change
+    default: "false"
   lint:
-    description: Arguments of `camfort-rs lint` such as `--since origin/main`; use `off` to skip `lint`
-    default: ""
-  sarif:
-    description: A file for the findings of `lint`, to be uploaded to code scanning
-    default: ""
+    description: Whether to report the new findings of `lint`
+    default: "false"
 runs:
   using: composite
   steps:
@@ -27,26 +27,29 @@ runs:
         python3 -m venv "$RUNNER_TEMP/camfort-rs"
         "$RUNNER_TEMP/camfort-rs/bin/pip" install --quiet "$INSTALL"
         echo "$RUNNER_TEMP/camfort-rs/bin" >> "$GITHUB_PATH"
+    - name: Verify the stencils
+      shell: bash
+      env:
+        PATHS: ${{ inputs.paths }}
+      run: camfort-rs check --require --format github $PATHS
     - name: Compare with the base
-      if: inputs.guard-base != ''
+      if: ${{ !cancelled() && inputs.base != '' && inputs.same-stencils != 'true' }}
       shell: bash
       env:
-        BASE: ${{ inputs.guard-base }}
+        BASE: ${{ inputs.base }}
         PATHS: ${{ inputs.paths }}
-      run: |
-        # The merge base needs the history.
-        [ "$(git rev-parse --is-shallow-repository)" = false ] || git fetch --quiet --unshallow origin
-        git rev-parse --quiet --verify "${BASE%..}^{commit}" > /dev/null || git fetch --quiet origin "${BASE%..}:${BASE%..}"
-        # shellcheck disable=SC2086 # several paths
-        camfort-rs guard --base "$BASE" --format github $PATHS
-    - name: Find array bugs
-      if: ${{ !cancelled() && inputs.lint != 'off' }}
+      run: camfort-rs guard --base "$BASE" --format github $PATHS
+    - name: Check that no stencil changed
+      if: ${{ !cancelled() && inputs.base != '' && inputs.same-stencils == 'true' }}
       shell: bash
       env:
-        LINT: ${{ inputs.lint }}
+        BASE: ${{ inputs.base }}
         PATHS: ${{ inputs.paths }}
-        SARIF: ${{ inputs.sarif }}
-      run: |
-        # shellcheck disable=SC2086 # several arguments and paths
-        [ -z "$SARIF" ] || camfort-rs lint --quiet --exit-zero --format sarif --output-file "$SARIF" $LINT $PATHS
-        camfort-rs lint --format github $LINT $PATHS
+      run: camfort-rs guard --base "$BASE" --same-stencils --format github $PATHS
+    - name: Find new bugs
+      if: ${{ !cancelled() && inputs.base != '' && inputs.lint == 'true' }}
+      shell: bash
+      env:
+        BASE: ${{ inputs.base }}
+        PATHS: ${{ inputs.paths }}
+      run: camfort-rs lint --since "$BASE" --format github $PATHS

@@ -269,22 +269,6 @@ fn the_output_of_check_has_its_fixes() {
     assert_eq!(output_in("junit").matches("<testcase").count(), 3);
 }
 
-#[test]
-fn the_commands_of_the_manual_for_ci_run() {
-    let manual = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/how-to/ci.md");
-    let manual = std::fs::read_to_string(manual).unwrap();
-    let folder = checked_folder();
-    let mut formats = Vec::new();
-    for line in manual.lines().filter(|line| line.trim_start().starts_with(['-', 'r'])) {
-        let Some((_, command)) = line.split_once("camfort-rs lint ") else { continue };
-        let arguments: Vec<&str> = command.split_whitespace().take_while(|word| !["||", ">"].contains(word)).collect();
-        let outcome = folder.run(&[&["lint"], arguments.as_slice()].concat());
-        assert_eq!(outcome.status, 1, "{line}\n{}", outcome.notes);
-        formats.extend(arguments.iter().skip_while(|word| **word != "--format").nth(1).copied());
-    }
-    assert_eq!(formats, ["sarif", "github", "junit", "gitlab"]);
-}
-
 /// Every file of a code base may include the same header that needs a macro.
 #[test]
 fn a_fault_in_an_included_file_is_reported_once() {

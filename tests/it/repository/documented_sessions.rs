@@ -94,7 +94,7 @@ fn the_tutorial_shows_what_happens() {
 fn the_readme_shows_what_happens() {
     let readme = read("README.md");
     assert!(readme.lines().count() <= 130);
-    let [(_, infer), (_, check), (_, guard), (_, lint)] = &blocks(&readme)[..] else { panic!("it has four blocks") };
+    let [(_, infer), (_, check), (_, guard)] = &blocks(&readme)[..] else { panic!("it has three blocks") };
     let edit = |folder: &Folder, old: &str, new: &str| {
         fs::write(folder.path("heat.f90"), folder.text("heat.f90").replace(old, new)).unwrap();
     };
@@ -107,7 +107,37 @@ fn the_readme_shows_what_happens() {
     let folder = committed("docs", "heat.f90");
     edit(&folder, "tmax(n,m)", "tmax(m,n)");
     run_console(&folder, guard);
-    run_console(&committed("docs", "basin.f90"), lint);
+}
+
+/// Returns the commands of a text that start a line or a step of a job, without their options for the output.
+fn recipe(text: &str) -> Vec<String> {
+    let command = Regex::new(r"(?m)^ +(?:- |run: )?camfort-rs (.*?)(?: --format.*| +#.*| \|\|.*)?$").unwrap();
+    let with_base = |command: &str| command.replace("\"$BASE\"", "origin/main");
+    command.captures_iter(text).map(|found| with_base(&found[1])).collect()
+}
+
+#[test]
+fn all_recipes_for_ci_have_the_commands_of_the_readme() {
+    let commands = recipe(&read("README.md"));
+    assert_eq!(recipe(&read("packaging/action/action.yml")), commands);
+    assert_eq!(recipe(&read("docs/how-to/ci.md")), [&commands[..]; 3].concat());
+}
+
+#[test]
+fn the_recipe_passes_old_faults_and_fails_a_new_slip() {
+    let folder = committed("docs", "basin.f90");
+    fs::write(folder.path("old.f90"), "real :: a(3)\na(4) = 0\nprint *, a\nend\n").unwrap();
+    git(&folder, ".", &["add", "."], "");
+    git(&folder, ".", &["commit", "--quiet", "--message", "An old fault"], "");
+    git(&folder, ".", &["update-ref", "refs/remotes/origin/main", "HEAD"], "");
+    let commands = recipe(&read("README.md"));
+    let statuses = || Vec::from_iter(commands.iter().map(|line| folder.run(&Vec::from_iter(line.split(' '))).status));
+    folder.run(&["infer"]);
+    assert_eq!(folder.run(&["lint"]).status, 1);
+    assert_eq!(statuses(), [0, 0, 0, 0]);
+
+    fs::write(folder.path("basin.f90"), folder.text("basin.f90").replacen(" - fx(", " + fx(", 1)).unwrap();
+    assert!(matches!(statuses()[..], [1, _, 1, 1]), "{:?}", statuses());
 }
 
 #[test]
