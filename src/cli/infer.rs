@@ -27,7 +27,7 @@ use super::flags::Flags;
 use super::narrowing::FindingFilter;
 use super::run::{self, FileOutcome, OutputSettings, Task, file_summary};
 use super::settings::Settings;
-use super::summary::Summary;
+use super::summary::{Summary, joined_clauses};
 use super::terminal::{Terminal, confirm, is_interactive};
 use super::upkeep::{Revision, Revisions, Upkeep};
 
@@ -465,13 +465,12 @@ impl Task for InferTask {
     }
 
     fn closing_text(&self, summary: &Summary<InferenceCounts>, has_failed: bool) -> String {
+        let edits = self.edit_summary(summary, has_failed);
         if self.upkeep.is_some() {
-            return format!("{}\n{}", summary.findings.sentence(), self.edit_summary(summary, has_failed))
-                .trim()
-                .to_owned();
+            return joined_clauses([edits, summary.findings.sentence()]);
         }
-        let sentence = summary.sentence(&summary.counts.summary(self.selection.reasons));
-        format!("{sentence}\n{}", self.edit_summary(summary, has_failed))
+        let result = if edits.is_empty() { summary.counts.summary() } else { edits };
+        summary.sentence(&joined_clauses([result, summary.counts.omission_text(self.selection.reasons)]))
     }
 }
 
@@ -526,7 +525,7 @@ fn digest_line(path: &Path, result: &InferOutcome) -> String {
     let mut phrases = Vec::new();
     if !nontrivial.is_empty() || !trivial.is_empty() {
         let total = counted(nontrivial.len() + trivial.len(), "specification");
-        phrases.push(format!("{total} to insert, {} beyond 'pointed'", nontrivial.len()));
+        phrases.push(format!("{total} to insert, {} with neighbours", nontrivial.len()));
     }
     if unspecified_count > 0 {
         phrases.push(format!("{} without one", counted(unspecified_count, "array")));

@@ -31,8 +31,6 @@ Examples:
 
 Exit status: 0 no error found, 1 an error in the code, 2 the run itself failed.";
 
-/// The maximum number of missing modules and include files that a closing line names.
-const MAX_MISSING_NAMES: usize = 3;
 const MISSING_MODULE_CONSEQUENCE: &str =
     "bounds, shapes, formats and undefined values (A, C, U) that depend on imported names
   help: add the source of each missing module to the project or to the paths";
@@ -121,11 +119,7 @@ impl FindingCommand for Linter {
         if summary.counts.checked_count > 0 {
             result += &format!("; {} checked", counted(summary.counts.checked_count, "specification"));
         }
-        let Coverage { missing_modules, missing_includes, .. } = &summary.coverage;
-        if let Some(names) = listed_names(&(missing_modules | missing_includes)) {
-            result += &format!("; some checks are skipped without {names}");
-        }
-        result
+        format!("{}: {result}", counted(summary.files, "file"))
     }
 
     fn advice(&self, summary: &Summary<CheckCounts>, output: &OutputSettings) -> Vec<String> {
@@ -142,16 +136,10 @@ impl FindingCommand for Linter {
     }
 }
 
-/// Lists the first of some missing files or modules, or returns `None` if none is missing.
+/// Lists some missing files or modules, or returns `None` if none is missing.
 fn listed_names(missing_names: &BTreeSet<String>) -> Option<String> {
-    let names =
-        Vec::from_iter(missing_names.iter().take(MAX_MISSING_NAMES).map(|name| format!("'{}'", printable(name))))
-            .join(", ");
-    match missing_names.len() {
-        0 => None,
-        1..=MAX_MISSING_NAMES => Some(names),
-        count => Some(format!("{names} and {} more", count - MAX_MISSING_NAMES)),
-    }
+    let names = Vec::from_iter(missing_names.iter().map(|name| format!("'{}'", printable(name))));
+    (!names.is_empty()).then(|| names.join(", "))
 }
 
 pub(super) fn run(arguments: &LintArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {

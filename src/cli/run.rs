@@ -504,8 +504,9 @@ impl<T: Task> Run<'_, T> {
     ) -> anyhow::Result<Exit> {
         let Run { task, terminal, mut document, summary, failed } = self;
         let coverage = summary.coverage.summary(task.output_settings().output.gaps.is_listed);
-        let closing_text = format!("{coverage}\n{}", task.closing_text(&summary, failed));
-        document.set_closing(&closing_text);
+        let closing_text = task.closing_text(&summary, failed);
+        let with_coverage = format!("{coverage}\n{closing_text}");
+        document.set_closing(&with_coverage);
         document.print_tail(|text| task.output_settings().print(text, terminal))?;
         // If the output was closed, the run may have ended early, and counts would mislead.
         let is_complete = !terminal.is_output_closed() || task.output_settings().writes_files;
@@ -513,7 +514,8 @@ impl<T: Task> Run<'_, T> {
             terminal.print_to_stderr(&task.statistics_table(&summary));
         }
         if is_complete && !options.quiet && summary.files > 0 {
-            terminal.print_to_stderr(&closing_text);
+            let shows_coverage = options.verbose || summary.coverage.has_gaps();
+            terminal.print_to_stderr(if shows_coverage { &with_coverage } else { &closing_text });
         }
         Ok(exit_status(failed, &summary.findings, exit_settings))
     }

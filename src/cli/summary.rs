@@ -1,4 +1,4 @@
-//! The counts in the closing lines of a run. A run that passes has at most three such lines, unless it is verbose.
+//! The counts in the closing lines of a run. A run that passes has one such line, unless the user should act.
 
 use camfort_diagnostics::FindingCounts;
 use camfort_diagnostics::counts::{Additive, counted};
@@ -9,8 +9,6 @@ use camfort_project::workspace::{Coverage, FileView};
 pub(super) struct Summary<C> {
     /// Files analysed.
     pub files: usize,
-    /// Logical statements.
-    statements: usize,
     /// How much of the files was analysed.
     pub coverage: Coverage,
     /// Files that were changed, or would be.
@@ -25,28 +23,19 @@ pub(super) struct Summary<C> {
 impl<C: Additive> Summary<C> {
     /// Creates the counts for one file, excluding edits.
     pub(super) fn new(view: &FileView<'_>, counts: C) -> Self {
-        let outline = view.outline();
-        Summary {
-            files: 1,
-            statements: outline.statements,
-            coverage: outline.coverage.clone(),
-            counts,
-            ..Summary::default()
-        }
+        Summary { files: 1, coverage: view.outline().coverage.clone(), counts, ..Summary::default() }
     }
 
     pub(super) fn add(&mut self, other: &Self) {
         self.files += other.files;
-        self.statements += other.statements;
         self.coverage.add(&other.coverage);
         self.changed_files += other.changed_files;
         self.counts.add(&other.counts);
     }
 
-    /// Returns the summary that follows the coverage line: the number of statements, the text `analysis_summary`, and
-    /// the numbers of findings.
+    /// Returns the closing line: the number of files, the text `analysis_summary`, and the numbers of findings.
     pub(super) fn sentence(&self, analysis_summary: &str) -> String {
-        let text = counted(self.statements, "statement");
+        let text = counted(self.files, "file");
         match (analysis_summary, self.findings.sentence().as_str()) {
             ("", "") => format!("{text}: no findings"),
             ("", text_part) | (text_part, "") => format!("{text}: {text_part}"),

@@ -39,8 +39,6 @@ pub struct ProgramComparison {
     pub(crate) wanted_words: BTreeSet<String>,
     /// The procedures and variables that were renamed or have moved.
     pub(crate) correspondence: Correspondence,
-    /// The number of program units that were matched between the two versions.
-    pub(crate) matched_units: usize,
     /// The number of unparsed statements in the new program.
     pub(crate) unparsed_statements: usize,
     /// The reads, ranges and formulas that differ, for each changed unit that both versions have.
@@ -125,7 +123,6 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
             || edits.redefines_global(new),
         wanted_words: &changes.wanted_words(&versions) | &correspondence.wanted_words,
         arrays,
-        matched_units: versions.units.len(),
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
         correspondence: correspondence.clone(),

@@ -132,7 +132,6 @@ end subroutine
 fn renamed_units_files_and_arrays_are_the_same() {
     let after = STEP.replace("subroutine step", "subroutine advance").replace("temp(nx,ny)", "temp(nx,ny,2)");
     let comparison = compare(snapshot(&[("old.f90", STEP)]), snapshot(&[("sub/new.f90", &after)]));
-    assert_eq!(comparison.matched_units, 1);
     assert_eq!(lines_with_class(&comparison, UseClass::Stale), [6, 6, 6, 6, 11]);
     // If the old unit still exists, the other one is new.
     let combined_source = format!("{STEP}{after}");

@@ -139,19 +139,24 @@ impl InferenceCounts {
     }
 
     /// Returns a summary such as `12 specifications for 9 of 10 array computations; 1 pointwise computation left
-    /// alone`. Unless `shows_reasons` is set, it mentions `--why` if that option would explain something.
-    pub fn summary(&self, shows_reasons: bool) -> String {
+    /// alone`.
+    pub fn summary(&self) -> String {
         let specifications = counted(self.specifications, "specification");
         let total = counted(self.computations, "array computation");
-        let omissions = [
-            (self.pointwise_computations, "pointwise computation", "left alone"),
-            (self.omitted_arrays, "array", "could not be specified"),
-        ];
-        let omissions = omissions.into_iter().filter(|&(count, ..)| count > 0);
-        let omissions =
-            String::from_iter(omissions.map(|(count, noun, state)| format!("; {} {state}", counted(count, noun))));
-        let hint = if shows_reasons || omissions.is_empty() { "" } else { " (see --why)" };
-        format!("{specifications} for {} of {total}{omissions}{hint}", self.specified_computations)
+        let pointwise = match self.pointwise_computations {
+            0 => String::new(),
+            count => format!("; {} left alone", counted(count, "pointwise computation")),
+        };
+        format!("{specifications} for {} of {total}{pointwise}", self.specified_computations)
+    }
+
+    /// Says how many arrays could not be specified, if any. Unless `shows_reasons` is set, it mentions `--why`.
+    pub fn omission_text(&self, shows_reasons: bool) -> String {
+        let hint = if shows_reasons { "" } else { " (see --why)" };
+        match self.omitted_arrays {
+            0 => String::new(),
+            count => format!("{} could not be specified{hint}", counted(count, "array")),
+        }
     }
 
     /// Formats the percentage of computations that have a specification for every array. Returns an empty string if

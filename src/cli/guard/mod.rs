@@ -406,7 +406,7 @@ impl GuardRun<'_> {
         !errors.is_empty()
     }
 
-    /// Returns the notes on the comparison, and a closing line each for the files, the layouts and the procedures.
+    /// Returns the notes on the comparison, the gaps in the files, and the closing line.
     fn closing_lines(
         &self,
         outcome: &GuardOutcome,
@@ -422,39 +422,41 @@ impl GuardRun<'_> {
             lines.extend(results.iter().flat_map(|compared| &compared.changes).map(ToString::to_string));
         }
 
-        lines.push(self.files_line(recordings, results, edits));
-        let scope = self.scope.closing_line(comparison).unwrap_or_default();
-        lines.push(joined_clauses([camfort_guard::closing_text(comparison), scope.to_owned()]));
-        lines.push(self.procedures_line(comparison, recordings, results));
-        lines
-    }
-
-    /// Returns the line that says which files were read and edited.
-    fn files_line(
-        &self,
-        recordings: &RecordedVersions,
-        results: Option<&ComparedResults>,
-        edits: &EditedFiles,
-    ) -> String {
-        let mut clauses = Vec::new();
-        if !recordings.new.coverage.is_empty() {
-            // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
-            clauses.push(recordings.new.coverage.summary(true));
+        lines.push(self.files_line(recordings, results));
+        let mut clauses = vec![self.procedures_clause(comparison, recordings, results)];
+        if recordings.has_changed_file {
+            clauses.push(camfort_guard::closing_text(comparison));
         }
-        match recordings.unaffected_files {
-            0 => {}
-            1 => clauses.push("1 file is unchanged and unaffected".to_owned()),
-            count => clauses.push(format!("{count} files are unchanged and unaffected")),
-        }
-        clauses.extend(results.and_then(ComparedResults::foreign_files_text));
+        clauses.extend(self.scope.closing_line(comparison).map(str::to_owned));
         if self.arguments.fix || self.arguments.diff {
             clauses.push(printable(&edits.summary(self.arguments)).into_owned());
         }
+        lines.push(joined_clauses(clauses));
+        if self.arguments.same_stencils && results.is_none() && comparison.changed_procedure_count() > 0 {
+            lines.push("help: formulas without neighbours were not compared; --same-results tests them".to_owned());
+        }
+        lines
+    }
+
+    /// Returns the line that says what could not be read, and with `--verbose` what was read.
+    fn files_line(&self, recordings: &RecordedVersions, results: Option<&ComparedResults>) -> String {
+        let (coverage, is_verbose) = (&recordings.new.coverage, self.arguments.output_options.verbose);
+        let mut clauses = Vec::new();
+        if coverage.has_gaps() || is_verbose && !coverage.is_empty() {
+            // Guard has no findings that list the gaps, so the sentence must not refer to `-v`.
+            clauses.push(format!("compared {}", coverage.summary(true)));
+        }
+        match recordings.unaffected_files {
+            1 if is_verbose => clauses.push("1 file is unchanged and unaffected".to_owned()),
+            count @ 2.. if is_verbose => clauses.push(format!("{count} files are unchanged and unaffected")),
+            _ => {}
+        }
+        clauses.extend(results.and_then(ComparedResults::foreign_files_text));
         joined_clauses(clauses)
     }
 
-    /// Returns the line that says how the changed procedures were compared.
-    fn procedures_line(
+    /// Returns the clause that says how the changed procedures were compared.
+    fn procedures_clause(
         &self,
         comparison: &ProgramComparison,
         recordings: &RecordedVersions,
@@ -465,8 +467,7 @@ impl GuardRun<'_> {
             clauses.push(camfort_equivalence::closing_text(&compared.results));
         } else if comparison.changed_procedure_count() > 0 {
             let changed = counted(comparison.changed_procedure_count(), "changed procedure");
-            clauses
-                .push(format!("reads, ranges and stencil formulas compared in {changed}; pointwise formulas are not"));
+            clauses.push(format!("stencils compared in {changed}"));
         }
         if !recordings.has_changed_file
             && results.is_none_or(|compared| compared.results.is_empty() && compared.changes.is_empty())

@@ -389,11 +389,13 @@ fn tally_text(results: &[&ProcedureResult]) -> String {
         let count = results.iter().filter(|result| result.verdict == verdict).count();
         (count > 0).then(|| format!("{count} {}", phrases[usize::from(count > 1)]))
     });
-    let shortened =
-        results.iter().filter(|result| result.has_shortcuts && result.verdict < Verdict::NotCompared).count();
+    let mut shortened = results.iter().filter(|result| result.has_shortcuts && result.verdict < Verdict::NotCompared);
     let mut parts = Vec::from_iter(parts);
-    if shortened > 0 {
-        parts.push(format!("{shortened} took a shortcut, which `--format json` describes"));
+    if let Some(ProcedureResult { procedure, reason, .. }) = shortened.next() {
+        parts.push(format!("the test of '{procedure}' took a shortcut ({})", reason.as_deref().unwrap_or_default()));
+    }
+    if let count @ 1.. = shortened.count() {
+        parts.push(format!("so did {count} more, which `--format json` lists"));
     }
     parts.join("; ")
 }

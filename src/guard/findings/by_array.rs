@@ -281,22 +281,18 @@ pub(super) fn changed_footprints<'c>(
     findings
 }
 
-/// Returns the summary sentence that ends the output of `guard`.
+/// Returns the part of the closing line of `guard` that concerns the layouts.
 pub fn closing_text(comparison: &ProgramComparison) -> String {
     let count = |class: UseClass| comparison.arrays.iter().map(|array| array.count(class)).sum::<usize>();
     let changed_count = comparison.arrays.iter().filter(|array| array.is_changed()).count();
-    let units = match comparison.matched_units {
-        1 => "1 procedure or module".to_owned(),
-        count => format!("{count} procedures or modules"),
-    };
     let counts_text = counts_in_words(count);
     let text = match (changed_count, counts_text.as_str()) {
-        (0, "") => format!("{units} compared, no array changed its layout"),
-        (0, _) => format!("{units} compared, no array changed its layout; uses: {counts_text}"),
-        (1, "") => format!("{units} compared, 1 array changed its layout and is not used"),
-        (_, "") => format!("{units} compared, {changed_count} arrays changed their layout and are not used"),
-        (1, _) => format!("{units} compared, 1 array changed its layout; uses: {counts_text}"),
-        _ => format!("{units} compared, {changed_count} arrays changed their layout; uses: {counts_text}"),
+        (0, "") => "no array changed its layout".to_owned(),
+        (0, _) => format!("no array changed its layout; uses: {counts_text}"),
+        (1, "") => "1 array changed its layout and is not used".to_owned(),
+        (_, "") => format!("{changed_count} arrays changed their layout and are not used"),
+        (1, _) => format!("1 array changed its layout; uses: {counts_text}"),
+        _ => format!("{changed_count} arrays changed their layout; uses: {counts_text}"),
     };
     let text = match comparison.unparsed_statements {
         0 => text,

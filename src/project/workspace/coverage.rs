@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use camfort_diagnostics::counts::Additive;
+use camfort_diagnostics::render::quotation::printable;
 use camfort_semantics::names::external::is_library_header;
 use camfort_semantics::names::missing_modules;
 use camfort_source::{LineRole, SourceNote, Span, cuda_conditional_code, line_role};
@@ -40,16 +41,10 @@ pub struct Coverage {
     pub missing_includes: BTreeSet<String>,
     /// The include file names that match several different files.
     ambiguous_includes: BTreeSet<String>,
-    /// The number of files with a gap, for each of the [`GAP_CAUSES`]. A file counts for its first cause only.
-    affected_files: [usize; GAP_CAUSES.len()],
 }
 
-/// The reasons why a file is not read completely, each with its remedy. An earlier one often causes the later ones.
-const GAP_CAUSES: [&str; 3] = [
-    "a missing include file: name its directory with -I",
-    "a syntax error: check -D, --form and --fixed-line-length",
-    "a missing module: add its source to the paths",
-];
+/// The maximum number of missing modules, and of missing include files, that a summary names.
+const MAX_MISSING_NAMES: usize = 5;
 
 /// How far a line was analysed in one configuration. The variants are ordered from worst to best.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -88,11 +83,6 @@ impl Coverage {
                 if let SourceNote::AmbiguousInclude { file, .. } = note { Some(file.clone()) } else { None }
             }));
         }
-        let has_syntax_error = coverage.unbalanced_files > 0 || best_coverage.contains(&LineCoverage::Unparsed);
-        let gaps = [!coverage.missing_includes.is_empty(), has_syntax_error, !coverage.missing_modules.is_empty()];
-        if let Some(cause) = gaps.iter().position(|&has_gap| has_gap) {
-            coverage.affected_files[cause] = 1;
-        }
         let count = |kind: LineCoverage| best_coverage.iter().filter(|&&line| line == kind).count();
         Coverage {
             lines: best_coverage.len(),
@@ -114,15 +104,26 @@ impl Coverage {
         self.files == 0
     }
 
-    /// Returns a summary such as `3 files, 2670 lines; 98 % analysed (39 lines are in branches that no configuration
-    /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
-    pub fn summary(&self, lists_details: bool) -> String {
-        let skipped_lines = self.unreached_lines
+    /// Returns whether some code was skipped or is missing.
+    pub fn has_gaps(&self) -> bool {
+        self.skipped_lines() + self.files_including_gaps + self.unbalanced_files > 0
+            || [&self.missing_modules, &self.missing_includes, &self.ambiguous_includes]
+                .iter()
+                .any(|names| !names.is_empty())
+    }
+
+    fn skipped_lines(&self) -> usize {
+        self.unreached_lines
             + self.unparsed_lines
             + self.unexpanded_lines
             + self.cuda_lines
-            + self.missing_include_lines;
-        let analysed_lines = self.lines.saturating_sub(skipped_lines);
+            + self.missing_include_lines
+    }
+
+    /// Returns a summary such as `3 files, 2670 lines; 98 % analysed (39 lines are in branches that no configuration
+    /// reaches)`. Unless `lists_details` is set, it mentions `-v` if that option would explain some gaps.
+    pub fn summary(&self, lists_details: bool) -> String {
+        let analysed_lines = self.lines.saturating_sub(self.skipped_lines());
         // Rounded down, so that 100 % means every line.
         let percent = (100 * analysed_lines).checked_div(self.lines).unwrap_or(100);
         let percent = if self.files_including_gaps > 0 { percent.min(99) } else { percent };
@@ -140,8 +141,6 @@ impl Coverage {
         let detailed_gaps = [
             (self.unparsed_lines, "line", "lines", "could not be parsed"),
             (self.unbalanced_files, "file has", "files have", "unbalanced constructs"),
-            (self.missing_modules.len(), "module is", "modules are", "missing"),
-            (self.missing_includes.len(), "include file is", "include files are", "missing"),
             (self.ambiguous_includes.len(), "include file is", "include files are", "ambiguous"),
         ];
         let has_details = detailed_gaps.iter().any(|&(count, ..)| count > 0);
@@ -152,14 +151,19 @@ impl Coverage {
         let (files, lines) = (counted_noun(self.files, "file", "files"), counted_noun(self.lines, "line", "lines"));
         let gaps = if gaps.is_empty() { String::new() } else { format!(" ({})", gaps.join("; ")) };
         let hint = if has_details && !lists_details { "; -v shows the details" } else { "" };
-        format!("{files}, {lines}; {percent} % analysed{gaps}{}{hint}", self.cause_summary().unwrap_or_default())
+        let modules = missing_clause("modules", &self.missing_modules, "add their sources to the paths");
+        let includes = missing_clause("include files", &self.missing_includes, "name their directories with -I");
+        format!("{files}, {lines}; {percent} % analysed{gaps}{hint}{includes}{modules}")
     }
+}
 
-    /// Returns the number of files with a gap and the commonest cause, if there are several such files.
-    fn cause_summary(&self) -> Option<String> {
-        let total = Some(self.affected_files.iter().sum::<usize>()).filter(|&total| total > 1)?;
-        let (cause, _) = GAP_CAUSES.iter().zip(self.affected_files).rev().max_by_key(|&(_, count)| count)?;
-        Some(format!("; {total} files are affected, most often by {cause}"))
+/// Returns the clause that names some missing things and the remedy. It is empty if nothing is missing.
+fn missing_clause(noun: &str, names: &BTreeSet<String>, remedy: &str) -> String {
+    let listed = Vec::from_iter(names.iter().take(MAX_MISSING_NAMES).map(|name| printable(name))).join(", ");
+    match names.len() {
+        0 => String::new(),
+        1..=MAX_MISSING_NAMES => format!("; missing {noun}: {listed} ({remedy})"),
+        count => format!("; missing {noun}: {listed} and {} more ({remedy})", count - MAX_MISSING_NAMES),
     }
 }
 
@@ -175,7 +179,6 @@ impl Additive for Coverage {
         self.missing_include_lines += other.missing_include_lines;
         self.files_including_gaps += other.files_including_gaps;
         self.unbalanced_files += other.unbalanced_files;
-        self.affected_files.iter_mut().zip(other.affected_files).for_each(|(count, more)| *count += more);
         self.missing_modules.extend(other.missing_modules.iter().cloned());
         self.missing_includes.extend(other.missing_includes.iter().cloned());
         self.ambiguous_includes.extend(other.ambiguous_includes.iter().cloned());

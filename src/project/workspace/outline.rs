@@ -8,11 +8,9 @@ use serde::{Deserialize, Serialize};
 use super::coverage::Coverage;
 use super::view::FileView;
 
-/// The size, coverage and included files of a file, in all its configurations.
+/// The coverage and included files of a file, in all its configurations.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct FileOutline {
-    /// The result of [`FileView::statement_count`].
-    pub statements: usize,
     /// How much of the file was analysed.
     pub coverage: Coverage,
     /// The paths of [`FileView::all_texts`], after the file's own.
@@ -22,7 +20,7 @@ pub struct FileOutline {
 impl FileOutline {
     pub(super) fn new(view: &FileView<'_>) -> Self {
         let included_paths = view.parsed_texts().all()[1..].iter().map(|text| text.path.clone()).collect();
-        FileOutline { statements: view.statement_count(), coverage: Coverage::new(view), included: included_paths }
+        FileOutline { coverage: Coverage::new(view), included: included_paths }
     }
 
     /// Reads the texts of the file that this outline describes.

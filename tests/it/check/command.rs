@@ -18,10 +18,10 @@ fn the_exit_status_says_whether_all_hold() {
         Folder::with(&[("right.f90", &specified(RIGHT)), ("wrong.f90", &specified(WRONG)), ("none.f90", KERNEL)]);
     let outcome = folder.run(&["check", "right.f90"]);
     assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
-    assert_eq!(outcome.notes, "1 file, 8 lines; 100 % analysed\n7 statements: 1 specification, all hold\n");
+    assert_eq!(outcome.notes, "1 file: 1 specification, all hold\n");
     let unspecified_run = folder.run(&["check", "none.f90"]);
     assert!(
-        unspecified_run.status == 0 && unspecified_run.notes.contains("7 statements: 0 specifications\n"),
+        unspecified_run.status == 0 && unspecified_run.notes.contains("1 file: 0 specifications\n"),
         "{}",
         unspecified_run.notes
     );
@@ -29,7 +29,7 @@ fn the_exit_status_says_whether_all_hold() {
     assert_eq!(outcome.status, 1);
     assert_eq!(
         outcome.notes,
-        "3 files, 23 lines; 100 % analysed\n21 statements: 2 specifications, 1 hold; 1 error\n\
+        "3 files: 2 specifications, 1 hold; 1 error\n\
         help: if the code is right, `camfort-rs infer --update` rewrites the comments\n"
     );
     assert_eq!(folder.run(&["check", "missing.f90", "right.f90"]).status, 2);

@@ -137,7 +137,7 @@ fn a_sparse_checkout_is_compared_as_a_whole() {
         let folder = model();
         run_git(&folder, ".", &[&format!("sparse-checkout set {option} grid")]);
         assert_eq!(gate(&folder), [0; 2]);
-        expect(&folder, ".", "guard", 0, "3 files are unchanged");
+        expect(&folder, ".", "guard -v", 0, "3 files are unchanged");
         transpose(&folder, "grid/state.f90");
         assert_eq!(gate(&folder), [1; 2]);
         for arguments in ["guard", "guard --staged", "guard grid", "guard --staged grid", "lint --staged"] {

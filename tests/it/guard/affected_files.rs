@@ -74,7 +74,7 @@ fn only_the_files_whose_statements_a_header_changes_are_compared() {
         committed(&[("sizes.h", header), ("a.F90", &user("one", "PLANE")), ("b.F90", &user("two", "4,LEVELS"))]);
     edit(&folder, "sizes.h", "#define LEVELS", "/* The number of levels. */\n#define LEVELS");
     edit(&folder, "b.F90", "#endif\n", "#endif\n! The end.\n");
-    expect(&folder, ".", "guard", 0, "2 files are unchanged and unaffected");
+    expect(&folder, ".", "guard -v", 0, "2 files are unchanged and unaffected");
     edit(&folder, "sizes.h", "4,3", "3,4");
     let text = expect(&folder, ".", "guard", 1, "a.F90:5:1: G002");
     assert!(text.contains("1 file is unchanged and unaffected"), "{text}");
@@ -125,7 +125,7 @@ fn a_comment_does_not_connect_two_files() {
     let other = "! This subroutine computes nothing.\nsubroutine other\nend subroutine\n";
     let folder = committed(&[("fill.f90", &format!("! It computes.\n{FILL}")), ("other.f90", other)]);
     edit(&folder, "fill.f90", "w(4)", "w(3)");
-    expect(&folder, ".", "guard", 0, "1 file is unchanged and unaffected");
+    expect(&folder, ".", "guard -v", 0, "1 file is unchanged and unaffected");
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn a_header_of_options_connects_no_files() {
     let [fill, other] = [FILL, "subroutine other\nend subroutine\n"].map(|text| format!("#include \"all.h\"\n{text}"));
     let folder = committed(&[("fill.F90", &fill), ("other.F90", &other), ("all.h", options)]);
     edit(&folder, "fill.F90", "w(4)", "w(3)");
-    expect(&folder, ".", "guard", 0, "1 file is unchanged and unaffected");
+    expect(&folder, ".", "guard -v", 0, "1 file is unchanged and unaffected");
 }
 
 #[test]

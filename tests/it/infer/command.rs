@@ -59,10 +59,7 @@ fn a_report_shows_specifications_under_their_statements() {
        5 | b(i) = a(i) + a(i-1)
          = stencil 2*interp(dim=1, at=-1/2) :: a
     ");
-    assert_eq!(
-        outcome.notes,
-        "1 file, 7 lines; 100 % analysed\n7 statements: 1 specification for 1 of 1 array computation\n"
-    );
+    assert_eq!(outcome.notes, "1 file: 1 specification for 1 of 1 array computation\n");
     assert_eq!(folder.text("a.f90"), KERNEL);
     // A specification that already exists is not inserted again.
     let annotated = Folder::with(&[("a.f90", KERNEL)]);
@@ -84,8 +81,7 @@ fn why_names_the_arrays_without_a_specification() {
     insta::assert_snapshot!(outcome.notes, @r"
     1 array without a specification:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
-    1 file, 7 lines; 100 % analysed
-    7 statements: 0 specifications for 0 of 1 array computation; 1 array could not be specified
+    1 file: 0 specifications for 0 of 1 array computation; 1 array could not be specified
     ");
 }
 
@@ -126,8 +122,7 @@ fn statistics_show_the_share_of_fully_specified_computations() {
     2 arrays without a specification:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
            1  symbolic-offset      an offset is not known at compile time
-    1 file, 21 lines; 100 % analysed
-    21 statements: 1 specification for 1 of 3 array computations; 2 arrays could not be specified (see --why)
+    1 file: 1 specification for 1 of 3 array computations; 2 arrays could not be specified (see --why)
     ");
 }
 

@@ -31,7 +31,7 @@ const ALL_FAMILIES: &str = include_str!("../../fixtures/lint/marked/general/all_
 fn a_clean_project_needs_no_arguments() {
     let outcome = Folder::with(&[("src/a.f90", KERNEL)]).run(&["lint"]);
     assert_eq!((outcome.status, outcome.output.as_str()), (0, ""));
-    assert_eq!(outcome.notes, "1 file, 7 lines; 100 % analysed\n0 errors, 0 warnings\n");
+    assert_eq!(outcome.notes, "1 file: 0 errors, 0 warnings\n");
 }
 
 #[test]
@@ -310,4 +310,12 @@ fn a_file_may_begin_inside_a_construct() {
         let outcome = Folder::with(&[("a.f90", &format!("{first}\nx = 1.0\n"))]).run(&["lint"]);
         assert!(outcome.status < 2 && !outcome.notes.contains("internal error"), "{first}: {}", outcome.notes);
     }
+}
+
+#[test]
+fn the_copies_of_a_slip_in_a_format_are_one_finding() {
+    let copies = String::from_iter("abcdef".chars().map(|name| format!("print '(\"{name} =\", i8)', {name}\n")));
+    let source = format!("subroutine s(a, b, c, d, e, f, n)\n{copies}print '(f8.1)', n\nend\n");
+    let output = Folder::with(&[("a.f90", &source)]).run(&["lint", "--format", "concise"]).output;
+    assert_eq!(output.matches("C003").count(), 2, "{output}");
 }
