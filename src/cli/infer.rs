@@ -528,7 +528,7 @@ fn digest_line(path: &Path, result: &InferOutcome) -> String {
         phrases.push(format!("{total} to insert, {} with neighbours", nontrivial.len()));
     }
     if unspecified_count > 0 {
-        phrases.push(format!("{} without one", counted(unspecified_count, "array")));
+        phrases.push(format!("{} without a specification", counted(unspecified_count, "array")));
     }
     match phrases.is_empty() {
         true => String::new(),

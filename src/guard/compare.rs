@@ -237,7 +237,7 @@ fn report_redefined_bounds(
     }
 }
 
-const SHARED_TEXT: &str = "the same text has another meaning in another configuration or procedure";
+const SHARED_TEXT: &str = "this code means something different in another configuration or procedure";
 
 /// Sorts the uses of an array. If configurations read one use differently, only its worst verdict is retained.
 fn merge_meanings(array: &mut ArrayReport) {

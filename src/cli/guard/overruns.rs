@@ -259,12 +259,14 @@ fn merge(cause: &IndexChange, mut findings: Vec<Finding>) -> Option<Finding> {
     let (first, others) = findings.split_first()?;
     let mut merged = first.clone();
     merged.add_remark(match cause {
-        IndexChange::Value(name) => format!("This is new, and the definition of '{name}' has changed"),
-        IndexChange::Bounds(description) => format!("This is new, and a layout has changed: {description}"),
+        IndexChange::Value(name) => format!("This finding is new, and the definition of '{name}' has changed"),
+        IndexChange::Bounds(description) => format!("This finding is new, and a layout has changed: {description}"),
         IndexChange::Storage(array) => {
-            format!("This is new, and the declaration or allocation of '{array}' has changed")
+            format!("This finding is new, and the declaration or allocation of '{array}' has changed")
         }
-        IndexChange::Unit(unit) => format!("This is new, and the ranges or subscripts in '{unit}' have changed"),
+        IndexChange::Unit(unit) => {
+            format!("This finding is new, and the ranges or subscripts in '{unit}' have changed")
+        }
     });
     if others.is_empty() {
         return Some(merged);

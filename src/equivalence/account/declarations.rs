@@ -137,21 +137,21 @@ impl Auditor<'_, '_> {
 fn description(Subject { aspect, name, .. }: &Subject) -> (Cause, String) {
     let clause = match aspect {
         Aspect::Visibility | Aspect::Declaration => {
-            format!("'{name}' has another declaration, and only code outside the project can use it")
+            format!("'{name}' is declared differently now, and only code outside the project can use it")
         }
         Aspect::InitialValue => format!("the initial value of '{name}' has changed"),
         Aspect::CommonValue => format!("the initial value of '{name}' in COMMON has changed"),
         Aspect::CommonOffset => {
-            format!("'{name}' has another place or type in a COMMON block that is also declared elsewhere")
+            format!("'{name}' has a new position or type in a COMMON block that is also declared elsewhere")
         }
-        Aspect::Table => format!("the table '{name}' has other elements, which the runs may not have read"),
+        Aspect::Table => format!("the table '{name}' has changed elements, which the runs may not have read"),
         Aspect::Attributes => format!("'{name}' has gained or lost an attribute that no run tests"),
-        Aspect::Binding => format!("the binding '{name}' has another procedure or passed object"),
+        Aspect::Binding => format!("the type-bound procedure '{name}' has a new target or PASS argument"),
         Aspect::Behaviour => {
             format!("the type '{name}' has another parent, storage, operator, assignment or final procedure")
         }
         Aspect::Interface => format!("the interface of '{name}' has changed, and its calls may not agree with it"),
-        Aspect::Source => format!("'{name}' now denotes another entity of a missing module"),
+        Aspect::Source => format!("'{name}' now refers to something else in a missing module"),
         Aspect::Statement => {
             "no run tests this kind of statement, and it or the code that it refers to has changed".to_owned()
         }

@@ -49,15 +49,15 @@ impl Reason {
     fn meaning(self) -> (ChangeClass, &'static str) {
         use ChangeClass::*;
         match self {
-            Reason::NoCode => (NoEffect, "no build makes a statement of it"),
+            Reason::NoCode => (NoEffect, "it is not a statement in any build"),
             Reason::OutsidePaths => (NoEffect, "nothing in the given paths depends on it"),
             Reason::Hint => (NoEffect, "it only says how to compile other code"),
             Reason::SameMeaning => (NoEffect, "the code means the same as before"),
-            Reason::Unused => (NoEffect, "nothing that both versions have uses it"),
+            Reason::Unused => (NoEffect, "no code common to both versions uses it"),
             Reason::Overwritten => (NoEffect, "the value is always overwritten before it is read"),
-            Reason::Moved => (NoEffect, "it has moved with its unit"),
-            Reason::Dependents => (Tested, "each procedure whose meaning it changes has a verdict"),
-            Reason::Verdict => (Tested, "its procedure has a verdict"),
+            Reason::Moved => (NoEffect, "it has moved with its procedure or module"),
+            Reason::Dependents => (Tested, "each procedure that it affects was compared"),
+            Reason::Verdict => (Tested, "its procedure was compared"),
             Reason::OtherValue => (Tested, "an initial value differs"),
             Reason::NoVerdict => (NotCompared, "a procedure that depends on it is not compared"),
             Reason::Declaration => (NotCompared, "no run tests this part of a declaration"),

@@ -48,7 +48,7 @@ impl Obstacle {
         if let Some((mark, MarkedEdit { subject, .. })) =
             difference.marks.iter_mut().find(|mark| mark.is_primary).zip(edit)
         {
-            mark.label = format!("{subject} gave a difference, perhaps only because of invented values");
+            mark.label = format!("{subject} gave a difference, perhaps only because of unrealistic test inputs");
         }
         Obstacle { difference: Some(Box::new(difference)), ..self }
     }

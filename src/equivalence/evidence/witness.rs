@@ -115,7 +115,7 @@ impl Witness<'_> {
         let change = change.unwrap_or_default();
         match difference {
             Difference::Value(_, new) if new.element.is_property => {
-                (effects, "gives a variable other bounds or another status than before", change)
+                (effects, "leaves a variable with different bounds or allocation status", change)
             }
             Difference::Value(..) => (&rules::RESULTS_DIFFER, "gives other results than before", change),
             Difference::Rounding(..) => (

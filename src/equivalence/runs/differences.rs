@@ -175,7 +175,10 @@ impl<'e> RunComparison<'e> {
                 (Agreement::Hidden, ..) => {
                     self.doubt = Some(Obstacle::new(
                         Cause::HiddenDifference,
-                        format!("'{}' has another formula, but no run made its bits differ", output.element.variable),
+                        format!(
+                            "'{}' has a new formula, but no run gave it a different value",
+                            output.element.variable
+                        ),
                     ));
                     continue;
                 }

@@ -344,7 +344,7 @@ impl<'p> Search<'p> {
                 }
                 Stress::ChangedByCalls => (
                     fails || comparison.has_exact_difference(),
-                    "a callee that was not executed changes all that it may",
+                    "a called procedure that was not run modifies every variable that it can",
                 ),
                 Stress::EqualSubscripts => (fails || comparison.has_exact_difference(), "two subscripts are equal"),
                 Stress::Unallocated => (fails, "an assignment must allocate its target"),

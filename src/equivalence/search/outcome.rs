@@ -103,7 +103,7 @@ impl Search<'_> {
                     }
                     Some(Obstacle::new(
                         Cause::ForcedComparison,
-                        "the versions differ only when comparisons of reals are forced, which no inputs confirmed",
+                        "the versions differ only in a run that forced its branches, and no test input reproduced this",
                     ))
                 }
                 // This check needs further runs, so it is made at most once for all reports.

@@ -33,8 +33,7 @@ pub(super) fn changed_object(variant: &Variant<'_>) -> Option<Obstacle> {
             let is_same_use = old.file.source_text(partner) == new.file.source_text(changed.id)
                 || !before.is_empty() && !after.is_empty();
             if is_same_use && before != after {
-                let reason =
-                    "an object or a namelist has other contents, or another procedure assigns, reads or writes it";
+                let reason = "a variable or namelist has a new type or members, or a new assignment or I/O procedure";
                 return Some(Obstacle::new(Cause::ChangedDeclaration, reason).at(New, new.file.site(changed.id)));
             }
 

@@ -71,11 +71,12 @@ pub(crate) fn gap_obstacle(runner: &Runner<'_>, (side, site): (Side, Site), gap:
         Gap::NoInfluence(operand) => no_influence((file, side, site), goal, operand.map(quote)),
         Gap::Tie(test) => Obstacle::new(
             Cause::UntestedCondition,
-            format!("{} has changed for equal operands, and no run showed the effect", quote(test)),
+            format!("{} has changed for the case that both sides are equal, and no run showed the effect", quote(test)),
         ),
-        Gap::DynamicType => {
-            Obstacle::new(Cause::NotModelled, "a changed type guard needs objects of extended types, which no run has")
-        }
+        Gap::DynamicType => Obstacle::new(
+            Cause::NotModelled,
+            "a changed SELECT TYPE branch needs objects of extended types, which no run has",
+        ),
         Gap::OtherValues => Obstacle::new(
             Cause::HiddenDifference,
             "a statement computes other values than before, and no run showed their effect",
@@ -100,7 +101,7 @@ fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, op
         Some(operand) => format!("a wrong value in place of {operand}"),
         None => "leaving out a changed statement".to_owned(),
     };
-    let reason = format!("{slip} changed no output in any run, so a slip there would not have shown");
+    let reason = format!("{slip} changed no output in any run, so a mistake there would not have shown");
     if let Some(&reader) = goal.and_then(|goal| goal.untested_readers.iter().find(|&&reader| reader != site.statement))
     {
         let text = excerpt(file, reader);
@@ -115,8 +116,10 @@ fn no_influence((file, side, site): (&File, Side, Site), goal: Option<&Goal>, op
     }
     let kind = &file.tree.statements[site.statement].kind;
     let cause = match (kind.executed_statement(), operand) {
-        (StatementKind::Assignment { .. }, None) => "its value was overwritten, was already there, or only met a limit",
-        (StatementKind::Call { .. }, _) => "the callee made no use of it that reached an output",
+        (StatementKind::Assignment { .. }, None) => {
+            "its value was overwritten, was already there, or was only compared with a limit"
+        }
+        (StatementKind::Call { .. }, _) => "it did not affect any output of the called procedure",
         _ if file.extent(site.statement).end() > &site.statement => {
             "the statements that it controls had no lasting effect"
         }

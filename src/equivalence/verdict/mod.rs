@@ -37,7 +37,7 @@ use super::wording::{heading, location, spelling};
 use crate::rules;
 
 /// The reason why an edited procedure needs no run.
-const NORMAL_FORM: &str = "both versions have the same normal form";
+const NORMAL_FORM: &str = "both versions simplify to the same code";
 
 /// The outcomes of comparing a procedure, the best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
@@ -190,11 +190,11 @@ impl ProcedureResult {
         } else if procedure.has_changed_directives {
             "only its directives changed"
         } else if procedure.has_moves {
-            "its statements are the same, given the assumed pairs and the new layouts"
+            "its statements are the same, apart from renamings, moves and new array layouts"
         } else if procedure.is_respelled {
             NORMAL_FORM
         } else {
-            "only its callees changed, and they are the same"
+            "only procedures that it calls changed, and they give the same results"
         };
         ProcedureResult::new(procedure, Verdict::Same, Some(reason.to_owned()))
     }
@@ -240,7 +240,7 @@ impl ProcedureResult {
             (Some(obstacle), _) => ProcedureResult::untested(procedure, obstacle.clone()),
             (None, Some(test)) => {
                 let (caller, _) = blaming.unwrap_or(test);
-                let reason = format!("{change}, so it was run through '{}'", caller.procedure);
+                let reason = format!("{change}, so it was tested through its caller '{}'", caller.procedure);
                 let verdict = caller.verdict;
                 let cause = (verdict == Verdict::NotCompared).then_some(Cause::ChangedArguments);
                 ProcedureResult { verdict, cause, reason: Some(reason), ..result }
@@ -356,7 +356,7 @@ pub(crate) fn acquit_cleared_procedures(results: &mut [ProcedureResult]) {
             finding.location = result.heading.clone();
             finding.marks.clear();
             finding.notes.retain(|note| !result.quotations.contains(note));
-            finding.blame(result.heading.clone(), "a callee that is the same as before gets other inputs");
+            finding.blame(result.heading.clone(), "passes different inputs to a procedure that works as before");
         }
     }
 }

@@ -42,7 +42,7 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
             callers.iter().find(|caller| verdict(caller).is_none_or(|verdict| verdict >= Verdict::NotCompared));
         let cause = match doubtful {
             _ if correspondence.may_be_called_indirectly(name) => "it may be called under another name".to_owned(),
-            _ if callers.is_empty() => "no caller shows that its calls follow".to_owned(),
+            _ if callers.is_empty() => "no call was found to confirm the new order".to_owned(),
             Some(caller) if verdict(caller).is_none() => {
                 format!("its caller '{}' is outside the given paths", caller.path)
             }
@@ -50,7 +50,7 @@ pub(crate) fn require_callers(procedures: &[ChangedProcedure<'_>], results: &mut
                 // The finding of that caller says what to do.
                 results[index].withdraw_clearance(
                     Cause::ChangedArguments,
-                    format!("its arguments were reordered, and '{caller}' is not the same"),
+                    format!("its arguments were reordered, and '{caller}' is not known to give the same results"),
                 );
                 continue;
             }

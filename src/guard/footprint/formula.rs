@@ -136,7 +136,7 @@ fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<Mess
     match new.formula.as_ref()?.operator(array) {
         Some(new_operator) if new_operator == old_operator => None,
         Some(new_operator) => Some(message!(quoted(&array), " was ", old_operator, ", now ", new_operator)),
-        None => Some(message!(quoted(&array), " was ", old_operator, ", now no operator")),
+        None => Some(message!(quoted(&array), " was ", old_operator, ", and now matches no operator")),
     }
 }
 
@@ -201,7 +201,7 @@ fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Optio
 
     // No single edit explains the difference, so list the operands that were added and removed.
     let clauses =
-        [("now with", &gained), ("no longer with", &lost)].into_iter().filter(|(_, labels)| !labels.is_empty());
+        [("now uses", &gained), ("no longer uses", &lost)].into_iter().filter(|(_, labels)| !labels.is_empty());
     let clauses: Vec<Message> =
         clauses.map(|(prefix, labels)| message!(prefix, " ", quoted_list(labels.iter().cloned()))).collect();
     let text = if clauses.is_empty() {

@@ -195,7 +195,7 @@ impl<'a, 's> UnitLoops<'a, 's> {
                 let cause = message!(
                     "the loop over ",
                     quoted(&variable),
-                    " was shifted with ",
+                    " was shifted along with the indices of ",
                     quoted(&unqualified_name(array))
                 );
                 let report = if is_stale {

@@ -113,7 +113,7 @@ impl ChangedArray<'_> {
                 message!("This may be a use of ", quoted(&name), ", but its declaration was not found")
             }
             MentionKind::Uncompiled if is_named => {
-                message!("This line mentions ", quoted(&name), ", but no configuration reaches it")
+                message!("This line mentions ", quoted(&name), ", but no preprocessor configuration compiles it")
             }
             MentionKind::Directive if is_named && (self.layout.moves_indices() || self.layout.moves_storage()) => {
                 message!("The subscripts of ", quoted(&name), " in a directive are not compared")
@@ -150,7 +150,7 @@ impl ChangedArray<'_> {
                     quoted(&owner),
                     " gets for ",
                     quoted(&name),
-                    " in this way cannot be compared"
+                    " cannot be traced from here, and is not compared"
                 )
             }
             MentionKind::FunctionResult if is_reshaped => {

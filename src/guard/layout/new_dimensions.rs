@@ -82,7 +82,7 @@ impl<'s> NewDimensions<'s> {
                 {
                     message!(
                         quoted(&text),
-                        " does not follow the loop over ",
+                        " is not indexed by ",
                         quoted(&variable),
                         " in the new dimension ",
                         number,

@@ -88,13 +88,13 @@ impl<'s> FormerScalars<'s> {
                 Some(LoopBounds { variable, .. }) if is_known_scalar => {
                     let message = message!(
                         quoted(&name),
-                        " is now an array, but has no subscript here, while other uses follow the loop over ",
+                        " is now an array, but has no subscript here, while other uses are indexed by ",
                         quoted(&variable)
                     );
                     ComparedUse::new(UseClass::Stale, &bare.provenance, &unit.name, message)
                 }
                 _ if matches!(bare.role, UseKind::InputOutput | UseKind::Argument(..)) => {
-                    let message = message!(quoted(&name), " was a scalar, and now supplies all its elements");
+                    let message = message!(quoted(&name), " was a scalar, and is now a whole array here");
                     ComparedUse::not_compared(Doubt::Elements, &bare.provenance, &unit.name, message)
                 }
                 _ => continue,

@@ -191,7 +191,7 @@ impl ShapeChange {
             UseKind::Write
                 if new.operands.is_association && new.operands.has_unknown_shape && self.has_other_start() =>
             {
-                let message = message!(quoted(&text), " may take bounds that are not shifted");
+                let message = message!(quoted(&text), " may get its bounds from an array with unshifted indices");
                 return Some(UseVerdict::not_compared(Doubt::SharedBounds, message));
             }
             _ if !self.is_changed() => return Some(UseVerdict::up_to_date()),

@@ -86,7 +86,7 @@ impl AttributedFinding {
     pub(super) fn mark_as_unchecked_operator(&mut self) {
         let code = self.finding.rule.code;
         let advice =
-            format!("Look for a slip first. '! camfort: allow({code})' accepts the operator without verifying it");
+            format!("Check the code first. '! camfort: allow({code})' accepts the operator without verifying it");
         self.finding.add_remark(advice);
         self.is_unchecked_operator = true;
     }

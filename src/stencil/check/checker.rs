@@ -337,7 +337,7 @@ impl<'s, 'c> Checker<'s, 'c> {
             return;
         }
 
-        let manner = if is_exact { "exactly" } else { "by a tighter bound" };
+        let manner = if is_exact { "exactly" } else { "more precisely" };
         let message = format!("The reads of '{}' can be specified {manner}", first.claim.variable.text);
         let span = whole_span(&first.claim.attached.text);
         let mut finding = finding_at(self.input.scopes.tree, &rules::BOUND_NOT_TIGHT, span, message);

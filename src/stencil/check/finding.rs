@@ -91,7 +91,7 @@ pub(super) fn violation_finding(
         Violation::UnknownWeights(obstacle) => {
             finding = not_checked_finding(input, &claim.claim, &obstacle.to_string());
             if let Some(span) = obstacle.span() {
-                mark(input, &mut finding, span, "hides the weights", true);
+                mark(input, &mut finding, span, "the weights cannot be derived from this", true);
             }
         }
         Violation::Undecided(reason) => {
@@ -130,7 +130,7 @@ fn wrong_weights_finding(input: CheckInput<'_>, claim: &Claim<'_>) -> Finding {
     mark_specification(input, &mut finding, claim, "specifies the weights");
     if let Some(named) = weights::with_constants_named(claim) {
         finding.add_remark(format!(
-            "A PARAMETER that is a simple fraction counts with its value, unless it is named, as in {named}"
+            "A PARAMETER that is a simple fraction is part of the weights, unless you name it, as in {named}"
         ));
     }
     finding
@@ -141,11 +141,13 @@ fn unknown_values_finding(input: CheckInput<'_>, claim: &Claim<'_>, disagreement
     let mut finding = not_checked_finding(input, claim, &weights::unknowns_text(&disagreement.unknowns));
     for (name, obstacle) in &input.detail.obstacles {
         if disagreement.unknowns.iter().any(|unknown| unknown.mentions(name)) {
-            finding.add_remark(format!("The definition of '{name}' is not used: {obstacle}"));
+            finding.add_remark(format!("The definition of '{name}' could not be substituted: {obstacle}"));
         }
     }
     if claim.attached.specification.operator().is_some_and(|operator| !operator.names().is_empty()) {
-        finding.add_remark("If such a value holds a stated factor, name it in the operator in place of that factor");
+        finding.add_remark(
+            "If an unknown value includes a factor of the specification, name that value in place of the factor",
+        );
     }
     finding
 }
@@ -274,7 +276,7 @@ fn direction_text(
         }
         (None, Some(Axis::Section(_)) | None) => return format!("the range of dimension {number} of the left side"),
     };
-    let owner = if left.has_frame { "the array that this scalar feeds" } else { "the left side" };
+    let owner = if left.has_frame { "the array computed from this scalar" } else { "the left side" };
     format!("'{variable}', as dimension {number} of {owner} does")
 }
 
@@ -383,7 +385,7 @@ pub(super) fn not_read_finding(
     let label = if explanation.is_some() { "cannot be verified" } else { "not read by the next statement" };
     mark(input, &mut finding, name_span(&attachment.text, variable), label, false);
     if let Some(span) = inner_read {
-        mark(input, &mut finding, span, "hides the weights", true);
+        mark(input, &mut finding, span, "the weights cannot be derived from this", true);
         return finding;
     }
 

@@ -106,7 +106,7 @@ fn row_label(group: &WeightGroup, groups: &[WeightGroup]) -> String {
     if distinguishing_factor.is_empty() {
         "code".to_owned()
     } else {
-        format!("code, times {}", distinguishing_factor.applied_to("1"))
+        format!("code, term with factor {}", distinguishing_factor.applied_to("1"))
     }
 }
 
@@ -153,7 +153,7 @@ fn diagnosis(Mismatch { terms, specified, groups, actual, .. }: &Mismatch) -> St
     let computed = || OperatorSum::from_weights(actual).map(|sum| format!("The code computes {sum}"));
     let sentence = match actual.ratio_to(specified) {
         _ if groups.is_empty() => Some("The code has no term with these weights".to_owned()),
-        _ if terms.is_empty() => Some("The code has this further term, with another symbolic factor".to_owned()),
+        _ if terms.is_empty() => Some("The code has this extra term, with a different variable factor".to_owned()),
         // With a ratio of 1 the total weights are right, so the fault is in their division into terms.
         Some(ratio) if ratio == Rational::ONE && terms.iter().any(|term| term.names != terms[0].names) => {
             Some("The weights are right, but the terms do not have the stated factors".to_owned())
@@ -162,16 +162,16 @@ fn diagnosis(Mismatch { terms, specified, groups, actual, .. }: &Mismatch) -> St
             "The terms have these weights only if they cancel at an element that the code does not read".to_owned(),
         ),
         Some(ratio) if ratio == Rational::ONE => {
-            Some("The weights agree only if different symbolic factors are equal".to_owned())
+            Some("The weights agree only if the variable factors of the terms are equal".to_owned())
         }
         _ if groups.len() > terms.len() => {
-            Some("The code has several terms, with different symbolic factors".to_owned())
+            Some("The code has several terms, with different variable factors".to_owned())
         }
         Some(ratio) if ratio == -Rational::ONE => Some("The sign is reversed".to_owned()),
         Some(ratio) => Some(format!("The code computes {ratio} times the specified value")),
         None => consistency_fault(terms, specified, actual).or_else(computed),
     };
-    sentence.unwrap_or_else(|| "The weights of the code belong to no operator".to_owned())
+    sentence.unwrap_or_else(|| "No operator describes the weights of the code".to_owned())
 }
 
 /// Describes the first term of the Taylor series in which the weights fail to be the specified operator.

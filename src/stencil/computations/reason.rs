@@ -108,16 +108,16 @@ impl Reason {
     /// Returns a human-readable explanation.
     pub fn explanation(self) -> &'static str {
         match self {
-            Reason::AbsoluteOnly => "a read has only absolute indices, so it has no stencil shape",
+            Reason::AbsoluteOnly => "a read has only fixed indices, so it has no stencil shape",
             Reason::NonNeighbourIndex => "an index is neither i + c nor fixed in the loop",
             Reason::SymbolicOffset => "an offset is not known at compile time",
             Reason::IndirectIndex => "an index is itself read from an array or computed by a function",
             Reason::InconsistentInductionVariables => {
-                "the induction variables of the reads and of the left side do not agree"
+                "the loop variables of the reads and of the left side do not agree"
             }
-            Reason::SeveralOffsetsOnLeft => "an induction variable appears on the left side with two different offsets",
+            Reason::SeveralOffsetsOnLeft => "a loop variable appears on the left side with two different offsets",
             Reason::LeftSideNotNeighbour => "an index on the left side is not of the form i + c",
-            Reason::LoopVaryingIndex => "an index without an induction variable changes inside the loop",
+            Reason::LoopVaryingIndex => "an index without a loop variable changes inside the loop",
             Reason::UnknownAge => "a scalar carries the element from an unknown earlier iteration",
             Reason::UndeclaredArray => "it is not known whether this is an array or a function",
             Reason::UnparsedStatementInFlow => "a statement that may affect this one could not be parsed",

@@ -251,7 +251,7 @@ impl Formula {
 /// The reason why the weights of an array are unknown.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum Obstacle {
-    #[error("only an assignment that has its line to itself has weights")]
+    #[error("weights are derived only for an assignment on a line of its own")]
     NoFormula,
     #[error("the formula is too large")]
     TooLarge,
@@ -267,7 +267,7 @@ pub enum Obstacle {
         "the array is read in a loop that cannot be unrolled: it needs constant bounds, at most 64 iterations and no branch"
     )]
     InnerLoop(Span),
-    #[error("a condition chooses between different weights, and neither setting is the open interior")]
+    #[error("a condition chooses between different weights, and it is unclear which apply away from boundaries")]
     Mask(Span),
     #[error("the factor '{0}' {1}")]
     Factor(String, FactorDoubt, Span),

@@ -127,7 +127,7 @@ impl fmt::Display for Function {
             Function::Substring => f.write_str("a substring"),
             Function::AssociateName => f.write_str("an associate name"),
             Function::Operands => f.write_str("the operands"),
-            Function::ChangedElement => f.write_str("a formula that spans a change of the array"),
+            Function::ChangedElement => f.write_str("a formula whose steps also modify the array"),
         }
     }
 }

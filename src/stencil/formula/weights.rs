@@ -268,7 +268,7 @@ impl<'f> Factor<'f> {
                 Some(function.to_string().into())
             }
             Factor::Opaque(Function::Named(symbol), _) if !symbol.is_element() => Some(name(symbol)),
-            Factor::Opaque(..) | Factor::WholeSum(..) | Factor::Sum(_) => Some("(…)".into()),
+            Factor::Opaque(..) | Factor::WholeSum(..) | Factor::Sum(_) => Some("(an expression)".into()),
             Factor::Rounded(symbol, _) => symbol.map(name),
         }
     }

@@ -49,7 +49,7 @@ impl Omission {
     pub fn explanation(self) -> &'static str {
         match self {
             Omission::NoNeighbour => "no subscript in its statement has a known offset (--all covers it)",
-            Omission::TableOffset => "an offset beyond 4 selects a part of a table (--all covers it)",
+            Omission::TableOffset => "an offset beyond 4 counts as a table lookup (--all covers it)",
             Omission::Elsewhere => "the reads belong to another statement of the same formula",
         }
     }

@@ -42,7 +42,12 @@ fn an_operator_describes_the_open_interior() {
         ["", CURVATURE, &walls(left, "(q(i) + merge(0., 1., solid(i+1))*(q(i+1) - q(i)))"), HOLDS],
         ["", CURVATURE, &walls(left, "(solid(i+1) ? q(i) : q(i+1))"), HOLDS],
         ["", CURVATURE, &walls(left, "2*merge(q(i), q(i+1), solid(i+1))"), "S030"],
-        ["", CURVATURE, &walls(left, "merge(q(i+1), q(i), solid(i+1))"), "neither setting is the open interior"],
+        [
+            "",
+            CURVATURE,
+            &walls(left, "merge(q(i+1), q(i), solid(i+1))"),
+            "it is unclear which apply away from boundaries",
+        ],
         ["", "diff(dim=1)/dx :: q", one_sided, HOLDS],
         ["", "diff(dim=1)/dx :: q", &one_sided.replace("/2", ""), "S030"],
         ["", SLOPE, "d(i) = merge(q(i+1) - q(i), q(i) - q(i+1), u(i) > 0)/dx", "S018"],

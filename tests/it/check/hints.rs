@@ -194,5 +194,5 @@ fn an_array_of_another_rank_is_not_hinted() {
                 factor = base(k) + 100*exp(-h(i,k))\n!= stencil diff2(dim=1)/dx**2 :: h\n\
                 d(i,k) = factor*(h(i+1,k) - 2*h(i,k) + h(i-1,k))/dx**2\nend do\nend do\nend\n";
     let output = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]).output;
-    assert!(output.contains("this further term") && !output.contains("base(i,k)"), "{output}");
+    assert!(output.contains("this extra term") && !output.contains("base(i,k)"), "{output}");
 }

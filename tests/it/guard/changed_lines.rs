@@ -46,7 +46,7 @@ fn each_changed_line_has_a_class_and_a_reason() {
         json!([["new", 3, "verdict"], ["new", 6, "unused"], ["new", 7, "unused"], ["old", 3, "verdict"]])
     );
     let notes = gate(&folder, &["--verbose"], 0).notes;
-    assert!(notes.contains("a.f90:3 (old): tested: its procedure has a verdict"), "{notes}");
+    assert!(notes.contains("a.f90:3 (old): tested: its procedure was compared"), "{notes}");
     assert!(notes.contains("1 C file and 1 build file changed"), "{notes}");
 }
 

@@ -71,14 +71,13 @@ impl Critic<'_> {
         )
     }
 
-    /// Objects if an array has gained a dimension, and the new version does not use its first index at all.
+    /// Objects if an array has gained a dimension, and the new version never uses its first slice at all.
     pub(super) fn other_slice(&self) -> Option<Obstacle> {
         let run = &self.runs[New];
         let array = self.runs[New].sliced_array.as_ref()?;
         let mut elements =
             run.inputs.iter().map(|input| &input.element).chain(run.outputs.iter().map(|output| &output.element));
-        let reason =
-            format!("'{array}' has gained a dimension, and its old elements are not those with the first index");
+        let reason = format!("'{array}' has gained a dimension, and the new version never uses its first slice");
         (!elements.any(|element| element.variable == *array && !element.is_property))
             .then(|| Obstacle::new(Cause::ChangedLayout, reason))
     }

@@ -95,7 +95,7 @@ impl Follower<'_> {
         }));
         let message = message!(
             quoted(&format!("{name}{}", subscripts_text(place.bounds))),
-            " was not updated: it meets ",
+            " was not updated: it must match ",
             quoted(&unqualified_name(self.leader)),
             if class == UseClass::NotCompared { ", which may now require " } else { ", which now requires " },
             quoted(&format!("{name}({})", texts.join(",")))

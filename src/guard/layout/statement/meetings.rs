@@ -316,7 +316,12 @@ impl<'s> ArgumentFault<'s> {
         // `call f(a(1), n)` passes the elements after a new halo, and `a(points)` may be passed for `x(nx,ny)`.
         let starts_sequence = (rank == 0 || is_unmatched) && declaration.kind == DeclarationKind::ExplicitShape;
         if starts_sequence || declaration.kind == DeclarationKind::AssumedSize {
-            let message = message!(*actual, " is now passed to ", *procedure, " by sequence association");
+            let message = message!(
+                *actual,
+                " is now passed to ",
+                *procedure,
+                " as a flat list of elements (sequence association)"
+            );
             return UseVerdict::not_compared(Doubt::Callee, message);
         }
         self.error(message!(*actual, " has rank ", rank, ", but ", *dummy, " has rank ", declaration.bounds.len()))

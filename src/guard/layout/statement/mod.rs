@@ -301,7 +301,8 @@ impl<'s> ComparedStatement<'_, 's> {
             }
         }
         if new.role == UseKind::Equivalence && layout.moves_storage() {
-            let message = message!(quoted(&new.name), " shares its storage, whose order has changed");
+            let message =
+                message!(quoted(&new.name), " shares its storage with another variable, and its elements have moved");
             return (UseVerdict::not_compared(Doubt::Elements, message), shape);
         }
 
@@ -462,7 +463,7 @@ impl<'s> ComparedStatement<'_, 's> {
                 Doubt::MovedUse,
                 message!(
                     quoted(&array_use.text()),
-                    " is written as it was in the old layout, but in another statement"
+                    " seems to come from another statement, and may still assume the old layout"
                 ),
             ),
 

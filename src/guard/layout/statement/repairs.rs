@@ -120,7 +120,7 @@ impl ComparedStatement<'_, '_> {
         } else if is_edited {
             Some("the statement or a loop around it was edited too")
         } else if !self.keeps_meaning_if_transposed(array_use, old) {
-            Some("the section would be transposed, and what it is used with would not")
+            Some("the section would be transposed, but the arrays used with it would not")
         } else if (layout.shifts_indices() || !layout.keeps_order())
             && subscripts.any(|index| {
                 self.edits.changed_value(self.unit, &context.dependencies(index), new_loops, loop_change).is_some()
