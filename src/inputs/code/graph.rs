@@ -7,11 +7,15 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use camfort_semantics::names::{ScopeId, Shape, SymbolId, SymbolType};
+use camfort_source::limits;
 use rustc_hash::{FxHashMap, FxHashSet};
 use smallvec::{SmallVec, smallvec};
 
-use crate::expression::{DataExpression, DataVariable, DataVariableId, LetterCase};
+use crate::expression::{DataExpression, DataType, DataVariable, DataVariableId, LetterCase};
 use crate::plan::{PlanGroupVariable, PlanItem};
+
+/// The maximum size of a function that is inlined into a test. Larger ones would use up the limits of inlining.
+const MAX_FORMULA_NODES: usize = 12;
 
 /// A line of a source file.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
@@ -170,6 +174,18 @@ pub struct ProcedureCode {
 }
 
 impl ProcedureCode {
+    /// Returns whether the procedure is short, has no strings, and only assigns its local scalars.
+    fn is_formula(&self) -> bool {
+        let is_step = |node: &CodeNode| {
+            matches!(node.kind, NodeKind::Branch(..) | NodeKind::Return)
+                || matches!(node.kind, NodeKind::Assign(DataExpression::Variable(target), ..)
+                    if !self.variables[target.index()].is_shared)
+        };
+        self.nodes.iter().all(is_step)
+            && !limits::exceeds!(self.nodes.len(), MAX_FORMULA_NODES)
+            && self.variables.iter().all(|code| !matches!(code.variable.data_type, Some(DataType::Character(_))))
+    }
+
     /// Returns the variable that has this owner and this path.
     pub(crate) fn find_variable(&self, owner: &Owner, path: &str) -> Option<DataVariableId> {
         let index = self.variables.iter().position(|variable| variable.owner == *owner && variable.path == path)?;
@@ -322,6 +338,8 @@ pub enum CallKind {
     /// A call that is never inlined: a function reference inside an expression, a call of an ENTRY, or a call with
     /// several possible callees.
     Reference,
+    /// A function reference in the test of an IF statement. It is inlined only if the function is a formula.
+    Test,
     /// The procedure is not called here, but is passed as an argument or assigned to a pointer.
     Passed,
     /// A call through a dummy procedure or a procedure pointer. The callee may be any procedure that is passed or
@@ -330,6 +348,11 @@ pub enum CallKind {
 }
 
 impl CallKind {
+    /// Returns whether a call of this kind may be replaced by the body of its only callee.
+    pub(crate) fn may_inline(self, callee: &ProcedureCode) -> bool {
+        self == CallKind::Call || self == CallKind::Test && callee.is_formula()
+    }
+
     /// Converts `Call` to `Reference`, for a call that cannot be inlined. Other kinds are returned unchanged.
     pub fn not_inlined(self) -> CallKind {
         if self == CallKind::Call { CallKind::Reference } else { self }

@@ -187,7 +187,9 @@ impl Inliner<'_> {
                     match call.kind {
                         CallKind::Indirect => effects.has_indirect_calls = true,
                         _ if self.lacks_separate_body(&call.callee) => effects.reads = true,
-                        CallKind::Call | CallKind::Reference => effects.has_unknown_calls |= targets.is_empty(),
+                        CallKind::Call | CallKind::Reference | CallKind::Test => {
+                            effects.has_unknown_calls |= targets.is_empty()
+                        }
                         CallKind::Passed => {
                             let new: Vec<_> =
                                 targets.iter().filter(|callee| !self.is_passed(callee)).cloned().collect();

@@ -424,15 +424,15 @@ impl Inliner<'_> {
         let target = match (call.kind, targets.as_slice()) {
             (CallKind::Indirect, _) => return self.record_indirect_call(not_inlined),
             (CallKind::Passed, []) => return NodeKind::Pass(next),
-            (CallKind::Call | CallKind::Reference, []) => {
+            (CallKind::Call | CallKind::Reference | CallKind::Test, []) => {
                 // It may change every variable that it can access, and is assumed to read nothing.
                 if !call.written_name.is_empty() && !self.program.missing_procedures.contains(&call.written_name) {
                     self.program.missing_procedures.push(call.written_name.clone());
                 }
                 return self.model_unknown_call(not_inlined, true);
             }
-            (CallKind::Call, [target]) if !target.is_entry => target.clone(),
-            (CallKind::Call | CallKind::Reference | CallKind::Passed, _) => {
+            (kind, [target]) if !target.is_entry && kind.may_inline(target.procedure()) => target.clone(),
+            (CallKind::Call | CallKind::Reference | CallKind::Test | CallKind::Passed, _) => {
                 return self.model_non_inlined_call(&targets, call.kind, not_inlined);
             }
         };

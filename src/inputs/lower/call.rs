@@ -24,9 +24,9 @@ const MAX_ARGUMENTS: usize = 1000;
 const MAX_GRID_RANK: i64 = 7;
 
 impl<'t> UnitLowerer<'t> {
-    /// Returns the principal call of a statement, which can be inlined. The principal call is a
-    /// CALL, a defined assignment, or a function or defined operation whose result is assigned to a scalar, as in
-    /// `status = configure(name)`. It may be the action of an IF statement.
+    /// Returns the principal call of a statement, which can be inlined. It is a CALL, a defined assignment, or a
+    /// function or defined operation whose result is assigned to a scalar, as in `status = configure(name)`. It may be
+    /// the action of an IF statement.
     pub(super) fn principal_call(&self, id: StatementId) -> Option<&'t CallSite<'t>> {
         let (tree, resolved) = (self.tree(), self.resolved());
         let kind = tree.statements[id].kind.executed_statement();
@@ -49,8 +49,15 @@ impl<'t> UnitLowerer<'t> {
     }
 
     /// Gives the function that an IF statement tests a variable for its result, so that it can be inlined before the
-    /// test. An operand of .AND. or .OR. gets none, because it need not be evaluated.
-    pub(super) fn declare_tested_result(&mut self, id: StatementId) -> Option<()> {
+    /// test.
+    pub(super) fn declare_tested_result(&mut self, id: StatementId) {
+        if let Some((function, call, type_)) = self.tested_function(id) {
+            self.expressions.add_result(id, function, expression_text(call, &self.tree().names, Style::Fortran), type_);
+        }
+    }
+
+    /// Returns the only function of an IF statement, with its call and its type, if the test always evaluates it.
+    fn tested_function(&self, id: StatementId) -> Option<(SymbolId, &'t Expression, DataType)> {
         let (tree, resolved, calls) = (self.tree(), self.resolved(), self.calls);
         let (StatementKind::If { condition, .. } | StatementKind::IfThen(condition)) = &tree.statements[id].kind else {
             return None;
@@ -61,7 +68,7 @@ impl<'t> UnitLowerer<'t> {
             if as_reference(operand).is_some_and(|function| call.is_made_by(function)) {
                 result = Some(operand);
             }
-            is_conditional |= matches!(operand.kind, ExpressionKind::Conditional(..))
+            is_conditional |= matches!(operand.kind, ExpressionKind::Conditional(..) | ExpressionKind::ImpliedDo(_))
                 || matches!(&operand.kind, ExpressionKind::Binary(operations)
                     if operations.rest.iter().any(|next| matches!(next.0, BinaryOperator::And | BinaryOperator::Or)));
         });
@@ -72,10 +79,7 @@ impl<'t> UnitLowerer<'t> {
             && !call.arguments.is_empty()
             && !matches!(type_, DataType::Character(_))
             && resolved.rank(tree, id, result).is_none_or(|rank| rank == 0);
-        if is_followed {
-            self.expressions.add_result(id, call.symbol?, expression_text(result, &tree.names, Style::Fortran), type_);
-        }
-        Some(())
+        is_followed.then_some((call.symbol?, result, type_))
     }
 
     /// Returns the variable that [`Self::declare_tested_result`] has given a call.

@@ -144,6 +144,7 @@ impl<'t> UnitLowerer<'t> {
             _ if has_specifier("pos") => ReadForm::Unmodelled("stream access"),
             _ if has_specifier("advance") && !is_advancing => ReadForm::Unmodelled("not advancing"),
             _ if has_specifier("asynchronous") || has_specifier("id") => ReadForm::Unmodelled("asynchronous"),
+            _ if has_specifier("blank") => ReadForm::Unmodelled("a blank mode"),
             form => form,
         };
         let (mut items, mut unknown_symbols) = (Vec::new(), Vec::new());

@@ -24,8 +24,8 @@ impl<'t> UnitLowerer<'t> {
             let arguments = call.arguments.iter().filter(|_| call.reference.is_some());
             let argument_symbols: Vec<_> = arguments.filter_map(|argument| symbol(argument.reference()?)).collect();
             let targets = self.targets(call);
-            if let ([target], Some(_)) = (&targets[..], self.tested_result(call)) {
-                next = self.invocation(&argument_symbols, call, target.clone(), "", next);
+            if let ([(callee, CallKind::Call)], Some(_)) = (&targets[..], self.tested_result(call)) {
+                next = self.invocation(&argument_symbols, call, (callee.clone(), CallKind::Test), "", next);
                 continue;
             }
             if targets.is_empty() {

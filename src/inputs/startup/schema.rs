@@ -45,13 +45,15 @@ impl StartupConditions {
         let [program] = self.readers(reads)[..] else { return Vec::new() };
         let (mut writer, mut schemas) = (SchemaWriter::new(program), Vec::new());
         for condition in program.conditions.iter().filter(|condition| condition.is_listed()) {
-            let [input] = condition.inputs[..] else { continue };
-            let variable = &program.inputs[input as usize];
-            let read = &program.reads[variable.read as usize];
-            if reads.contains(&read.location) {
-                writer.subject = Some((input, &read.group));
-                schemas
-                    .extend(writer.condition_schema(condition).map(|schema| ([&*read.group, &*variable.name], schema)));
+            for &input in &condition.inputs {
+                let variable = &program.inputs[input as usize];
+                let read = &program.reads[variable.read as usize];
+                if reads.contains(&read.location) {
+                    writer.subject = Some((input, &read.group));
+                    schemas.extend(
+                        writer.condition_schema(condition).map(|schema| ([&*read.group, &*variable.name], schema)),
+                    );
+                }
             }
         }
         schemas
@@ -279,6 +281,7 @@ impl<'p> SchemaWriter<'p> {
         let (operation, operands) = self.program.graph.parts(value)?;
         let is_copy = match (operation, operands) {
             (ValueOperation::Function(name), _) => self.program.graph.function_name(name) == "trim",
+            // Without subscripts, this is the whole array.
             (ValueOperation::Select(_), [_, _]) => true,
             (ValueOperation::Convert(target), &[source]) => match (self.type_of(source)?, target) {
                 (DataType::Integer(from), DataType::Integer(to)) | (DataType::Real(from), DataType::Real(to)) => {
@@ -321,6 +324,13 @@ impl<'p> SchemaWriter<'p> {
         operator: DataOperator,
         constant: &Value,
     ) -> Schema {
+        // A single-precision variable rounds the input `0.1` to a number that differs from `0.1d0`.
+        if let (Some(DataType::Real(4)), &Value::Real(number, _)) =
+            (self.program.inputs[input as usize].data_type, constant)
+            && f64::from(number as f32) != number
+        {
+            return NO_DOCUMENT;
+        }
         let by_input =
             value_schema(operator, constant).map_or(NO_DOCUMENT, |values| self.sets_input(input, values, false));
         let is_set = self.sets_input(input, Schema::Bool(true), false);

@@ -333,12 +333,14 @@ fn unset_variables_without_a_default_are_named() {
 #[test]
 fn a_test_is_followed_through_a_function() {
     let functions = "integer function seconds(when)\ninteger :: when(2)\nseconds = 3600*when(1) + 60*when(2)\nend\n\
-                     logical function odd(n)\nif (n == 0) error stop\nodd = mod(n, 2) /= 0\nend\n";
+                     logical function odd(n)\nodd = mod(n, 2) /= 0\nend\n\
+                     function inverse(n)\nif (n == 0) error stop\ninverse = 60/n\nend\n";
     for (test, wrong_steps) in [
         ("if (step == 0) step = 1\nif (mod(seconds(finish), step) /= 0) error stop", &[7][..]),
         ("if (odd(step + 2)) then\nerror stop\nend if", &[7]),
         ("if (.not. odd(step + 2)) step = 1\nif (step > 1) error stop", &[7]),
-        ("if (step > 0 .and. odd(step)) print *, step", &[]),
+        ("if (merge(inverse(step), 0, step > 0) > 1) print *, step", &[]),
+        ("m = k(step)\nif (step < 1) error stop\ncontains\nfunction k(i)\nvalue i\nk = i\ni = 0\nend", &[0]),
     ] {
         let source = format!(
             "integer :: finish(2), step, seconds\nlogical :: odd\nnamelist /g/ finish, step\nread (*, g)\n{test}\nend\n\

@@ -117,7 +117,7 @@ impl<'p, 'f> EffectTable<'p, 'f> {
             NodeKind::Call(call) if self.program.callees(procedure, node).is_empty() => match call.kind {
                 CallKind::Call => call.callee.key != CalleeKey::Unknown && !call.may_be_library && !is_broadcast(call),
                 CallKind::Indirect => true,
-                CallKind::Reference | CallKind::Passed => false,
+                CallKind::Reference | CallKind::Test | CallKind::Passed => false,
             },
             NodeKind::Read(read) => read.form == UNKNOWN_GROUP,
             // A label that is never defined also has such a node, without a line.

@@ -147,7 +147,7 @@ impl<'f> LinkedProgram<'f> {
     pub(crate) fn only_callee(&self, procedure: ProcedureNumber, node: CodeNodeId) -> Option<ProcedureNumber> {
         let NodeKind::Call(call) = &self.code(procedure).nodes[node].kind else { return None };
         let &[callee] = self.callees(procedure, node) else { return None };
-        (call.kind == CallKind::Call && !callee.is_entry).then_some(callee.procedure)
+        (call.kind.may_inline(self.code(callee.procedure)) && !callee.is_entry).then_some(callee.procedure)
     }
 
     /// Returns the procedures that a procedure may call directly.

@@ -198,6 +198,8 @@ impl<'f> SymbolicExecutor<'_, 'f> {
             call.arguments.iter().zip(&call.presence.0).any(is_lost) || call.presence.1 != Presence::Absent;
         for (argument, result) in copies.iter().zip(results) {
             match result {
+                // A whole variable is copied only to a VALUE argument, or from within parentheses.
+                _ if matches!(argument.expression, DataExpression::Variable(_)) => {}
                 Some(value) if *value != argument.value => self.store(state, argument.expression, *value),
                 Some(_) => {}
                 None => is_inexact |= base_variable(argument.expression).is_some(),
