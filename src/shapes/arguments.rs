@@ -82,7 +82,7 @@ impl ObligationCollector {
     }
 
     /// Checks that a whole row of a global array is not passed to a dummy argument that covers only a subdomain. The
-    /// caller shows that both use the same indices, if it runs through the row over the bounds of the dummy argument.
+    /// caller uses the same indices if all its loops over the row have the bounds of the dummy argument.
     pub(super) fn check_subdomain(&mut self, point: &mut Point<'_, '_>, argument: &ExplicitArgument<'_>) -> Option<()> {
         let ExplicitArgument { dummy, actual, extents, lower_bounds, .. } = argument;
         let ([lower], [extent]) = (&lower_bounds[..], &extents[..]) else { return None };
@@ -94,8 +94,12 @@ impl ObligationCollector {
         let index = whole_dimension(array, dimensions.len())?;
         let [first, last] = [dimensions[index].lower.as_constant()?, dimensions[index].upper.as_ref()?.as_constant()?];
         let upper = sum(lower, extent)?.checked_add_constant(-1)?;
-        let mut loops = loops_over(point, array, index).into_iter();
-        loops.find(|[start, end]| point.integer(start) == *lower && point.integer(end) == upper)?;
+        let loops = loops_over(point, array, index).filter(|loops| !loops.is_empty())?;
+        if loops.iter().any(|[start, end]| point.integer(start) != *lower || point.integer(end) != upper)
+            || argument.is_changed && is_work_space(point, actual)
+        {
+            return None;
+        }
 
         let (text, variables) = (point.text(actual.span), &point.unit.store.variables);
         let message = format!(
@@ -151,21 +155,29 @@ fn whole_dimension(array: &Reference, rank: usize) -> Option<usize> {
     (section.value == ArgumentValue::Section(Section { lower: None, upper: None, stride: None })).then_some(index)
 }
 
-/// Returns the bounds of the DO loops whose variable is the subscript of an array in a dimension.
-fn loops_over<'t>(point: &Point<'_, 't>, array: &Reference, dimension: usize) -> Vec<[&'t Expression; 2]> {
-    let (tree, mut bounds) = (point.unit.code.tree, Vec::<[&Expression; 2]>::new());
+/// Returns the bounds of the DO loop of each single subscript of an array in a dimension. Returns `None` if a subscript
+/// is not a DO variable, or if its lower bound is assigned later.
+fn loops_over<'t>(point: &Point<'_, 't>, array: &Reference, dimension: usize) -> Option<Vec<[&'t Expression; 2]>> {
+    let tree = point.unit.code.tree;
+    let bounds = |header: StatementId, subscript: &Expression| -> Option<[&'t Expression; 2]> {
+        let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } =
+            &tree.statements[header].kind
+        else {
+            return None;
+        };
+        let is_later_assignment = |&(id, _, access): &ArrayMention<'_>| id > header && access == Access::Assigned;
+        (as_name(subscript)? == variable.parts[0].name.name
+            && !array_mentions(point, as_reference(lower)?).iter().any(is_later_assignment))
+        .then_some([lower, upper])
+    };
+    let mut loops = Vec::new();
     for (id, reference, _) in array_mentions(point, array) {
-        let subscript = reference.arguments().nth(dimension).and_then(|subscript| as_name(subscript.expression()?));
-        for &header in tree.constructs_around(id).flat_map(|construct| construct.headers.first()) {
-            if let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } =
-                &tree.statements[header].kind
-                && subscript == Some(variable.parts[0].name.name)
-            {
-                bounds.push([lower, upper]);
-            }
+        if let Some(subscript) = reference.arguments().nth(dimension).and_then(|subscript| subscript.expression()) {
+            loops
+                .push(tree.constructs_around(id).find_map(|construct| bounds(*construct.headers.first()?, subscript))?);
         }
     }
-    bounds
+    Some(loops)
 }
 
 /// Returns whether a unit neither prepares nor uses the values in an array that it passes to a procedure, so that their

@@ -6,9 +6,9 @@
 use std::cell::OnceCell;
 
 use camfort_diagnostics::Harmless;
-use camfort_project::program::{Termination, is_named_like_stop};
+use camfort_project::program::{Termination, is_named_like_abort, is_named_like_stop};
 use camfort_semantics::names::{PartClass, SymbolId};
-use camfort_semantics::procedures::literal_text;
+use camfort_semantics::procedures::{StopReport, is_error_message, literal_text};
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, FileAccesses, UnitAccesses};
 use camfort_source::limits;
 use camfort_syntax::directives::Directives;
@@ -289,10 +289,25 @@ impl<'a, 't> ValueTrace<'a, 't> {
         };
         self.ends_branch_with(id, |last| {
             id < last
-                && self.tree.statements[last].kind.action().is_none()
-                && self.is_failure(last)
+                && self.is_certain_failure(last)
                 && (id.raw()..last.raw()).map(StatementId::from_raw).all(is_output)
         })
+    }
+
+    /// Tests whether a statement ends the program in a way that a normal run does not.
+    fn is_certain_failure(&self, id: StatementId) -> bool {
+        let (tree, procedures) = (self.tree, &self.file.procedures);
+        if let StatementKind::Call { procedure, .. } = &tree.statements[id].kind {
+            return is_named_like_abort(tree.names.text(procedure.parts[0].name.name));
+        }
+        let StatementKind::Stop { is_error_stop, code, .. } = &tree.statements[id].kind else { return false };
+        let is_error_code = |code: &Expression| {
+            procedures.resolved.integer_constant(tree, id, code).is_some_and(|status| status != 0)
+                || literal_text(tree, code).is_some_and(|message| is_error_message(&message))
+        };
+        *is_error_stop
+            || code.as_deref().is_some_and(is_error_code)
+            || StopReport::new(tree, procedures.statements(self.unit_id), id).is_failure()
     }
 
     /// Tests whether a statement ends the program with a code or an abort.

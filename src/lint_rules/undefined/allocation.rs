@@ -8,7 +8,8 @@ use camfort_semantics::values::ArrayKey;
 use camfort_semantics::values::accesses::{AccessKind, DataAccess, StatementPoint};
 use camfort_solve::conditions::ConditionSolver;
 use camfort_source::limits;
-use camfort_syntax::forms::as_reference;
+use camfort_syntax::forms::{as_name, as_reference};
+use camfort_syntax::visit::walk_references;
 use camfort_syntax::{StatementId, StatementKind, UnitKind};
 
 use super::reasons::UndefinedReason;
@@ -76,10 +77,25 @@ pub(super) fn finding<'a>(
         }
         Some(_) => {}
     }
-    if is_never_set && variable.symbol.is_allocatable && certain_fault.is_some() {
+    if is_never_set && variable.symbol.is_allocatable && certain_fault.is_some() && !is_status_tested(variable) {
         finding.lower_severity(UndefinedReason::NeverAllocated);
     }
     Some(finding)
+}
+
+/// Returns whether the unit applies ALLOCATED to a variable, and so expects that it may have no storage.
+fn is_status_tested(variable: &TrackedVariable<'_>) -> bool {
+    let (tree, mut is_tested) = (variable.tree, false);
+    let unit = variable.accesses.first().and_then(|access| tree.unit_of[access.statement]);
+    for (id, statement) in tree.statements.iter_enumerated().filter(|&(id, _)| tree.unit_of[id] == unit) {
+        walk_references(&tree.names, &statement.kind, &mut |call, _| {
+            is_tested |= variable.is_intrinsic(id, call, "allocated")
+                && call
+                    .arguments()
+                    .any(|argument| argument.expression().and_then(as_name) == Some(variable.symbol.name));
+        });
+    }
+    is_tested
 }
 
 /// Returns a finding and its statement if the first reference to a local pointer is ASSOCIATED, which needs a defined

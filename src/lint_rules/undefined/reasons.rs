@@ -34,7 +34,7 @@ camfort_diagnostics::reasons! {
         OnlyPassedOn => Note: "The value is only copied or passed to a procedure, and may never be used",
 
         // U004
-        NeverAllocated => Error: "Nothing allocates this variable, so the statement fails whenever it runs",
+        NeverAllocated => Error: "No statement allocates this variable",
         Placeholder => Note: "The variable is only passed to procedures, which may not use this argument",
 
         // Several rules
