@@ -22,7 +22,9 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
             units.push(new);
             continue;
         };
-        extend_with_new(&mut unit.arrays, new.arrays, |array| (array.array.clone(), Arc::clone(&array.bounds)));
+        extend_with_new(&mut unit.arrays, new.arrays, |array| {
+            (array.array.clone(), Arc::clone(&array.bounds), array.provenance.start)
+        });
         extend_with_new(&mut unit.mentions, new.mentions, |mention| {
             (Arc::clone(&mention.name), mention.provenance.start)
         });

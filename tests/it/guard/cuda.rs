@@ -134,3 +134,11 @@ fn a_stale_use_is_found() {
         assert!(output.lines().any(is_expected), "{statement}: {output}");
     }
 }
+
+#[test]
+fn an_attribute_does_not_depend_on_the_layout() {
+    let store = |shape: &str| format!("module store\nreal :: t({shape})\n!@cuf attributes(managed) :: t\nend module\n");
+    let folder = Folder::with(&[("old/a.f90", &store("8,4")), ("new/a.f90", &store("4,8"))]);
+    let outcome = folder.run(&["guard", "--base", "old", "new"]);
+    assert_eq!(outcome.status, 0, "{}", outcome.output);
+}
