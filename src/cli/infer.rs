@@ -469,8 +469,11 @@ impl Task for InferTask {
         if self.upkeep.is_some() {
             return joined_clauses([edits, summary.findings.sentence()]);
         }
-        let result = if edits.is_empty() { summary.counts.summary() } else { edits };
-        summary.sentence(&joined_clauses([result, summary.counts.omission_text(self.selection.reasons)]))
+        let omissions = summary.counts.omission_text(self.selection.reasons);
+        if summary.changed_files > 0 && !edits.is_empty() {
+            return joined_clauses([edits, omissions, summary.findings.sentence()]);
+        }
+        summary.sentence(&joined_clauses([summary.counts.summary(), omissions, edits]))
     }
 }
 

@@ -433,7 +433,7 @@ impl GuardRun<'_> {
         }
         lines.push(joined_clauses(clauses));
         if self.arguments.same_stencils && results.is_none() && comparison.changed_procedure_count() > 0 {
-            lines.push("help: formulas without neighbours were not compared; --same-results tests them".to_owned());
+            lines.push("help: --same-results also tests the formulas without neighbours".to_owned());
         }
         lines
     }
@@ -466,16 +466,17 @@ impl GuardRun<'_> {
         if let Some(compared) = results {
             clauses.push(camfort_equivalence::closing_text(&compared.results));
         } else if comparison.changed_procedure_count() > 0 {
-            let changed = counted(comparison.changed_procedure_count(), "changed procedure");
-            clauses.push(format!("stencils compared in {changed}"));
+            let changed = counted(comparison.changed_procedure_count(), "procedure");
+            clauses.push(format!("{changed} changed, and only the stencils were compared"));
         }
         if !recordings.has_changed_file
             && results.is_none_or(|compared| compared.results.is_empty() && compared.changes.is_empty())
         {
-            clauses.push(format!(
-                "no statement differs from the base '{}'; name another with --base, such as `--base main`",
-                self.arguments.base
-            ));
+            let base = &self.arguments.base;
+            clauses.push(format!("no statement differs from the base '{base}'"));
+            if base == "HEAD" && !self.arguments.staged {
+                clauses.push("name another with --base, such as `--base main`".to_owned());
+            }
         }
         joined_clauses(clauses)
     }

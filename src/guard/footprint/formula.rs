@@ -205,7 +205,7 @@ fn smallest_difference(old: &FootprintFormula, new: &FootprintFormula) -> (Optio
     let clauses: Vec<Message> =
         clauses.map(|(prefix, labels)| message!(prefix, " ", quoted_list(labels.iter().cloned()))).collect();
     let text = if clauses.is_empty() {
-        message!("the same operands are combined in another way")
+        message!("it has the same variables, but other subscripts or operations")
     } else {
         Message::join(clauses, "; ")
     };

@@ -151,7 +151,7 @@ impl Coverage {
         let (files, lines) = (counted_noun(self.files, "file", "files"), counted_noun(self.lines, "line", "lines"));
         let gaps = if gaps.is_empty() { String::new() } else { format!(" ({})", gaps.join("; ")) };
         let hint = if has_details && !lists_details { "; -v shows the details" } else { "" };
-        let modules = missing_clause("modules", &self.missing_modules, "add their sources to the paths");
+        let modules = missing_clause("modules", &self.missing_modules, "some checks need their sources in the paths");
         let includes = missing_clause("include files", &self.missing_includes, "name their directories with -I");
         format!("{files}, {lines}; {percent} % analysed{gaps}{hint}{includes}{modules}")
     }

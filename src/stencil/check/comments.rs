@@ -161,8 +161,7 @@ fn unread_stencil_findings(tree: &Tree) -> impl Iterator<Item = AttributedFindin
         }
         let message = "This statement may be a stencil, but it could not be parsed";
         let mut finding = finding(tree, &rules::MISSING_SPECIFICATION, statement.span, message);
-        finding
-            .set_help("define the macros of your build with -D, or write '! camfort: allow(S020)' above the statement");
+        finding.set_help("correct its syntax, define its macros with -D, or accept it with '! camfort: allow(S020)'");
         Some(AttributedFinding::for_statement(finding, id, &[]))
     })
 }

@@ -68,7 +68,7 @@ fn assert_lines(case: &str, options: &[&str], is_result: fn(&str) -> bool) {
     let [old, new] = ['-', '+'].map(|sign| format!("{OPENING}{}end subroutine\n", lines_with(case, &[' ', sign])));
     let outcome = Folder::with(&[("old/a.F90", &old), ("new/a.F90", &new)]).run(&[&COMMAND, options].concat());
     let report = format!("{case}\n{}{}", outcome.output, outcome.notes);
-    assert!(outcome.notes.contains(" changed procedure") && !outcome.notes.contains("not be parsed"), "{report}");
+    assert!(outcome.notes.contains(" only the stencils") && !outcome.notes.contains("not be parsed"), "{report}");
 
     let actual = Vec::from_iter(outcome.output.lines().filter(|line| is_result(line)));
     let expected = lines_with(case, &['>']);

@@ -76,7 +76,7 @@ fn a_merge_in_progress_is_not_blamed_for_the_merged_branch() {
     let folder = diverged();
     expect(&folder, ".", "guard --base trunk", 0, "");
     run_git(&folder, ".", &["commit --allow-empty -m Topic", "merge --no-commit trunk"]);
-    expect(&folder, ".", "guard --base trunk", 0, "no array changed");
+    expect(&folder, ".", "guard --base trunk", 0, "no statement differs");
     expect(&folder, ".", "guard", 1, "G002");
 }
 
@@ -165,7 +165,7 @@ fn an_omitted_link_is_not_a_change() {
     let folder = committed(&[("grid/put.f90", user), ("step/small.h", "real :: v(3)\n")]);
     std::os::unix::fs::symlink("small.h", folder.path("step/size.h")).unwrap();
     run_git(&folder, ".", &["add --all", "commit -m Link", "sparse-checkout set grid"]);
-    for arguments in ["guard", "guard --staged"] {
+    for arguments in ["guard -v", "guard -v --staged"] {
         expect(&folder, ".", arguments, 0, "1 file is unchanged and unaffected");
     }
     edit(&folder, "grid/put.f90", "v(4)", "v(5)");

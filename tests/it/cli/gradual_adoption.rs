@@ -24,7 +24,7 @@ fn a_report_on_many_files_prints_counts() {
     let folder = Folder::with(&[("src/both.f90", &two_kernels), ("src/none.f90", "end\n"), ("src/star.f90", &star)]);
     let outcome = folder.run(&["infer", "--all", "--report", "src"]);
     insta::assert_snapshot!(outcome.output, @r"
-    src/both.f90: 2 specifications to insert, 1 beyond 'pointed'
+    src/both.f90: 2 specifications to insert, 1 with neighbours
     src/star.f90: 1 array without a specification
     ");
     let listing = folder.run(&["infer", "--report", "--list", "src"]).output;
@@ -238,7 +238,7 @@ fn a_skipped_build_directory_is_named_when_no_file_is_found() {
     let folder = Folder::with(&[("build/source/a.f90", KERNEL)]);
     let warning = "warning: no Fortran file found; './build' is searched only if you name it\n";
     assert_eq!(folder.run(&["lint"]).notes, warning);
-    assert!(folder.run(&["lint", "build"]).notes.starts_with("1 file, "));
+    assert!(folder.run(&["lint", "build"]).notes.starts_with("1 file: "));
 }
 
 #[test]

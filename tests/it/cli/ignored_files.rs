@@ -52,10 +52,10 @@ fn ignored_files_supply_only_missing_modules() {
         let text = expect(&folder, ".", arguments, 1, "calm.f90:8:");
         assert!(text.contains("1 error") && !text.contains("missing"), "{text}");
     }
-    expect(&folder, ".", "lint --exclude build", 0, "1 module is missing");
+    expect(&folder, ".", "lint --exclude build", 0, "missing modules: state");
 
     fs::write(folder.path("calm.f90"), CALM.replace("0.5*wind(i,j)", "wind(i,j)*0.5")).unwrap();
-    let text = expect(&folder, ".", "guard", 0, "1 changed procedure");
+    let text = expect(&folder, ".", "guard", 0, "1 procedure changed");
     assert!(!text.contains("missing"), "{text}");
 }
 
@@ -65,7 +65,7 @@ fn an_ignored_include_file_is_not_edited() {
     let main = "subroutine s(n, a, b)\n  real :: a(n), b(n)\n  include 'body.inc'\nend\n";
     for (patterns, is_edited) in [("*.inc\n", false), ("", true)] {
         let folder = committed(&[(".gitignore", patterns), ("a.f90", main), ("body.inc", body)]);
-        expect(&folder, ".", "infer", 0, "100 % analysed");
+        expect(&folder, ".", "infer -v", 0, "100 % analysed");
         assert_eq!(folder.text("body.inc") != body, is_edited);
     }
 }

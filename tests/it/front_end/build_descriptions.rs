@@ -44,7 +44,7 @@ fn a_header_is_found_in_the_project_of_a_single_file() {
     assert_eq!(folder.run_in("src", &["shapes", "a.F90"]).status, 1);
     let isolated = shapes(&folder, &["--isolated", "src"]);
     assert_eq!(isolated.output, "");
-    assert!(isolated.notes.contains("(1 include file is missing); -v shows the details"), "{}", isolated.notes);
+    assert!(isolated.notes.contains("missing include files: size.h"), "{}", isolated.notes);
     assert!(shapes(&folder, &["--isolated", "src", "-v"]).output.contains("F003 note"));
 }
 

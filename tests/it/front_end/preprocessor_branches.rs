@@ -35,7 +35,7 @@ fn conditions_are_solved() {
     ] {
         let outcome = shapes(&[("p.F90", &program(&format!("{condition}\n  a(5) = 1\n#endif")))], &[]);
         assert_eq!((conditions(&outcome), outcome.status), (vec![expected], 0), "{condition}");
-        assert!(outcome.notes.contains("100 % analysed\n"), "{condition}: {}", outcome.notes);
+        assert!(!outcome.notes.contains("% analysed"), "{condition}: {}", outcome.notes);
     }
 }
 
@@ -82,7 +82,7 @@ fn a_macro_that_only_has_to_be_defined_gets_no_value() {
     let text = "program p\n#ifdef NX\n  real :: a(NX)\n  a(3) = 1\n#endif\nend\n";
     let outcome = shapes(&[("p.F90", text)], &[]);
     assert_eq!(outcome.output, "");
-    assert!(outcome.notes.contains("100 % analysed"), "{}", outcome.notes);
+    assert!(!outcome.notes.contains("% analysed"), "{}", outcome.notes);
 }
 
 #[test]

@@ -76,7 +76,7 @@ fn only_the_files_whose_statements_a_header_changes_are_compared() {
     edit(&folder, "b.F90", "#endif\n", "#endif\n! The end.\n");
     expect(&folder, ".", "guard -v", 0, "2 files are unchanged and unaffected");
     edit(&folder, "sizes.h", "4,3", "3,4");
-    let text = expect(&folder, ".", "guard", 1, "a.F90:5:1: G002");
+    let text = expect(&folder, ".", "guard -v", 1, "a.F90:5:1: G002");
     assert!(text.contains("1 file is unchanged and unaffected"), "{text}");
 }
 
@@ -116,7 +116,7 @@ fn a_moved_line_number_is_not_a_change() {
                 a(i) = a(i-1)\nend do\nend\n";
     let folder = committed(&[("put.F90", text)]);
     edit(&folder, "put.F90", "real :: a(4), b(4)", "! One line more.\nreal :: a(4)");
-    assert!(!expect(&folder, ".", "guard", 0, "1 changed procedure").contains("G010"));
+    assert!(!expect(&folder, ".", "guard", 0, "1 procedure changed").contains("G010"));
     expect(&folder, ".", "guard --same-results --error-on-warning", 0, "no procedure changed");
 }
 
@@ -170,7 +170,7 @@ fn other_findings_are_reported_only_for_the_named_files() {
     edit(&folder, "step/calm.f90", "0.5*wind(i,j)", "0.5*wind(i-1,j)");
     expect(&folder, ".", "guard", 1, "G008");
     edit(&folder, "tools/fill.f90", "  w(4)", "  x = 1\n  w(4)");
-    assert!(!expect(&folder, ".", "guard tools", 0, "3 procedures or modules compared").contains("G008"));
+    assert!(!expect(&folder, ".", "guard tools", 0, "1 procedure changed").contains("G008"));
 }
 
 #[test]

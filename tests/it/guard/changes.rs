@@ -40,7 +40,7 @@ fn the_configuration_makes_the_notes_errors() {
 #[test]
 fn the_summary_states_the_assumptions_and_the_limits() {
     let notes = guard(&versions("interchange", "interchange.f90"), "concise", &[]).notes;
-    assert!(notes.contains("'wet' is now 'moisture'") && notes.contains("pointwise formulas are not"), "{notes}");
+    assert!(notes.contains("'wet' is now 'moisture'") && notes.contains("only the stencils were compared"), "{notes}");
 }
 
 #[test]

@@ -48,7 +48,6 @@ fn a_revision_and_a_directory_give_the_same() {
         by_revision.notes
     );
     assert!(by_revision.output.contains("src/heat.f90:4:3: G002"), "{}", by_revision.output);
-    assert!(by_revision.notes.contains("1 file is unchanged and unaffected"), "{}", by_revision.notes);
     assert_eq!(folder.run(&["guard", "--format", "concise"]).output, by_revision.output, "the default is HEAD");
     // A change in another file affects this use, also when the command runs in a subdirectory.
     let from_below = folder.run_in("src", &["guard", "--base", "v1", "--format", "concise"]);
@@ -70,7 +69,7 @@ fn the_work_tree_and_the_index_stay_as_they_are() {
         (metadata.modified().expect("known"), fs::read(folder.path(".git/index")).expect("readable"))
     };
     let before = index();
-    let outcome = folder.run(&["guard", "--base", "v1", "."]);
+    let outcome = folder.run(&["guard", "-v", "--base", "v1", "."]);
     assert_eq!(outcome.status, 1);
     assert!(index() == before, "the index was written");
     assert!(outcome.notes.contains("1 file is unchanged"), "{}", outcome.notes);

@@ -213,7 +213,7 @@ fn a_witness_has_the_line_the_inputs_and_the_values_in_every_format() {
     let result = guard(&folder, &["--same-results"]);
     assert_eq!(result.status, 1);
     assert!(result.output.contains("^^^^^^ this edit causes the difference"), "{}", result.output);
-    assert!(result.notes.contains("1 procedure changed: 1 differs\n"), "{}", result.notes);
+    assert!(result.notes.contains("1 procedure changed: 1 differs;"), "{}", result.notes);
     for format in ["full", "concise", "json", "jsonl", "sarif", "github", "gitlab", "junit", "html"] {
         let output = guard(&folder, &["--same-results", "--format", format]).output;
         let parts = ["G012", "b(3) was", "Line 5 of the old version", "b(i) = c*b(i-1) + a(i)"];
@@ -311,7 +311,7 @@ fn a_shortcut_is_reported() {
         });
         let folder = versions(&old, &new);
         assert_eq!(document(&folder)["results"][0]["reason"], reason);
-        assert!(guard(&folder, &["--same-results"]).notes.contains("1 took a shortcut"));
+        assert!(guard(&folder, &["--same-results"]).notes.contains("' took a shortcut ("));
     }
 }
 

@@ -11,7 +11,7 @@ fn infer_inserts_in_place_and_twice_changes_nothing() {
     assert!(contains_line(&outcome.notes, "1 line inserted into 1 file"), "{}", outcome.notes);
     assert_eq!(folder.text("a.f90"), specified_kernel());
     let second_run = folder.run(&["infer", "a.f90"]);
-    assert!(contains_line(&second_run.notes, "nothing to insert"), "{}", second_run.notes);
+    assert!(second_run.notes.ends_with("nothing to insert\n"), "{}", second_run.notes);
     assert_eq!(folder.text("a.f90"), specified_kernel());
     assert_eq!(folder.run(&["infer", "--diff", "a.f90"]).output, "");
 }
@@ -46,7 +46,11 @@ fn a_diff_is_all_that_standard_output_holds() {
        end do
      end subroutine
     ");
-    assert!(outcome.notes.contains("1 line could not be parsed; 1 include file is missing"), "{}", outcome.notes);
+    assert!(
+        outcome.notes.contains("could not be parsed); -v shows the details; missing include files: none.inc"),
+        "{}",
+        outcome.notes
+    );
     assert_eq!(folder.text("src/a.f90"), KERNEL);
 }
 

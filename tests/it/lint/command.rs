@@ -89,7 +89,7 @@ fn a_missing_module_is_one_note() {
     for format in ["full", "concise", "github"] {
         let outcome = folder.run(&["lint", "-v", "--format", format]);
         assert_eq!(outcome.output.matches("F004").count(), 2, "{}", outcome.output);
-        assert!(outcome.notes.contains(", 2 notes;"), "{}", outcome.notes);
+        assert!(outcome.notes.contains(", 2 notes\n"), "{}", outcome.notes);
     }
 }
 
@@ -104,11 +104,11 @@ fn skipped_text_is_never_fully_analysed() {
         ("a.F90", "CHECK(x)", "99 % analysed (1 line has macros that were not expanded)"),
         ("a.f90", "!@cuf x = 1", "99 % analysed (1 line is only for CUDA builds)"),
         ("a.cuf", "!@cuf x = 1", "100 % analysed"),
-        ("a.f90", "include 'lost.inc'", "99 % analysed (1 include file is missing)"),
+        ("a.f90", "include 'lost.inc'", "99 % analysed; missing include files: lost.inc"),
         ("a.f90", "include 'bad.inc'", "99 % analysed (1 file includes text that was not fully analysed)"),
     ] {
         let text = format!("subroutine s\n{body}\nend\n{}", "\n".repeat(1000));
-        let notes = Folder::with(&[(name, &text), ("bad.inc", "x = = 1\n")]).run(&["lint"]).notes;
+        let notes = Folder::with(&[(name, &text), ("bad.inc", "x = = 1\n")]).run(&["lint", "-v"]).notes;
         assert!(notes.contains(coverage), "{body}: {notes}");
     }
 }
@@ -123,9 +123,8 @@ fn gaps_are_summarised_in_the_closing_line() {
     assert_eq!(
         outcome.notes,
         "2 files, 13 lines; 69 % analysed (2 lines are in branches that no configuration reaches; 1 line could not be \
-         parsed; 2 modules are missing; 1 include file is missing); 2 files are affected, most often by a missing \
-         include file: name its directory with -I; -v shows the details
-0 errors, 0 warnings; some checks are skipped without 'grid.inc', 'ice', 'ocean'\n"
+         parsed); -v shows the details; missing include files: grid.inc (name their directories with -I); missing \
+         modules: ice, ocean (some checks need their sources in the paths)\n2 files: 0 errors, 0 warnings\n"
     );
     let consequences = "
 not checked without 'ice', 'ocean': bounds, shapes, formats and undefined values (A, C, U) that depend on imported names

@@ -108,7 +108,9 @@ pub(crate) fn attach_coefficient_hint(input: CheckInput<'_>, edit: &TokenEdit, f
     let location = Location::from_span(&input.scopes.tree.source.texts, edit.span);
     let place =
         if finding.location.encloses(&location) { String::new() } else { format!(" in line {}", location.start.line) };
-    finding.blame(location.clone(), format!("should {}", edit.correction));
+    // An earlier definition may be right for its other users, and the slip may be that this statement uses it.
+    let verb = if place.is_empty() { "should" } else { "may have to" };
+    finding.blame(location.clone(), format!("{verb} {}", edit.correction));
     finding.suggestions.extend(edit.replacement.clone().map(|replacement| Suggestion { location, replacement }));
     finding.add_remark(format!("The code matches the specification if {}{place}", edit.clause));
 }
