@@ -32,6 +32,14 @@ pub fn cuda_conditional_code(comment: &[u8]) -> Option<&[u8]> {
     after_sentinel(comment, b"@cuf")
 }
 
+/// Returns the attribute of a `!@cuf` line that only gives one to some names: `managed` for
+/// `!@cuf attributes(managed) :: a, b`. The result is in lower case.
+pub fn cuda_attribute(comment: &[u8]) -> Option<String> {
+    let code = String::from_utf8_lossy(cuda_conditional_code(comment)?).to_ascii_lowercase().replace([' ', '\t'], "");
+    let (attribute, names) = code.split('!').next()?.strip_prefix("attributes(")?.split_once(")::")?;
+    (!names.contains(['(', ';'])).then(|| attribute.to_owned())
+}
+
 /// Returns the text after the sentinel of a `!$` or `!@cuf` line.
 pub fn conditional_code(comment: &[u8]) -> Option<&[u8]> {
     if is_conditional_line(comment) { comment.get(b"!$".len()..) } else { cuda_conditional_code(comment) }

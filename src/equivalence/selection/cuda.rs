@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_source::words;
 use camfort_syntax::print::{Style, expression_text};
-use camfort_syntax::{Attribute, CudaMemory, CudaTarget, Prefix, StatementId, StatementKind};
+use camfort_syntax::{Attribute, CudaLine, CudaMemory, CudaTarget, Prefix, StatementId, StatementKind};
 
 use crate::cause::Cause;
 use crate::changes::variant::Variant;
@@ -39,10 +39,12 @@ struct DeviceUse<'p> {
     prefix_values: Vec<String>,
     /// The variables and components with a CUDA attribute, each after the name of its unit or type.
     memories: BTreeSet<(Option<&'p str>, &'p str, CudaMemory)>,
-    /// If there are sentinel lines, their texts among those of the statements. Any statement may matter to such a line,
-    /// as `parameter (c = 2)` does to `!@cuf x = c`.
+    /// The texts of the sentinel lines. If one may affect results, they stand among the texts of the statements,
+    /// because any statement may matter to it, as `parameter (c = 2)` does to `!@cuf x = c`.
     lines: Vec<&'p [u8]>,
-    /// The words in the sentinel lines, in lower case.
+    /// The declared names in the sentinel lines, each after the name of the line's unit or type.
+    line_names: BTreeSet<(Option<&'p str>, &'p str)>,
+    /// The words in the sentinel lines that may affect results, in lower case.
     line_words: BTreeSet<Vec<u8>>,
 }
 
@@ -56,19 +58,32 @@ impl<'p> DeviceUse<'p> {
         let statements = BTreeSet::from_iter(statements);
         let lines = Vec::from_iter(tree.cuda_lines().filter(|line| statements.contains(&line.next_statement)));
 
-        let line_words = lines.iter().flat_map(|line| words(tree.source.texts.bytes(line.span)));
+        let active_lines = Vec::from_iter(lines.iter().filter(|line| line.may_affect_results));
+        let line_words = active_lines.iter().flat_map(|line| words(tree.source.texts.bytes(line.span)));
         let line_words = line_words.map(<[u8]>::to_ascii_lowercase).collect();
         let mut device_use = DeviceUse { line_words, ..DeviceUse::default() };
+        lines.iter().for_each(|line| device_use.add_line_names(file, line));
         for id in statements {
             device_use.add_prefixes(file, id);
             device_use.add_memories(file, id);
-            if !lines.is_empty() {
-                let lines_before = lines.iter().filter(|line| line.next_statement == id);
-                device_use.lines.extend(lines_before.map(|line| tree.source.texts.bytes(line.span).trim_ascii_end()));
+            let lines_before = lines.iter().filter(|line| line.next_statement == id);
+            device_use.lines.extend(lines_before.map(|line| tree.source.texts.bytes(line.span).trim_ascii_end()));
+            if !active_lines.is_empty() {
                 device_use.lines.push(file.source_text(id));
             }
         }
         device_use
+    }
+
+    fn add_line_names(&mut self, file: &'p File, line: &CudaLine) {
+        for word in words(file.tree.source.texts.bytes(line.span)) {
+            if let Some(name) = file.tree.names.get(&String::from_utf8_lossy(word).to_ascii_lowercase())
+                && let Some(symbol) = file.names.symbol_at(line.next_statement, name)
+                && file.names.symbol(symbol).declaration_span.is_some()
+            {
+                self.line_names.insert((owner_name(file, line.next_statement), file.text(name)));
+            }
+        }
     }
 
     fn add_prefixes(&mut self, file: &File, id: StatementId) {

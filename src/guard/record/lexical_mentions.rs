@@ -19,7 +19,9 @@ pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnap
         let code = uncompiled_spans.into_iter().map(|span| (span, MentionKind::Uncompiled));
         let comments = tree.source.comments.iter().map(|comment| comment.span);
         let cuda_code = comments.filter(|&span| {
-            camfort_source::cuda_conditional_code(texts.bytes(span)).is_some_and(|code| !is_attribute_statement(code))
+            // An attribute suits any layout.
+            let line = texts.bytes(span);
+            camfort_source::cuda_conditional_code(line).is_some() && camfort_source::cuda_attribute(line).is_none()
         });
         let code = code.chain(cuda_code.map(|span| (span, MentionKind::Uncompiled)));
         let directives = tree.source.directives.iter().map(|directive| (directive.span, MentionKind::Directive));
@@ -38,13 +40,6 @@ pub(super) fn add_lexical_mentions(views: &[FileView<'_>], units: &mut [UnitSnap
             }
         }
     }
-}
-
-/// Returns whether CUDA code only gives names an attribute, as `attributes(managed) :: a, b` does for any layout.
-fn is_attribute_statement(code: &[u8]) -> bool {
-    let code = String::from_utf8_lossy(code).to_ascii_lowercase();
-    code.trim_start().starts_with("attributes")
-        && code.split_once("::").is_some_and(|(_, names)| !names.contains(['(', ';']))
 }
 
 /// Returns the lines of code, without their comments, that are inactive in `view` and that none of `views` compiles.

@@ -1,6 +1,6 @@
 //! The attributes of CUDA Fortran, and the units that use a device (NVIDIA's CUDA Fortran Programming Guide).
 
-use camfort_source::{Span, cuda_conditional_code, is_cuda_directive};
+use camfort_source::{Span, cuda_attribute, cuda_conditional_code, is_cuda_directive};
 
 use super::declaration::Prefix;
 use super::statement::{StatementKind, Subprogram};
@@ -88,6 +88,9 @@ pub struct CudaLine {
     pub span: Span,
     /// The statement after the line. At the end of a file, it is the last statement.
     pub next_statement: StatementId,
+    /// Whether the line may change what the statements compute. It cannot if it only puts variables into managed or
+    /// pinned memory, which the host uses like any other.
+    pub may_affect_results: bool,
 }
 
 impl Tree {
@@ -100,20 +103,23 @@ impl Tree {
             let text = source.texts.bytes(span);
             let last = self.statements.len().checked_sub(1)?;
             let next_statement = StatementId::new(last.min(statements_before as usize));
-            (is_cuda_directive(text) || cuda_conditional_code(text).is_some())
-                .then_some(CudaLine { span, next_statement })
+            (is_cuda_directive(text) || cuda_conditional_code(text).is_some()).then(|| {
+                let may_affect_results = !matches!(cuda_attribute(text).as_deref(), Some("managed" | "pinned"));
+                CudaLine { span, next_statement, may_affect_results }
+            })
         })
     }
 
     /// Returns the units whose effect is not that of running their statements in order: those that run only on a
-    /// device, launch a kernel or have a [`CudaLine`]. A unit may occur more than once.
+    /// device, launch a kernel or have a [`CudaLine`] that may affect results. A unit may occur more than once.
     pub fn units_using_device(&self) -> impl Iterator<Item = UnitId> {
         let device_code =
             self.units.indices().filter(|&id| self.subprogram(id).is_some_and(Subprogram::runs_only_on_device));
         let launches = self.statements.indices().filter(|&id| {
             matches!(self.statements[id].kind.executed_statement(), StatementKind::Call { launch: Some(_), .. })
         });
-        let statements = launches.chain(self.cuda_lines().map(|line| line.next_statement));
+        let lines = self.cuda_lines().filter(|line| line.may_affect_results);
+        let statements = launches.chain(lines.map(|line| line.next_statement));
         device_code.chain(statements.filter_map(|id| self.unit_of[id]))
     }
 }

@@ -57,7 +57,11 @@ end module
 
 fn verdict_after(old: &str, new: &str) -> String {
     assert!(SOLVER.contains(old), "{old}");
-    let result = guard(&versions(SOLVER, &SOLVER.replace(old, new)), &["--same-results", "--format", "json"]);
+    verdict_between(SOLVER, &SOLVER.replace(old, new))
+}
+
+fn verdict_between(old: &str, new: &str) -> String {
+    let result = guard(&versions(old, new), &["--same-results", "--format", "json"]);
     let document: Value = serde_json::from_str(&result.output).unwrap_or_else(|_| panic!("{}", result.notes));
     verdict(&document).to_owned()
 }
@@ -141,4 +145,23 @@ fn an_attribute_does_not_depend_on_the_layout() {
     let folder = Folder::with(&[("old/a.f90", &store("8,4")), ("new/a.f90", &store("4,8"))]);
     let outcome = folder.run(&["guard", "--base", "old", "new"]);
     assert_eq!(outcome.status, 0, "{}", outcome.output);
+}
+
+#[test]
+fn memory_that_the_host_can_use_does_not_prevent_a_comparison() {
+    let source = |line: &str, value: &str| format!("subroutine s(a)\nreal :: a(4)\n!@cuf {line}\na = {value}\nend\n");
+    let managed = "attributes(managed) :: a";
+    for ([old_line, new_line], value, expected) in [
+        ([managed; 2], "2*a", "same"),
+        (["ATTRIBUTES (Pinned) :: a ! (fast)"; 2], "3*a", "differs"),
+        (["attributes(device) :: a"; 2], "2*a", "not-compared"),
+        (["attributes(managed) :: a; a = 0"; 2], "2*a", "not-compared"),
+        ([managed, "attributes(pinned) :: a"], "2*a", "not-compared"),
+    ] {
+        assert_eq!(verdict_between(&source(old_line, "a + a"), &source(new_line, value)), expected, "{new_line}");
+    }
+
+    let with_local =
+        |name: &str| format!("subroutine s(x)\nreal :: {name}(4)\n!@cuf {managed}\n{name} = x\nx = sum({name})\nend\n");
+    assert_eq!(verdict_between(&with_local("a"), &with_local("b")), "not-compared");
 }
