@@ -311,7 +311,11 @@ impl GuardRun<'_> {
         if fix_code {
             closing_lines.insert(0, followers_note(&outcome.comparison, &edited_arrays));
         }
-        closing_lines.push(self.apply_baseline(&mut outcome, results.as_mut(), is_incomplete)?);
+        let mut advice = Vec::new();
+        if same_stencils && results.is_none() && outcome.comparison.changed_procedure_count() > 0 {
+            advice.push("help: --same-results also tests the formulas without neighbours".to_owned());
+        }
+        advice.push(self.apply_baseline(&mut outcome, results.as_mut(), is_incomplete)?);
         outcome.causes.merge_differences(&mut outcome.footprints);
         if !output_options.verbose {
             outcome.causes.merge(&mut outcome.groups);
@@ -319,8 +323,15 @@ impl GuardRun<'_> {
         let needs_review = outcome.needs_review();
         let source = &self.scope.named.new.options;
         let counts = report::print_findings(outcome, results, &output_settings, source, terminal)?;
+        let error_count = counts.count_with_severity(Severity::Error);
+        if let Some(summary) = closing_lines.last_mut()
+            && error_count > 0
+        {
+            *summary = joined_clauses([summary.clone(), counted(error_count, "error")]);
+        }
+        closing_lines.extend(advice);
         let option = if self.arguments.staged { " in place of --staged" } else { "" };
-        if (same_stencils || same_results.is_some()) && counts.count_with_severity(Severity::Error) > 0 {
+        if (same_stencils || same_results.is_some()) && error_count > 0 {
             closing_lines.push(format!("to accept these findings, repeat the command with --write-baseline{option}"));
         } else if needs_review {
             closing_lines.push(format!(
@@ -432,9 +443,6 @@ impl GuardRun<'_> {
             clauses.push(printable(&edits.summary(self.arguments)).into_owned());
         }
         lines.push(joined_clauses(clauses));
-        if self.arguments.same_stencils && results.is_none() && comparison.changed_procedure_count() > 0 {
-            lines.push("help: --same-results also tests the formulas without neighbours".to_owned());
-        }
         lines
     }
 

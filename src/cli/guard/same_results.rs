@@ -101,7 +101,8 @@ fn run_procedures(comparer: &ResultComparer<'_>, progress: &Progress) -> anyhow:
 fn withdraw_faulty_procedures(compared: &mut ComparedResults, faults: &[Finding]) {
     for result in &mut compared.results {
         if let Some(Finding { rule, location, .. }) = faults.iter().find(|fault| directives::concerns(fault, result)) {
-            let reason = format!("{} is reported at line {}", rule.code, location.start.line);
+            let reason =
+                format!("the runs cannot show the effect of the finding {} in line {}", rule.code, location.start.line);
             result.withdraw_clearance(Cause::OtherFinding, reason);
         }
     }

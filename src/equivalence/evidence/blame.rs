@@ -168,7 +168,7 @@ impl<'v> Edit<'v> {
             && !self.is_move
         {
             let remark = format!("'{name}' was {before}, and is now {after}");
-            return (format!("the new meaning of '{name}'"), Note::Remark(remark));
+            return (format!("the change of '{name}'"), Note::Remark(remark));
         }
 
         let [old_headers, new_headers] = statements.map(enclosing_headers);

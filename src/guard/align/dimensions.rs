@@ -287,9 +287,8 @@ impl LayoutChange {
         if let (true, [(old, new), _]) = (self.rank() == self.old_rank, moved_dimensions.as_slice()) {
             phrases.push(format!("dimensions {} and {} were swapped", old.min(new) + 1, old.max(new) + 1));
         } else if !common_dimensions.is_sorted() {
-            phrases.extend(
-                moved_dimensions.iter().map(|(old, new)| format!("dimension {} was dimension {}", new + 1, old + 1)),
-            );
+            let order = Vec::from_iter(common_dimensions.iter().map(|(old, _)| (old + 1).to_string()));
+            phrases.push(format!("the old dimensions are now in the order ({})", order.join(",")));
         }
         phrases.extend(self.bounds.iter().zip(1..).filter_map(|(change, dimension)| change.description(dimension)));
         phrases.join(", ")

@@ -168,7 +168,7 @@ fn headline(array: &ArrayReport) -> Message {
     if array.is_changed() {
         let description = array.layout.description();
         clauses.push(if clauses.is_empty() {
-            message!(quoted(&name), " is declared as before: ", description)
+            message!(quoted(&name), " has the same declaration, but a new layout: ", description)
         } else {
             message!(description)
         });

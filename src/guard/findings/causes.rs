@@ -172,6 +172,7 @@ pub fn add_places(finding: &mut Finding, noun: &str, mut places: Vec<Location>) 
     names.dedup();
     let rest = if names.len() > MAX_NAMED_PLACES { ", …" } else { "" };
     names.truncate(MAX_NAMED_PLACES);
-    finding.add_remark(format!("This also concerns {}: {}{rest}", counted(places.len(), noun), names.join(", ")));
+    let others = counted(places.len(), &format!("more {noun}"));
+    finding.add_remark(format!("The same applies to {others}: {}{rest}", names.join(", ")));
     finding.repeats.extend(places);
 }

@@ -83,6 +83,14 @@ impl<'v> EditFinder<'v> {
             }
         }
 
+        // If a statement now uses another scalar, its definition is new to the footprint, but not edited.
+        if let Some(WrittenStatement { file: old_file, .. }) = old.first() {
+            edited[New].sort_by_cached_key(|new| {
+                let copies =
+                    |file: &SourceText| file.plain().items.iter().filter(|item| *item.text == *new.text()).count();
+                copies(&new.file) <= copies(old_file)
+            });
+        }
         let Some(new) = edited[New].first() else {
             edited[Old].iter().take(1).for_each(|old| {
                 finding.add_remark(format!("The old version also had {}", old.quotation(&old.lines())))

@@ -133,11 +133,22 @@ pub(super) fn compare_formulas(old: &Footprint, new: &Footprint) -> Option<Footp
 /// Describes the change of the operator that an assignment applies to an array, if the old version has one.
 fn operator_change(old: &Footprint, new: &Footprint, array: &str) -> Option<Message> {
     let old_operator = old.formula.as_ref()?.operator(array)?;
-    match new.formula.as_ref()?.operator(array) {
-        Some(new_operator) if new_operator == old_operator => None,
-        Some(new_operator) => Some(message!(quoted(&array), " was ", old_operator, ", now ", new_operator)),
-        None => Some(message!(quoted(&array), " was ", old_operator, ", and now matches no operator")),
+    let new_formula = new.formula.as_ref()?;
+    let Some(new_operator) = new_formula.operator(array) else {
+        return Some(message!(quoted(&array), " was ", old_operator, ", and now matches no operator"));
+    };
+    if new_operator == old_operator {
+        return None;
     }
+
+    let change = message!(quoted(&array), " was ", old_operator, ", now ", new_operator);
+    // An operator need not name all factors, so a name that only the old one has may still be in the formula.
+    let [old_names, new_names] = [&old_operator, &new_operator].map(|operator| {
+        BTreeSet::from_iter(operator.terms.iter().flat_map(|term| term.names.powers()).map(|(name, _)| name))
+    });
+    let labels = new_formula.nodes_by_label();
+    let hides_factor = new_names.is_empty() && old_names.iter().any(|&name| labels.contains_key(name));
+    Some(if hides_factor { message!(change, " (factors not shown)") } else { change })
 }
 
 /// Returns the location of the first and innermost part of the new formula whose value the old one does not compute.

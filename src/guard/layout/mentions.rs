@@ -113,7 +113,7 @@ impl ChangedArray<'_> {
                 message!("This may be a use of ", quoted(&name), ", but its declaration was not found")
             }
             MentionKind::Uncompiled if is_named => {
-                message!("This line mentions ", quoted(&name), ", but no preprocessor configuration compiles it")
+                message!("This line mentions ", quoted(&name), ", but none of the analysed configurations compiles it")
             }
             MentionKind::Directive if is_named && (self.layout.moves_indices() || self.layout.moves_storage()) => {
                 message!("The subscripts of ", quoted(&name), " in a directive are not compared")
@@ -146,11 +146,11 @@ impl ChangedArray<'_> {
                 if is_owner && is_dummy && (is_reshaped || changes.has_deferred_shape(self.array)) =>
             {
                 message!(
-                    "The argument that ",
+                    "This may lead to a call of ",
                     quoted(&owner),
-                    " gets for ",
+                    ", whose argument for ",
                     quoted(&name),
-                    " cannot be traced from here, and is not compared"
+                    " could not be compared"
                 )
             }
             MentionKind::FunctionResult if is_reshaped => {

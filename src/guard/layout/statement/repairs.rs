@@ -104,7 +104,7 @@ impl ComparedStatement<'_, '_> {
         if !self.changes.is_implied_by_bounds(&array_use.array) {
             Some("the bounds alone do not determine the new layout")
         } else if !self.changes.stale_branches(&array_use.array).is_empty() {
-            Some("another declaration of the array still has the old bounds")
+            Some("another preprocessor branch still declares the array with the old bounds")
         } else if layout.moves_storage() && is_by_storage {
             Some("the use may depend on the order of the elements in memory")
         } else if array_use.role == UseKind::Allocate && array_use.written_bounds.is_none() {
