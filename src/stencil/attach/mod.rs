@@ -191,7 +191,11 @@ fn read_comment(
             Err(reason) => {
                 let message = stranded_message(tree, resolved, next, &specification)
                     .unwrap_or_else(|| reason.message().to_owned());
-                result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
+                let mut finding = finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message);
+                if reason == AttachmentError::NotParsed {
+                    finding.set_help("correct the statement first, or `infer --update` will delete this comment");
+                }
+                result.findings.push(finding);
                 result.unusable.push((result.findings.len() - 1, text));
             }
         },

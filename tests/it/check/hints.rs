@@ -196,3 +196,24 @@ fn an_array_of_another_rank_is_not_hinted() {
     let output = Folder::with(&[("a.f90", text)]).run(&["check", "a.f90"]).output;
     assert!(output.contains("this extra term") && !output.contains("base(i,k)"), "{output}");
 }
+
+#[test]
+fn a_hint_names_the_scalar_that_holds_the_right_index() {
+    for (definition, hint) in [
+        ("Ip = i + 1", "x(Ip)"),
+        ("ip = i + 1\nip = ip + 1", "x(im+2)"),
+        ("if (n > 9) ip = i + 1", "x(im+2)"),
+        ("ip = i + 1\ncall bump(ip)", "x(im+2)"),
+        ("xp = i + 1", "x(im+2)"),
+    ] {
+        let body = format!("im = i - 1\n{definition}\ny(i) = x(i+1) - 2*x(i) + x(im)");
+        let output = checked(&body, "x(i+1)", "x(im)");
+        assert!(output.contains(&format!("is changed to '{hint}'")), "{output}");
+    }
+}
+
+#[test]
+fn an_index_that_another_operator_confirms_is_not_changed() {
+    let body = "im = i - 1\nip = i + 1\nz(i) = x(i) - x(im)\ny(i) = x(ip) - x(i)";
+    is_undone(body, "x(ip)", "x(im)");
+}

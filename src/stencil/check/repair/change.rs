@@ -8,6 +8,7 @@ use camfort_syntax::visit::walk_subexpressions;
 
 use super::based;
 use super::bounds::{SectionText, shifted_bound};
+use super::definition::ScalarDefinitions;
 use super::world::{ArrayId, ChangedComputation, CheckedStatement};
 use crate::check::input::CheckInput;
 use crate::check::notation;
@@ -130,6 +131,12 @@ pub(super) fn reference_changes(
     };
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
+    let has_scalar = pattern.subscripts.iter().any(|subscript| subscript.form == WrittenForm::Computed);
+    let scalars = has_scalar.then(|| ScalarDefinitions::new(input, pattern.statement));
+    let spelling = |text: &String| {
+        let name = scalars.as_ref().and_then(|scalars| scalars.name_for(text));
+        if texts.contains(text) { text.clone() } else { name.unwrap_or(text).clone() }
+    };
     let variables = statement.variables_at(pattern.statement);
     let sections = |axis| aligned_sections(input, statement, axis, span);
     let candidates = subscript_changes(input, &pattern.subscripts, &pattern.coordinates, &texts, &variables, &sections);
@@ -143,8 +150,9 @@ pub(super) fn reference_changes(
         for read in reads.iter_mut().filter(|read| read.span == span && read.coordinates.len() == texts.len()) {
             new.edit.apply(&mut read.coordinates, &mut read.subscripts);
         }
+        let spellings = Vec::from_iter(new.texts.iter().map(spelling));
         let Some(replacement) =
-            notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &new.texts)
+            notation::reference_with_subscripts(input.scopes.tree, pattern.span, &pattern.subscripts, &spellings)
         else {
             continue;
         };

@@ -12,11 +12,13 @@ use super::world::CheckedStatement;
 use crate::check::input::CheckInput;
 use crate::spec::Approximation;
 
-/// The reads that agree with an exact specification, in statements without findings.
+/// The reads that agree with a specification, in statements without findings.
 #[derive(Default)]
 pub(crate) struct ConfirmedReads {
+    /// The references that have an exact region.
     pub references: BTreeSet<Span>,
-    /// The lower-case names of the scalars that the confirmed references use as subscripts, each with its program unit.
+    /// The lower-case names of the scalars that are subscripts in reads with an exact region or an operator, each with
+    /// its program unit.
     pub subscript_scalars: BTreeSet<(UnitId, String)>,
 }
 
@@ -29,11 +31,13 @@ impl ConfirmedReads {
         let mut confirmed_reads = ConfirmedReads::default();
         for statement in statements {
             for (number, group) in statement.groups.iter().enumerate() {
-                if !group.claims.iter().any(|claim| claim.specification.approximation == Approximation::Exact) {
+                let is_exact =
+                    group.claims.iter().any(|claim| claim.specification.approximation == Approximation::Exact);
+                if !is_exact && group.claims.iter().all(|claim| claim.specification.operator().is_none()) {
                     continue;
                 }
                 for read in statement.reads(statement.array_of(number)) {
-                    confirmed_reads.references.insert(read.span);
+                    confirmed_reads.references.extend(is_exact.then_some(read.span));
                     let scalars = subscript_scalars(input, read).map(|name| (statement.computation.unit, name));
                     confirmed_reads.subscript_scalars.extend(scalars);
                 }

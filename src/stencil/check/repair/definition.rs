@@ -1,9 +1,11 @@
 //! Repairs a subscript that a separate statement computes, such as `ip = i - 1`, by changing that statement.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_semantics::flow::assignment_of;
+use camfort_semantics::names::BaseType;
 use camfort_source::Span;
+use camfort_syntax::{StatementId, StatementKind};
 
 use super::bounds::{shifted_bound, split_number};
 use super::change::{Change, ChangeSite, Mistake, mistake_for_shift, shift_amounts};
@@ -104,4 +106,37 @@ fn only_definition(input: CheckInput<'_>, checked: &CheckedStatement<'_>, name: 
     });
     let first = value_spans.next()?;
     value_spans.next().is_none().then_some(first)
+}
+
+/// The integer scalars that are set in the run of assignments just before a statement, each with the text of its value.
+pub(super) struct ScalarDefinitions(Vec<(String, String)>);
+
+impl ScalarDefinitions {
+    pub(super) fn new(input: CheckInput<'_>, statement: StatementId) -> Self {
+        let (tree, resolved) = (input.scopes.tree, input.scopes.resolved);
+        let text = |span| notation::compact_text(tree, span);
+        let mut definitions = BTreeMap::new();
+        for id in (0..statement.raw()).rev().map(StatementId::from_raw) {
+            // A jump to a label may skip the earlier assignments.
+            let (StatementKind::Assignment { target, value }, None) =
+                (&tree.statements[id].kind, tree.statements[id + 1].label)
+            else {
+                break;
+            };
+            if let Some(scalar) = target.as_name()
+                && resolved.type_of(tree, id, target).is_some_and(|type_| type_.base == BaseType::Integer)
+            {
+                definitions.entry(tree.names.text(scalar.name)).or_insert(text(scalar.span).zip(text(value.span)));
+            }
+        }
+        ScalarDefinitions(definitions.into_values().flatten().collect())
+    }
+
+    /// Returns the scalar that equals a shifted one: `ip` for `im+2`, after `im = i - 1` and `ip = i + 1`.
+    pub(super) fn name_for(&self, subscript: &str) -> Option<&String> {
+        let (scalar, shift) = split_number(subscript);
+        let (_, value) = self.0.iter().find(|(name, _)| shift != 0 && name.eq_ignore_ascii_case(scalar))?;
+        let shifted_value = shifted_bound(value, shift);
+        self.0.iter().find(|(_, value)| value.eq_ignore_ascii_case(&shifted_value)).map(|(name, _)| name)
+    }
 }
