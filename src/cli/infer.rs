@@ -317,6 +317,15 @@ impl InferTask {
         Ok(())
     }
 
+    /// Returns the counts of a file, with the number of lines that it had before any deletion.
+    fn summary(&self, view: &FileView<'_>, counts: InferenceCounts) -> Summary<InferenceCounts> {
+        let mut summary = Summary::new(view, counts);
+        if self.upkeep.is_some() {
+            summary.coverage.add_comment_lines(self.revisions.deleted_line_count(view.path()));
+        }
+        summary
+    }
+
     /// Formats the summary of the edits that were, or would be, made.
     fn edit_summary(&self, summary: &Summary<InferenceCounts>, has_failed: bool) -> String {
         let files = counted(summary.changed_files, "file");
@@ -360,7 +369,7 @@ impl Task for InferTask {
     ) -> FileOutcome<InferenceCounts> {
         if self.upkeep == Some(Upkeep::Remove) {
             let mut outcome =
-                FileOutcome { summary: Summary::new(view, InferenceCounts::default()), ..FileOutcome::default() };
+                FileOutcome { summary: self.summary(view, InferenceCounts::default()), ..FileOutcome::default() };
             let result =
                 self.edit(view, view.path(), view.bytes(), &[]).and_then(|edit| self.write(edit, &mut outcome));
             outcome.failures.extend(result.err().map(|error| format!("{error:#}")));
@@ -381,10 +390,10 @@ impl Task for InferTask {
         let listing = Some((summary, entries.collect()));
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
-        let summary = Summary::new(view, InferenceCounts::new(&result.inference));
+        let summary = self.summary(view, InferenceCounts::new(&result.inference));
         let mut outcome = FileOutcome { report, summary, ..FileOutcome::default() };
         if self.is_digest {
-            outcome.diff_or_text = digest_line(view.path(), &result).into_bytes();
+            outcome.diff_or_text = digest_line(view.path(), &result, &outcome.summary.counts).into_bytes();
         } else if self.mode != InferMode::Report
             && let Err(error) = self.apply(view, &result, &mut outcome)
         {
@@ -514,7 +523,7 @@ fn names_one_file(arguments: &InferArguments) -> bool {
 }
 
 /// Formats the counts of a file as one line, or nothing if it has no relevant computations.
-fn digest_line(path: &Path, result: &InferOutcome) -> String {
+fn digest_line(path: &Path, result: &InferOutcome, counts: &InferenceCounts) -> String {
     let computations = &result.inference.computations;
     let specifications = computations.iter().flat_map(|computation| {
         let coverage = result.covered.get(&computation.id());
@@ -524,18 +533,16 @@ fn digest_line(path: &Path, result: &InferOutcome) -> String {
             .filter(move |specification| without_covered(specification, coverage).is_some())
     });
     let (trivial, nontrivial): (Vec<_>, Vec<_>) = specifications.partition(|specification| specification.is_trivial());
-    let unspecified_count: usize = computations.iter().map(|computation| computation.unspecified.len()).sum();
     let mut phrases = Vec::new();
     if !nontrivial.is_empty() || !trivial.is_empty() {
         let total = counted(nontrivial.len() + trivial.len(), "specification");
         phrases.push(format!("{total} to insert, {} with neighbours", nontrivial.len()));
     }
-    if unspecified_count > 0 {
-        phrases.push(format!("{} without a specification", counted(unspecified_count, "array")));
-    }
-    match phrases.is_empty() {
+    phrases.push(counts.omission_text(true));
+    let text = joined_clauses(phrases);
+    match text.is_empty() {
         true => String::new(),
-        false => format!("{}: {}\n", quotation::path(path), phrases.join("; ")),
+        false => format!("{}: {text}\n", quotation::path(path)),
     }
 }
 

@@ -113,6 +113,15 @@ impl Revisions {
         revisions.iter().map(|(path, revision)| (path.clone(), arrays(revision))).collect()
     }
 
+    /// Returns the number of lines that were deleted from a file.
+    pub(super) fn deleted_line_count(&self, path: &Path) -> usize {
+        let revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);
+        let Some(Revision { original, revised, .. }) = revisions.get(&resolved(path)) else { return 0 };
+        let [before, after] =
+            [original.bytes(), revised].map(|text| text.split_inclusive(|&byte| byte == b'\n').count());
+        before.saturating_sub(after)
+    }
+
     /// Removes and returns the revision of a file.
     pub(super) fn take(&self, path: &Path) -> Option<Revision> {
         let mut revisions = self.by_resolved_path.lock().unwrap_or_else(PoisonError::into_inner);

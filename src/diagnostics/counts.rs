@@ -57,7 +57,7 @@ impl FindingCounts {
 }
 
 /// Formats rows of count, name and explanation as a table, highest count first. The heading consists of the total,
-/// `noun` and the phrase `qualifier`, as in `5 arrays without a specification:`. Returns an empty string if the total
+/// `noun` and the phrase `qualifier`, as in `5 arrays left alone:`. Returns an empty string if the total
 /// is 0.
 pub fn count_table(noun: &str, qualifier: &str, mut rows: Vec<(usize, &str, &str)>) -> String {
     let total = rows.iter().map(|(count, ..)| count).sum();

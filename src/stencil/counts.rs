@@ -56,6 +56,9 @@ impl CheckCounts {
     }
 }
 
+/// A number of arrays for the name and the explanation of each reason. An array counts once in each computation.
+type ReasonCounts = BTreeMap<(&'static str, &'static str), usize>;
+
 /// The numbers of computations and specifications that `infer` reports in its summary.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InferenceCounts {
@@ -69,14 +72,12 @@ pub struct InferenceCounts {
     linear_computations: usize,
     /// The number of computations that are not annotated because they read no neighbour.
     pointwise_computations: usize,
-    /// The number of arrays without a specification in the other computations.
-    omitted_arrays: usize,
     /// The number of inferred specification lines.
     specifications: usize,
-    /// The number of arrays without a specification, for each reason.
-    unspecified: BTreeMap<Reason, usize>,
-    /// The number of arrays that are left out, for each reason.
-    omitted: BTreeMap<Omission, usize>,
+    /// The arrays that may be stencils, but have no specification.
+    unspecified: ReasonCounts,
+    /// The arrays that need no specification.
+    left_alone: ReasonCounts,
     /// The number of comment lines that were inserted, or would be inserted.
     pub insertions: usize,
     /// The number of claims that an update changed or deleted, or would.
@@ -91,14 +92,13 @@ impl Additive for InferenceCounts {
         self.linear_computations += other.linear_computations;
         self.specifications += other.specifications;
         self.pointwise_computations += other.pointwise_computations;
-        self.omitted_arrays += other.omitted_arrays;
         self.insertions += other.insertions;
         self.changed_claims += other.changed_claims;
         for (&reason, count) in &other.unspecified {
             *self.unspecified.entry(reason).or_default() += count;
         }
-        for (&omission, count) in &other.omitted {
-            *self.omitted.entry(omission).or_default() += count;
+        for (&reason, count) in &other.left_alone {
+            *self.left_alone.entry(reason).or_default() += count;
         }
     }
 }
@@ -107,16 +107,18 @@ impl InferenceCounts {
     /// Returns the counts for one file, except the number of inserted lines.
     pub fn new(inference: &Inference) -> Self {
         let computations = &inference.computations;
-        let mut unspecified = BTreeMap::new();
-        for array in computations.iter().flat_map(|computation| &computation.unspecified) {
-            *unspecified.entry(array.reason).or_default() += 1;
+        let (mut unspecified, mut left_alone) = (ReasonCounts::new(), ReasonCounts::new());
+        for computation in computations {
+            for array in &computation.unspecified {
+                let needs_none = computation.is_left_alone() || has_only_fixed_indices(array);
+                let counts = if needs_none { &mut left_alone } else { &mut unspecified };
+                *counts.entry((array.reason.name(), array.reason.explanation())).or_default() += 1;
+            }
+            // The other arrays are accounted for at another statement of their formula.
+            for array in computation.omitted.iter().filter(|array| array.omission != Omission::Elsewhere) {
+                *left_alone.entry((array.omission.name(), array.omission.explanation())).or_default() += 1;
+            }
         }
-        let mut omitted = BTreeMap::new();
-        for array in computations.iter().flat_map(|computation| &computation.omitted) {
-            *omitted.entry(array.omission).or_default() += 1;
-        }
-        // These arrays are accounted for at another statement of their formula.
-        omitted.remove(&Omission::Elsewhere);
         let count = |accepts: fn(&InferredComputation) -> bool| {
             computations.iter().filter(|computation| accepts(computation)).count()
         };
@@ -127,25 +129,20 @@ impl InferenceCounts {
             linear_computations: count(|computation| !computation.unspecified.iter().any(is_not_linear)),
             specifications: computations.iter().map(|computation| computation.specifications.len()).sum(),
             unspecified,
-            omitted,
+            left_alone,
             pointwise_computations: count(InferredComputation::is_left_alone),
-            omitted_arrays: computations
-                .iter()
-                .filter(|computation| !computation.is_left_alone())
-                .map(|computation| computation.unspecified.len())
-                .sum(),
             ..InferenceCounts::default()
         }
     }
 
-    /// Returns a summary such as `12 specifications for 9 of 10 array computations; 1 pointwise computation left
-    /// alone`.
+    /// Returns a summary such as `12 specifications for 9 of 10 array computations; 1 left alone, with no known
+    /// neighbour`.
     pub fn summary(&self) -> String {
         let specifications = counted(self.specifications, "specification");
         let total = counted(self.computations, "array computation");
         let pointwise = match self.pointwise_computations {
             0 => String::new(),
-            count => format!("; {} left alone", counted(count, "pointwise computation")),
+            count => format!("; {count} left alone, with no known neighbour"),
         };
         format!("{specifications} for {} of {total}{pointwise}", self.specified_computations)
     }
@@ -153,7 +150,7 @@ impl InferenceCounts {
     /// Says how many arrays could not be specified, if any. Unless `shows_reasons` is set, it mentions `--why`.
     pub fn omission_text(&self, shows_reasons: bool) -> String {
         let hint = if shows_reasons { "" } else { " (see --why)" };
-        match self.omitted_arrays {
+        match self.unspecified.values().sum() {
             0 => String::new(),
             count => format!("{} could not be specified{hint}", counted(count, "array")),
         }
@@ -177,9 +174,10 @@ impl InferenceCounts {
 
     /// Formats the number of arrays without a specification for each reason, the most frequent first.
     pub fn reason_table(&self) -> String {
-        let reasons = self.unspecified.iter().map(|(reason, &count)| (count, reason.name(), reason.explanation()));
-        let omissions = self.omitted.iter().map(|(omission, &count)| (count, omission.name(), omission.explanation()));
-        count_table("array", " without a specification", reasons.chain(omissions).collect())
+        let table = |qualifier, counts: &ReasonCounts| {
+            count_table("array", qualifier, counts.iter().map(|(&(name, text), &count)| (count, name, text)).collect())
+        };
+        table(" left alone", &self.left_alone) + &table(" could not be specified", &self.unspecified)
     }
 }
 

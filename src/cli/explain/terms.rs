@@ -20,13 +20,14 @@ const TERMS: &[(&[&str], &str)] = &[
         "An element at an offset other than 0. By default, `infer` comments the statements that read one."),
     (&["pointwise", "pointwise computation", "pointwise formula", "left alone"],
         "A statement that reads no neighbour, such as `b(i) = 2*a(i)`. `infer` leaves it alone unless you pass \
-        `--all`, and `guard` compares its formula only with `--same-results`."),
+        `--all`, and `guard` compares its formula only with `--same-results`. `infer` also leaves `a(i-side)` alone, \
+        because its offset is not known."),
     (&["array computation", "computation"],
         "A statement whose array reads `infer` examines, such as an assignment to an element in a loop. It includes \
         the reads that reach it through scalars."),
     (&["could not be specified", "without a specification"],
         "An array whose reads no specification describes, as in `a(map(i))`. `check --require` demands no comment \
-        for it. `infer --why` gives the reason, and also lists the arrays that are left alone."),
+        for it. It counts once in each statement. `infer --why` gives the reason."),
     (&["scheme"],
         "A difference or an interpolation, such as `a(i+1) - a(i)`. `infer` describes it with an operator."),
     (&["frame"],

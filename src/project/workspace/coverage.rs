@@ -99,6 +99,11 @@ impl Coverage {
         }
     }
 
+    /// Counts comment lines that the file has on the disk, but that the analysed text lacks.
+    pub fn add_comment_lines(&mut self, count: usize) {
+        self.lines += count;
+    }
+
     /// Returns whether no file was analysed.
     pub fn is_empty(&self) -> bool {
         self.files == 0

@@ -83,10 +83,32 @@ fn why_names_the_arrays_without_a_specification() {
          = no specification for 'a': non-neighbour-index: an index is neither i + c nor fixed in the loop ('2*i' at 5:21)
     ");
     insta::assert_snapshot!(outcome.notes, @r"
-    1 array without a specification:
+    1 array could not be specified:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
     1 file: 0 specifications for 0 of 1 array computation; 1 array could not be specified
     ");
+}
+
+#[test]
+fn every_output_counts_the_same_unspecified_arrays() {
+    let source = "subroutine s(a, b, c, h, n)\nreal :: a(n), b(n), c(n), h(3)\ndo i = 2, n\n\
+                  b(i) = h(1)*(a(i) - a(i-1)) + c(2*i)\nc(i) = h(2)*a(i)\nend do\nend\n";
+    let folder = Folder::with(&[("a.f90", source)]);
+    for (option, mentions) in [("--diff", 1), ("--report", 2), ("--why", 2)] {
+        let outcome = folder.run(&["infer", option]);
+        let text = outcome.output + &outcome.notes;
+        assert_eq!(text.matches("1 array could not be specified").count(), mentions, "{text}");
+    }
+}
+
+#[test]
+fn an_update_counts_the_same_lines_as_check() {
+    let source = contradicted_kernel();
+    let folder = Folder::with(&[("a.f90", &source)]);
+    for arguments in [&["check", "-v"][..], &["infer", "--update", "-v"]] {
+        let notes = folder.run(arguments).notes;
+        assert!(notes.contains(&format!("1 file, {} lines", source.lines().count())), "{notes}");
+    }
 }
 
 #[test]
@@ -123,7 +145,7 @@ fn statistics_show_the_share_of_fully_specified_computations() {
     1 array computation with a specification for every array that has a stencil shape:
         33.3 % of all 3
         50.0 % of the 2 without an indirect or non-linear index
-    2 arrays without a specification:
+    2 arrays could not be specified:
            1  non-neighbour-index  an index is neither i + c nor fixed in the loop
            1  symbolic-offset      an offset is not known at compile time
     1 file: 1 specification for 1 of 3 array computations; 2 arrays could not be specified (see --why)

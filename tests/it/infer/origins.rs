@@ -64,9 +64,7 @@ fn a_pointwise_statement_is_annotated_only_on_request() {
     let text = procedure("c(j) = c(j) - c(1)");
     assert_eq!(annotated(&text), text);
     let default_run = run(&text, &["infer", "--report", "--why"]);
-    assert!(
-        default_run.output.contains("left alone") && default_run.notes.contains("1 pointwise computation left alone")
-    );
+    assert!(default_run.output.contains("left alone") && default_run.notes.contains("1 left alone"));
     for flag in ["--all", "--paper"] {
         assert!(run(&procedure("c(j) = 2*c(j)"), &["infer", "--diff", flag]).output.contains("pointed"));
     }

@@ -329,7 +329,7 @@ fn every_array_that_is_left_out_has_a_reason_and_is_counted() {
     for part in ["'c' left alone: table-offset", "'p' left alone: no-neighbour"] {
         assert!(ran.output.contains(part), "{}", ran.output);
     }
-    assert!(ran.notes.contains("2 arrays without a specification"), "{}", ran.notes);
+    assert!(ran.notes.contains("2 arrays left alone"), "{}", ran.notes);
 }
 
 #[test]
