@@ -61,6 +61,8 @@ pub struct Finding {
     /// The variables and procedures that the fault concerns, in lower case and without subscripts: `g%dx`. Many
     /// findings of one rule about the same names are merged. A fault without a name may concern a format instead.
     pub subjects: BTreeSet<String>,
+    /// The mistake without its names, if the rule can tell copies of one mistake. Many such copies are merged.
+    pub mistake: Option<String>,
     /// The main location.
     pub location: Location,
     /// The message, as one sentence with a capital first letter and no final period. Fortran keywords are in upper
@@ -136,6 +138,7 @@ impl Finding {
             fix: None,
             comparison: None,
             records: Vec::new(),
+            mistake: None,
             cause: None,
             skipped_code: None,
             change: None,

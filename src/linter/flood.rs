@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, Location, Severity, rules};
-use camfort_lint_rules::{formats, undefined};
+use camfort_lint_rules::undefined;
 use camfort_project::analysis::Analysis;
 use camfort_shapes::Shapes;
 use camfort_syntax::Tree;
@@ -82,7 +82,7 @@ pub(super) fn one_rule_per_token(tree: &Tree, mut findings: Vec<Finding>) -> Vec
 /// Merges each large group of findings into its first finding, which then lists the other locations.
 ///
 /// The findings of a group have the same rule, severity and file. They also have a common cause: they concern the
-/// same names, they repeat one slip in a format, they are on one statement, or they suggest a change at the same
+/// same names, they are copies of one mistake, they are on one statement, or they suggest a change at the same
 /// location (as when one directive lacks several private variables). A group with one change is merged however small.
 pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
     let by_change = merge_groups(findings, &|finding| Some(FloodCause::Change(finding.change_location()?.clone())));
@@ -90,11 +90,11 @@ pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
         (!finding.subjects.is_empty() && finding.repeats.is_empty())
             .then(|| FloodCause::Names(finding.subjects.clone()))
     });
-    let by_mismatch = merge_groups(by_names, &|finding| {
-        let mismatch = formats::mismatch_text(finding)?;
-        finding.repeats.is_empty().then(|| FloodCause::FormatMismatch(mismatch.to_owned()))
+    let by_mistake = merge_groups(by_names, &|finding| {
+        let mistake = finding.mistake.as_ref()?;
+        finding.repeats.is_empty().then(|| FloodCause::Mistake(mistake.clone()))
     });
-    merge_groups(by_mismatch, &|finding| {
+    merge_groups(by_mistake, &|finding| {
         finding.repeats.is_empty().then(|| FloodCause::Statement(finding.location.clone()))
     })
 }
@@ -104,7 +104,7 @@ pub fn merge_repeats(findings: Vec<Finding>) -> Vec<Finding> {
 enum FloodCause {
     Change(Location),
     Names(BTreeSet<String>),
-    FormatMismatch(String),
+    Mistake(String),
     Statement(Location),
 }
 
@@ -113,7 +113,7 @@ impl FloodCause {
     fn max_separate(&self) -> usize {
         match self {
             FloodCause::Change(_) => 1,
-            FloodCause::Names(_) | FloodCause::FormatMismatch(_) | FloodCause::Statement(_) => MAX_REPEATS,
+            FloodCause::Names(_) | FloodCause::Mistake(_) | FloodCause::Statement(_) => MAX_REPEATS,
         }
     }
 }

@@ -80,7 +80,8 @@ impl Reporter<'_> {
         consequence::lower_harmless(file, program, &mut findings);
         for finding in &mut findings {
             let is_requested = self.levels.is_requested(finding.rule, &finding.location.path);
-            if finding.severity > Severity::Note && undefined::is_rarely_harmful(finding) && !is_requested {
+            let is_rarely_harmful = undefined::is_rarely_harmful(finding).unwrap_or(finding.rule.is_rarely_harmful);
+            if finding.severity > Severity::Note && is_rarely_harmful && !is_requested {
                 Harmless::RarelyHarmful.lower(finding);
             }
         }

@@ -1,5 +1,7 @@
 //! Arguments that do not match their dummy arguments: shifted arrays (A007) and short strings (A008).
 
+use std::collections::BTreeMap;
+
 use camfort_math::symbolic::{Condition, Term, constant, sum};
 use camfort_syntax::forms::{as_name, as_reference};
 use camfort_syntax::visit::{Access, walk_references};
@@ -159,25 +161,27 @@ fn whole_dimension(array: &Reference, rank: usize) -> Option<usize> {
 /// is not a DO variable, or if its lower bound is assigned later.
 fn loops_over<'t>(point: &Point<'_, 't>, array: &Reference, dimension: usize) -> Option<Vec<[&'t Expression; 2]>> {
     let tree = point.unit.code.tree;
-    let bounds = |header: StatementId, subscript: &Expression| -> Option<[&'t Expression; 2]> {
+    let bounds = |header: StatementId, subscript: &Expression| {
         let StatementKind::Do { control: DoControl::Counted { variable, lower, upper, .. }, .. } =
             &tree.statements[header].kind
         else {
             return None;
         };
-        let is_later_assignment = |&(id, _, access): &ArrayMention<'_>| id > header && access == Access::Assigned;
-        (as_name(subscript)? == variable.parts[0].name.name
-            && !array_mentions(point, as_reference(lower)?).iter().any(is_later_assignment))
-        .then_some([lower, upper])
+        (as_name(subscript)? == variable.parts[0].name.name).then_some((header, [&**lower, &**upper]))
     };
-    let mut loops = Vec::new();
+    let mut loops = BTreeMap::new();
     for (id, reference, _) in array_mentions(point, array) {
         if let Some(subscript) = reference.arguments().nth(dimension).and_then(|subscript| subscript.expression()) {
-            loops
-                .push(tree.constructs_around(id).find_map(|construct| bounds(*construct.headers.first()?, subscript))?);
+            let (header, bounds) =
+                tree.constructs_around(id).find_map(|construct| bounds(*construct.headers.first()?, subscript))?;
+            loops.insert(header, bounds);
         }
     }
-    Some(loops)
+    let unchanged_bounds = loops.into_iter().map(|(header, bounds @ [lower, _])| {
+        let mentions = array_mentions(point, as_reference(lower)?);
+        mentions.iter().all(|&(id, _, access)| id <= header || access != Access::Assigned).then_some(bounds)
+    });
+    unchanged_bounds.collect()
 }
 
 /// Returns whether a unit neither prepares nor uses the values in an array that it passes to a procedure, so that their

@@ -226,7 +226,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
         let is_stop = |last: StatementId| matches!(tree.statements[last].kind, StatementKind::Stop { .. });
         has_label && is_routine_message()
             || self.ends_branch_with(id, |last| {
-                self.is_failure(last) || destination == Destination::Terminal && is_stop(last)
+                self.may_be_failure(last) || destination == Destination::Terminal && is_stop(last)
             })
     }
 
@@ -266,7 +266,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
                 return None;
             };
             Some(self.formatted_output(id, output)?.0)
-                .filter(|_| self.ends_branch_with(id, |last| self.is_failure(last)))
+                .filter(|_| self.ends_branch_with(id, |last| self.may_be_failure(last)))
         };
         self.logs.get_or_init(|| self.tree.statements.indices().filter_map(log_of).collect()).contains(&destination)
     }
@@ -311,7 +311,7 @@ impl<'a, 't> ValueTrace<'a, 't> {
     }
 
     /// Tests whether a statement ends the program with a code or an abort.
-    fn is_failure(&self, id: StatementId) -> bool {
+    fn may_be_failure(&self, id: StatementId) -> bool {
         let (tree, kind) = (self.tree, self.tree.statements[id].kind.executed_statement());
         if let StatementKind::Call { procedure, .. } = kind {
             let name = procedure.parts.last().map_or("", |part| tree.names.text(part.name.name));

@@ -106,6 +106,7 @@ impl Family for Formats {
             let mut finding = Finding::new(&FORMAT_MISMATCH, location(tree.statements[id].span), message);
             finding.blame(location(item.span), format!("this is {type_}"));
             finding.cite(location(span), "the format");
+            finding.mistake = Some(format!("{descriptor} for {type_}"));
             finding.add_subject(&item_text);
             if finding.subjects.is_empty() {
                 // Repeats of `print '(f9.5)', 'Usage:'` have no name in common, but they have the format.
@@ -120,12 +121,6 @@ impl Family for Formats {
         };
         tree.statements.indices().filter_map(check).collect()
     }
-}
-
-/// Returns the part of a C003 message that the copies of one slip share: the type and the descriptor.
-pub fn mismatch_text(finding: &Finding) -> Option<&str> {
-    let (_, mismatch) = finding.message.rsplit_once('\'')?;
-    (finding.rule == &FORMAT_MISMATCH).then_some(mismatch)
 }
 
 /// Returns the format of a READ, WRITE or PRINT statement that has items.

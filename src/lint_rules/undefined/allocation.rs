@@ -86,9 +86,10 @@ pub(super) fn finding<'a>(
 /// Returns whether the unit applies ALLOCATED to a variable, and so expects that it may have no storage.
 fn is_status_tested(variable: &TrackedVariable<'_>) -> bool {
     let (tree, mut is_tested) = (variable.tree, false);
-    let unit = variable.accesses.first().and_then(|access| tree.unit_of[access.statement]);
-    for (id, statement) in tree.statements.iter_enumerated().filter(|&(id, _)| tree.unit_of[id] == unit) {
-        walk_references(&tree.names, &statement.kind, &mut |call, _| {
+    let Some(unit) = variable.accesses.first().and_then(|access| tree.unit_of[access.statement]) else { return false };
+    let unit = &tree.units[unit];
+    for id in (unit.first.raw()..unit.contains.unwrap_or(unit.last).raw()).map(StatementId::from_raw) {
+        walk_references(&tree.names, &tree.statements[id].kind, &mut |call, _| {
             is_tested |= variable.is_intrinsic(id, call, "allocated")
                 && call
                     .arguments()

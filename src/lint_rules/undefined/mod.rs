@@ -100,12 +100,13 @@ impl Family for Undefined {
     }
 }
 
-/// Returns whether a finding is of a kind that hardly ever changes a result in old code. That depends on its rule,
-/// except for a variable that nothing allocates, and for an INTENT(OUT) argument that keeps the value of the caller.
-pub fn is_rarely_harmful(finding: &Finding) -> bool {
+/// Returns whether a finding hardly ever changes a result in old code, if its reasons decide that and not its rule.
+pub fn is_rarely_harmful(finding: &Finding) -> Option<bool> {
     let has_reason = |reason: UndefinedReason| finding.reasons.contains(&reason_name(reason.identifier()));
-    finding.rule.is_rarely_harmful && !has_reason(UndefinedReason::NeverAllocated)
-        || has_reason(UndefinedReason::CallersValue)
+    if has_reason(UndefinedReason::CallersValue) {
+        return Some(true);
+    }
+    has_reason(UndefinedReason::NeverAllocated).then_some(false)
 }
 
 /// Returns whether a name is a macro that the configuration sets. Such a macro is not expanded, so it looks like an

@@ -144,7 +144,9 @@ impl ObligationChecker<'_> {
     /// Returns whether two inputs may be the same item, because a file is rewound or opened again between their READs.
     fn may_be_read_twice(&self, inputs: &[SymbolicVariable]) -> bool {
         let reads = BTreeSet::from_iter(inputs.iter().map(|input| self.store.read_values[input]));
-        let Some((&first, &last)) = reads.first().zip(reads.last()) else { return false };
+        let Some((&first, &last)) = reads.first().zip(reads.last()).filter(|(first, last)| first != last) else {
+            return false;
+        };
         let start = self.tree.unit_of[first].map_or(first, |unit| self.tree.units[unit].first);
         let mut opened_files = Vec::new();
         (start.raw()..last.raw()).map(StatementId::from_raw).any(|id| {
