@@ -10,6 +10,8 @@ pub struct SchemaType {
     pub base: ElementType,
     /// The extent of each dimension, or `None` for an extent that is not constant.
     pub extents: Vec<Option<i64>>,
+    /// The lower bound of each dimension, or `None` for a bound that is not constant.
+    pub lower_bounds: Vec<Option<i64>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +48,7 @@ impl SchemaType {
             }
             None => ElementType::Intrinsic(type_.map_or(Type::Other, formula_type)),
         };
-        SchemaType { base, extents: (0..rank).map(extent).collect() }
+        let lower_bounds = shape.iter().flat_map(|shape| &shape.bounds).map(|bounds| bounds.lower).collect();
+        SchemaType { base, lower_bounds, extents: (0..rank).map(extent).collect() }
     }
 }

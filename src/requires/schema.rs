@@ -11,8 +11,8 @@ use super::data_type::{ElementType, SchemaType};
 use super::entry::ProcedureRequirements;
 use crate::backward::text::text;
 use crate::backward::{
-    Formula, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all, any, as_section,
-    build, not,
+    Formula, FormulaSubscript, Kind, Real, RelationalOperator, Requirement, SignedRelation, Type, VariableRoot, all,
+    any, as_section, build, not,
 };
 
 /// Builds the schema of a procedure's input. Only exact requirements are included.
@@ -142,7 +142,7 @@ impl PropertyNames<'_> {
             },
             Kind::ForAll(counter, body) => self.elements_schema(&as_section(counter, body)?),
             Kind::Compare(relation, left, right) => self.comparison_schema(*relation, left, right, is_alternative),
-            Kind::Value(_) | Kind::Input(_) | Kind::Component(..) => {
+            Kind::Value(_) | Kind::Input(_) | Kind::Component(..) | Kind::Element(..) => {
                 self.value_schema(condition, json!({ "const": true }), is_alternative, |value| value.is_logical(true))
             }
             Kind::Integer(_)
@@ -150,7 +150,6 @@ impl PropertyNames<'_> {
             | Kind::Text(_)
             | Kind::Unknown(_)
             | Kind::BoundVariable(_)
-            | Kind::Element(..)
             | Kind::Substring(..)
             | Kind::Array(_)
             | Kind::Arithmetic(..)
@@ -277,9 +276,28 @@ impl PropertyNames<'_> {
         is_alternative: bool,
         is_satisfied_by: impl Fn(&Formula) -> bool,
     ) -> Option<Value> {
+        if let Kind::Element(array, subscripts) = value.kind() {
+            return self.element_schema(array, subscripts, schema);
+        }
         let path = self.path(value)?;
         let is_violated_by_default = path.default.as_ref().is_some_and(|default| !is_satisfied_by(default));
         Some(nested_schema(&path.steps, schema, is_alternative && is_violated_by_default))
+    }
+
+    /// Applies a schema to the element of an argument that constant subscripts select.
+    fn element_schema(&self, array: &Formula, subscripts: &[FormulaSubscript], mut schema: Value) -> Option<Value> {
+        let steps = self.path(array)?.steps;
+        let [name] = &steps[..] else { return None };
+        let argument = self.procedure.arguments.iter().find(|argument| argument.name == *name)?;
+        for (dimension, subscript) in subscripts.iter().enumerate().rev() {
+            let FormulaSubscript::Index(index) = subscript else { return None };
+            let position = index.as_integer()?.checked_sub((*argument.type_.lower_bounds.get(dimension)?)?)?;
+            // The schema lists all earlier elements, so it can reach only the first few hundred.
+            let mut items = vec![Value::Bool(true); u8::try_from(position).ok()?.into()];
+            items.push(schema);
+            schema = json!({ "prefixItems": items });
+        }
+        Some(nested_schema(&steps, schema, false))
     }
 
     /// Returns the path of a variable in the JSON document, or `None` if the document does not contain the variable.
@@ -353,6 +371,8 @@ fn constant_to_json(formula: &Formula, type_: Type) -> Option<Value> {
         Kind::Integer(value) => Some((*value).into()),
         Kind::Logical(value) => Some((*value).into()),
         Kind::Text(value) => Some(value.to_string().into()),
+        // A single-precision variable rounds the input `0.1` to a number that differs from `0.1d0`.
+        Kind::Real(value) if type_ == Type::Real(4) && f64::from(value.value() as f32) != value.value() => None,
         Kind::Real(value) => Some(real_to_f64(*value, type_).into()),
         _ => None,
     }

@@ -64,6 +64,15 @@ impl StartupConditions {
     }
 }
 
+/// The part of a variable that a schema tests.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TestedPart {
+    Scalar,
+    AnyElement,
+    /// The element at a certain position in the list.
+    OneElement,
+}
+
 struct SchemaWriter<'p> {
     program: &'p ProgramConditions,
     /// The outcomes of unknown tests on the path to a READ, such as `rank == 0`, each with the groups that are read. As
@@ -156,6 +165,9 @@ impl<'p> SchemaWriter<'p> {
                 }
                 any_of([all_of([self.outcome(test, true), if_true]), all_of([self.outcome(test, false), if_false])])
             }
+            (ValueOperation::Select(0), &[array, bounds, index], _) => {
+                self.element_comparison([array, bounds, index], operator, constant).unwrap_or(NO_DOCUMENT)
+            }
             (ValueOperation::Function(name), &[mask], Some(outcome)) => {
                 self.reduction_outcome(graph.function_name(name), mask, outcome).unwrap_or(NO_DOCUMENT)
             }
@@ -214,11 +226,39 @@ impl<'p> SchemaWriter<'p> {
         let one_suffices = ["any", "all"].contains(&name).then_some(outcome == (name == "any"))?;
         let (operand, relation, bounds) = self.bounded_operand(mask, outcome)?;
         if let ([bound], true) = (&bounds[..], one_suffices) {
-            let element = all_of([json!({ "not": { "type": ["array", "null"] } }), value_schema(relation, bound)?]);
-            return Some(self.set_within(operand, &json!({ "type": "array", "contains": element }), true));
+            let element = self.element_schema(operand, relation, bound)?;
+            return Some(self.set_within(
+                operand,
+                &json!({ "type": "array", "contains": element }),
+                TestedPart::AnyElement,
+            ));
         }
         let parts = bounds.into_iter().map(|bound| self.comparison(operand, relation, bound));
         Some(if one_suffices { any_of(parts) } else { all_of(parts) })
+    }
+
+    /// Like `comparison`, for the element of a vector at a constant index.
+    fn element_comparison(
+        &mut self,
+        [array, bounds, index]: [SymbolicValue; 3],
+        operator: DataOperator,
+        constant: &Value,
+    ) -> Option<Schema> {
+        let (ValueOperation::Array, &[lower, _]) = self.program.graph.parts(bounds)? else { return None };
+        let [&Value::Integer(lower), &Value::Integer(index)] = [self.scalar(lower)?, self.scalar(index)?] else {
+            return None;
+        };
+        // The schema lists all earlier elements, so it can reach only the first few hundred.
+        let mut items = vec![Schema::Bool(true); u8::try_from(index.checked_sub(lower)?).ok()?.into()];
+        items.push(self.element_schema(array, operator, constant)?);
+        let lists = json!({ "type": "array", "minItems": items.len(), "prefixItems": items });
+        Some(self.set_within(array, &lists, TestedPart::OneElement))
+    }
+
+    /// Returns the items of a list that set an element `x` of an array, such that `x operator constant` is true.
+    fn element_schema(&self, array: SymbolicValue, operator: DataOperator, constant: &Value) -> Option<Schema> {
+        let values = all_of([json!({ "not": { "type": ["array", "null"] } }), value_schema(operator, constant)?]);
+        (!is_too_precise(constant, self.type_of(array))).then_some(values)
     }
 
     /// Like `comparison`, for the result of an intrinsic function.
@@ -258,21 +298,25 @@ impl<'p> SchemaWriter<'p> {
             }
             _ => return None,
         };
-        Some(self.set_within(operand, &if operator == Equal { equal_values } else { not(equal_values) }, false))
+        Some(self.set_within(
+            operand,
+            &if operator == Equal { equal_values } else { not(equal_values) },
+            TestedPart::Scalar,
+        ))
     }
 
     /// Returns the documents in which a scalar or an array comes straight from the input, and is among some values.
-    fn set_within(&mut self, value: SymbolicValue, values: &Schema, is_array: bool) -> Schema {
+    fn set_within(&mut self, value: SymbolicValue, values: &Schema, part: TestedPart) -> Schema {
         self.operation_count += 1;
         match self.program.graph.parts(value) {
             _ if limits::exceeds!(self.operation_count, MAX_OPERATIONS) => NO_DOCUMENT,
-            Some((ValueOperation::Input(input), _)) => self.sets_input(input, values.clone(), is_array),
+            Some((ValueOperation::Input(input), _)) => self.sets_input(input, values.clone(), part),
             Some((ValueOperation::Choice, &[test, if_true, if_false])) => {
                 any_of([(true, if_true), (false, if_false)].map(|(outcome, value)| {
-                    all_of([self.outcome(test, outcome), self.set_within(value, values, is_array)])
+                    all_of([self.outcome(test, outcome), self.set_within(value, values, part)])
                 }))
             }
-            _ => self.copied_value(value).map_or(NO_DOCUMENT, |original| self.set_within(original, values, is_array)),
+            _ => self.copied_value(value).map_or(NO_DOCUMENT, |original| self.set_within(original, values, part)),
         }
     }
 
@@ -300,6 +344,7 @@ impl<'p> SchemaWriter<'p> {
         match self.program.graph.parts(value)? {
             (ValueOperation::Input(input), _) => self.program.inputs[input as usize].data_type,
             (ValueOperation::Convert(target), _) => Some(target),
+            (ValueOperation::Select(_), &[array, ..]) => self.type_of(array),
             (ValueOperation::Choice, &[_, first, second]) => {
                 self.type_of(if self.scalar(first).is_some() { second } else { first })
             }
@@ -324,16 +369,12 @@ impl<'p> SchemaWriter<'p> {
         operator: DataOperator,
         constant: &Value,
     ) -> Schema {
-        // A single-precision variable rounds the input `0.1` to a number that differs from `0.1d0`.
-        if let (Some(DataType::Real(4)), &Value::Real(number, _)) =
-            (self.program.inputs[input as usize].data_type, constant)
-            && f64::from(number as f32) != number
-        {
+        if is_too_precise(constant, self.program.inputs[input as usize].data_type) {
             return NO_DOCUMENT;
         }
-        let by_input =
-            value_schema(operator, constant).map_or(NO_DOCUMENT, |values| self.sets_input(input, values, false));
-        let is_set = self.sets_input(input, Schema::Bool(true), false);
+        let by_input = value_schema(operator, constant)
+            .map_or(NO_DOCUMENT, |values| self.sets_input(input, values, TestedPart::Scalar));
+        let is_set = self.sets_input(input, Schema::Bool(true), TestedPart::Scalar);
         if is_set.is_boolean() {
             return by_input;
         }
@@ -343,24 +384,37 @@ impl<'p> SchemaWriter<'p> {
     }
 
     /// Returns the documents that certainly set a scalar or an array to one of some values.
-    fn sets_input(&self, input: u32, values: Schema, is_array: bool) -> Schema {
+    fn sets_input(&self, input: u32, values: Schema, part: TestedPart) -> Schema {
         let ProgramConditions { inputs, reads, .. } = self.program;
         let variable = &inputs[input as usize];
         let read = &reads[variable.read as usize];
         // If the group is read from several files, another file may set the variable too.
-        if variable.is_array != is_array
+        if variable.is_array == (part == TestedPart::Scalar)
             || reads.iter().any(|other| other.group == read.group && other.file != read.file)
         {
             return NO_DOCUMENT;
         }
+        // f90nml writes `c(2) = 0` as the list `[0]`, and notes its start beside the variable.
+        let needs_start = part == TestedPart::OneElement;
         if let Some((subject, _)) = self.subject {
-            return if subject == input { values } else { NO_DOCUMENT };
+            return if subject == input && !needs_start { values } else { NO_DOCUMENT };
         }
         let path = [read.group.as_str()].into_iter().chain(variable.name.split('%')).rev();
-        let object =
-            |inner: Schema, name: &str| json!({ "type": "object", "required": [name], "properties": { name: inner } });
-        path.fold(values, object)
+        path.fold(values, |inner, name| {
+            let mut properties = json!({ name: inner });
+            if needs_start {
+                properties["_start_index"] = json!({ "not": { "required": [name] } });
+            }
+            json!({ "type": "object", "required": [name], "properties": properties })
+        })
     }
+}
+
+/// Returns whether a variable of some type cannot hold a constant. Single precision rounds the input `0.1` to a number
+/// that differs from `0.1d0`.
+fn is_too_precise(constant: &Value, data_type: Option<DataType>) -> bool {
+    data_type == Some(DataType::Real(4))
+        && matches!(*constant, Value::Real(number, _) if f64::from(number as f32) != number)
 }
 
 /// Returns the relation that holds after its operands are exchanged.

@@ -58,6 +58,28 @@ pub fn element(array: Formula, subscripts: Vec<FormulaSubscript>) -> Formula {
     Formula::new(Kind::Element(array, subscripts))
 }
 
+/// Builds `string(first:last)`. An absent bound stands for the start or the end of the string.
+pub fn substring(string: Formula, first: Option<Formula>, last: Option<Formula>) -> Formula {
+    let position = |bound: &Option<Formula>| u32::try_from(bound.as_ref()?.as_integer()?).ok();
+    match (string.kind(), position(&first), position(&last)) {
+        // A constant cannot keep its trailing blanks.
+        (Kind::Text(value), Some(first @ 1..), Some(last))
+            if let Some(part) = value.get(first as usize - 1..last as usize)
+                && !part.ends_with(' ') =>
+        {
+            text(part)
+        }
+        (Kind::Substring(whole, start, end), ..) => {
+            let offset =
+                start.clone().map_or(integer(0), |start| arithmetic(FormulaOperator::Subtract, start, integer(1)));
+            let shifted = |bound| arithmetic(FormulaOperator::Add, offset.clone(), bound);
+            substring(whole.clone(), first.map(shifted).or(start.clone()), last.map(shifted).or(end.clone()))
+        }
+        (_, Some(1), length @ Some(_)) if string.type_() == Type::Character(length) => string,
+        _ => Formula::new(Kind::Substring(string, first, last)),
+    }
+}
+
 /// Builds `-operand`.
 pub fn negative(operand: Formula) -> Formula {
     match operand.kind() {

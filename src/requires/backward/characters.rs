@@ -48,8 +48,9 @@ fn sole_tested_character(condition: &Formula) -> Option<Formula> {
         }
         false
     });
-    let is_variable =
-        |formula: &Formula| matches!(formula.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..));
+    let is_variable = |formula: &Formula| {
+        matches!(formula.kind(), Kind::Value(_) | Kind::Component(..) | Kind::Element(..) | Kind::Substring(..))
+    };
     let character = character.filter(|character| is_variable(character) && is_only)?;
     let rest = substitute(condition, &mut |node| (*node == character).then(|| build::text("")));
     let has_others = rest.any_node(&mut |node| {

@@ -6,7 +6,7 @@ use rustc_hash::FxHashSet;
 
 use super::formula::{Formula, Type, VariableRoot};
 use super::procedure::{CalleeDummy, ProcedureContract};
-use super::unit::BackwardUnit;
+use super::unit::{BackwardUnit, declared_extents};
 
 /// Returns a contract with the dummy arguments of a unit and the variables that it may change.
 pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
@@ -72,6 +72,7 @@ fn describe_dummy(
         is_optional: variable.is_some_and(|variable| variable.is_optional),
         is_changed: name != "*" && is_changeable && symbol.is_none_or(is_written),
         has_own_shape: bounds.is_some() && !matches!(first_dimension, Some(DimensionSpec::Colon(_))),
+        extents: symbol.map_or_else(Vec::new, |symbol| declared_extents(unit.lowering, symbol)),
         begins_at_one: bounds.is_none_or(|dimensions| {
             !dimensions.is_empty() && dimensions.iter().all(|dimension| dimension.lower == Some(1))
         }),

@@ -94,6 +94,8 @@ pub struct CalleeDummy {
     pub begins_at_one: bool,
     /// Whether the dummy argument is an array with a declared shape, which may differ from the actual argument's shape.
     pub has_own_shape: bool,
+    /// The extent of each dimension of a declared shape, in terms of the entry values, where it is known.
+    pub extents: Vec<Option<Formula>>,
 }
 
 /// A failure point whose condition could not be computed.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::build::{arithmetic, call, component, element, merge, negative, signed_comparison};
+use super::build::{arithmetic, call, component, element, merge, negative, signed_comparison, substring};
 use super::connect::{all, any, equivalent, for_all, not};
 use super::formula::{Formula, FormulaSubscript, Kind, NamelistInput};
 
@@ -42,7 +42,7 @@ pub fn substitute(formula: &Formula, change: &mut dyn FnMut(&Formula) -> Option<
         Kind::Substring(text, first, last) => {
             let text = recurse(text);
             let (first, last) = (first.as_ref().map(&mut recurse), last.as_ref().map(&mut recurse));
-            Formula::new(Kind::Substring(text, first, last))
+            substring(text, first, last)
         }
         Kind::Array(elements) => Formula::new(Kind::Array(elements.iter().map(recurse).collect())),
         Kind::Call(name, arguments) => {

@@ -194,3 +194,10 @@ fn a_format_is_followed_through_a_variable() {
         assert_eq!(outcome.output.contains("error["), is_rejected, "{definition}: {}", outcome.output);
     }
 }
+
+#[test]
+fn a_read_with_a_blank_mode_is_not_checked() {
+    let source = "read (*, '(i3)', blank='zero') n\nif (n < 100) error stop\nend\n";
+    let outcome = Folder::with(&[("a.f90", source), ("n.inp", "1  \n")]).run(&["inputs", "--check", "n.inp"]);
+    assert!(outcome.status == 2 && outcome.notes.contains("'n.inp' is not checked"), "{}", outcome.notes);
+}

@@ -352,3 +352,13 @@ fn a_test_is_followed_through_a_function() {
         }
     }
 }
+
+#[test]
+fn a_shorter_dummy_argument_sees_the_start_of_a_string() {
+    let source = "character(8) :: s\nnamelist /g/ s\nread (*, g)\ncall confirm(s)\nend\n\
+                  subroutine confirm(c)\ncharacter :: c\nif (c /= 'y') error stop\nend\n";
+    for (answer, is_rejected) in [("yes", false), ("no", true)] {
+        let text = printed(source, &format!("&g s = '{answer}' /\n"), "--check=run.nml");
+        assert_eq!(text.contains("error["), is_rejected, "{text}");
+    }
+}

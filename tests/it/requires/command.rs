@@ -37,6 +37,31 @@ fn undecided_requirements_are_reported() {
     assert_eq!(document["procedures"][0]["undecided"][0]["reason"], "too large");
 }
 
+#[test]
+fn a_condition_covers_only_the_part_that_the_callee_sees() {
+    for (actual, dummy, test, condition) in [
+        ("real :: x(3)", "real :: a(2)", "any(a < 1)", "x(1:2)"),
+        ("real :: x(3)", "real :: a(n)", "any(a < 1)", "x(1:n)"),
+        ("real :: x(n,3)", "real :: a(n,0:2)", "any(a < 1)", "(x "),
+        ("real :: x(-n:n)", "real :: a(-n:n)", "any(a < 1)", "(x "),
+        ("real :: x(3,3)", "real :: a(3,*)", "a(1,2) < 1", "x(1, 2)"),
+        ("real :: x(3,3)", "real :: a(2,2)", "a(1,2) < 1", "approx."),
+        ("real :: x(5)", "real :: a(3)", "any(a(2:) < 1)", "approx."),
+        ("character(4) :: x(2)", "character :: a(2)", "a(1) /= 'y'", "approx."),
+        ("character(8) :: x", "character(4) :: a", "a(2:) /= 'y'", "x(2:4) == 'y'"),
+        ("character(8) :: x", "character :: a", "a /= 'y'", "x(1:1) == 'y'"),
+        ("character(*) :: x", "character(2) :: a", "a /= 'y'", "x(1:2) == 'y'"),
+        ("character(2) :: x", "character(2) :: a", "a /= 'y'", "x == 'y'"),
+    ] {
+        let source = format!(
+            "subroutine outer(x, n)\n{actual}\ncall inner(x, n)\nend\n\
+             subroutine inner(a, n)\n{dummy}\nif ({test}) error stop\nend\n"
+        );
+        let output = Folder::with(&[("a.f90", &source)]).run(&["requires", "--all", "--entry", "outer"]).output;
+        assert!(output.contains(condition), "{source}{output}");
+    }
+}
+
 /// Runs the examples in docs/reference/requires.md. Each Fortran block is a file that its first line names, and each
 /// console block is a command with its output. Set `UPDATE_DOCS` to regenerate them.
 #[test]
@@ -417,6 +442,33 @@ mod long {
             let verdicts = [right, wrong].map(|value| validator.is_valid(&serde_json::from_str(value).unwrap()));
             assert_eq!(verdicts, [true, false], "{test}: {schema}");
         }
+    }
+
+    fn verdicts(source: &str, documents: [String; 2]) -> [bool; 2] {
+        let output = Folder::with(&[("a.f90", source)]).run(&["requires", "--entry", "main", "--schema"]).output;
+        let validator = jsonschema::draft202012::new(&serde_json::from_str(&output).unwrap()).unwrap();
+        documents.map(|document| validator.is_valid(&serde_json::from_str(&document).unwrap()))
+    }
+
+    #[test]
+    fn a_schema_enforces_conditions_on_single_elements() {
+        for (test, right, wrong) in [
+            ("c(1) < 1", r#""c": [0, 1, 0]"#, r#""c": [1, 0]"#),
+            ("c(0) < 1", r#""c": [0], "_start_index": {"c": [2]}"#, r#""c": [0]"#),
+            ("on(2) .and. c(0) /= 3", r#""on": [true, null], "c": [1]"#, r#""on": [null, true], "c": [1]"#),
+            ("x <= 0.1d0 .or. x > 2", r#""x": 0.1"#, r#""x": 3"#),
+        ] {
+            let source = format!(
+                "program main\ninteger :: c(0:2)\nlogical :: on(2)\nnamelist /g/ c, on, x\nread (*, g)\n\
+                 if ({test}) error stop\nend\n"
+            );
+            let documents = [right, wrong].map(|values| format!(r#"{{"g": {{{values}}}}}"#));
+            assert_eq!(verdicts(&source, documents), [true, false], "{test}");
+        }
+
+        let source = "subroutine main(a)\nreal :: a(0:1,2)\nif (a(1,1) < 1) error stop\nend\n";
+        let documents = ["[[0, 0], [1, 0]]", "[[1, 1], [0, 1]]"].map(|rows| format!(r#"{{"a": {rows}}}"#));
+        assert_eq!(verdicts(source, documents), [true, false]);
     }
 
     #[test]

@@ -2,12 +2,13 @@
 
 use std::cell::RefCell;
 
-use camfort_syntax::{Expression, ExpressionKind, StatementId};
+use camfort_syntax::{ExpressionKind, StatementId};
 use rustc_hash::FxHashMap;
 
 use super::callee::Callee;
-use super::conversion::converted;
-use super::unknowns::UnknownValues;
+use super::conversion::{converted, is_conversion_known};
+use super::extents::current_extents;
+use super::lower::ExpressionLowering;
 use super::variables::UnitVariables;
 use crate::backward::build;
 use crate::backward::characters::rewrite_character_codes;
@@ -18,8 +19,7 @@ use crate::backward::substitute::substitute;
 
 /// The actual arguments of one call.
 pub(crate) struct ArgumentAssociation<'c> {
-    variables: &'c UnitVariables<'c>,
-    unknowns: &'c UnknownValues<'c>,
+    lowering: &'c ExpressionLowering<'c>,
     statement: StatementId,
     pub(super) contract: &'c ProcedureContract,
     /// The actual argument of each dummy argument, `None` if it is absent.
@@ -30,13 +30,11 @@ pub(crate) struct ArgumentAssociation<'c> {
 }
 
 impl<'c> ArgumentAssociation<'c> {
-    /// Associates the arguments of a call with the dummy arguments of its procedure. `lower` lowers an argument.
+    /// Associates the arguments of a call with the dummy arguments of its procedure.
     pub(super) fn new(
-        variables: &'c UnitVariables<'c>,
-        unknowns: &'c UnknownValues<'c>,
+        lowering: &'c ExpressionLowering<'c>,
         callee: &Callee<'_>,
         procedure: &'c ProcedureContract,
-        lower: &dyn Fn(&Expression) -> Formula,
     ) -> Self {
         let statement = callee.site.statement;
         let mut actual: Vec<Option<Formula>> = vec![None; procedure.dummies.len()];
@@ -45,12 +43,11 @@ impl<'c> ArgumentAssociation<'c> {
                 && let Some(expression) = argument.expression()
                 && !matches!(expression.kind, ExpressionKind::Nil)
             {
-                *slot = Some(lower(expression));
+                *slot = Some(lowering.expression(statement, expression));
             }
         }
         ArgumentAssociation {
-            variables,
-            unknowns,
+            lowering,
             statement,
             contract: procedure,
             actual_arguments: actual,
@@ -106,7 +103,7 @@ impl<'c> ArgumentAssociation<'c> {
                 VariableRoot::Local(_) => Some(self.unknown_for(node)),
             },
             Kind::Unknown(unknown) => {
-                let new = || self.unknowns.fresh_copy(unknown);
+                let new = || self.lowering.unknowns.fresh_copy(unknown);
                 Some(self.renamed_unknowns.borrow_mut().entry(unknown.id).or_insert_with(new).clone())
             }
             Kind::Call(name, arguments) if &**name == "present" => {
@@ -131,7 +128,7 @@ impl<'c> ArgumentAssociation<'c> {
                 let (dummy, actual) =
                     (self.contract.dummies.get(position as usize)?, self.actual_argument(position as usize)?);
                 let has_same_bounds =
-                    variable.is_allocatable || dummy.begins_at_one && self.variables.begins_at_one(actual);
+                    variable.is_allocatable || dummy.begins_at_one && self.lowering.variables.begins_at_one(actual);
                 (dummy.has_own_shape || name.ends_with("bound") && !has_same_bounds).then(|| self.unknown_for(node))
             }
             // Strings are stored without trailing blanks.
@@ -152,11 +149,11 @@ impl<'c> ArgumentAssociation<'c> {
         let Some(dummy) = self.contract.dummies.get(position) else { return self.unknown_for(node) };
         match self.actual_argument(position) {
             Some(actual) if dummy.rank == 0 && actual.rank() > 0 && root_variable(actual).is_none() => actual.clone(),
-            Some(actual) if dummy.rank == actual.rank() || dummy.rank == 0 => match dummy.type_ {
-                // The callee sees a string with the declared length of the dummy argument.
-                Type::Character(Some(_)) => converted(actual.clone(), dummy.type_),
-                _ => actual.clone(),
-            },
+            Some(actual) if dummy.rank == actual.rank() || dummy.rank == 0 => {
+                let elements =
+                    if dummy.has_own_shape { self.visible_elements(dummy, actual) } else { Some(actual.clone()) };
+                elements.and_then(|value| visible_characters(dummy, value)).unwrap_or_else(|| self.unknown_for(node))
+            }
             None if dummy.is_optional => {
                 let placeholder = self.unknown_for(node);
                 self.absent_placeholders.borrow_mut().push(placeholder.clone());
@@ -164,6 +161,25 @@ impl<'c> ArgumentAssociation<'c> {
             }
             _ => self.unknown_for(node),
         }
+    }
+
+    /// Returns the part of an array that a dummy argument with a declared shape covers, if that is known.
+    fn visible_elements(&self, dummy: &CalleeDummy, actual: &Formula) -> Option<Formula> {
+        if self.equal_extent_count(dummy, actual) == usize::from(dummy.rank) {
+            return Some(actual.clone());
+        }
+        let [Some(extent)] = &dummy.extents[..] else { return None };
+        let section = FormulaSubscript::Section(Some(build::integer(1)), Some(self.translate(extent)), None);
+        self.lowering.variables.begins_at_one(actual).then(|| build::element(actual.clone(), vec![section]))
+    }
+
+    /// Returns the number of leading dimensions in which a dummy argument has the extent of its actual argument.
+    fn equal_extent_count(&self, dummy: &CalleeDummy, actual: &Formula) -> usize {
+        let pairs =
+            dummy.extents.iter().zip(current_extents(self.lowering, self.statement, actual).unwrap_or_default());
+        pairs
+            .take_while(|pair| matches!(pair, (Some(declared), Some(passed)) if self.translate(declared) == *passed))
+            .count()
     }
 
     /// Returns whether a translated formula mentions the value of an absent optional argument. Such a value is never
@@ -184,8 +200,16 @@ impl<'c> ArgumentAssociation<'c> {
         if dummy.rank != actual.rank() || !dummy.begins_at_one {
             return unknown_element();
         }
+        // The subscripts select the same storage in both arrays only if the extents and lengths that they use agree.
+        let is_open = matches!(subscripts.last(), Some(FormulaSubscript::Section(_, None, _)));
+        let used_extents = usize::from(dummy.rank).saturating_sub(usize::from(!is_open));
+        if dummy.has_own_shape && used_extents > 0 && self.equal_extent_count(dummy, actual) < used_extents
+            || matches!(dummy.type_, Type::Character(Some(_))) && dummy.type_ != actual.type_()
+        {
+            return unknown_element();
+        }
         match actual.kind() {
-            Kind::Value(_) | Kind::Component(..) if self.variables.begins_at_one(actual) => {
+            Kind::Value(_) | Kind::Component(..) if self.lowering.variables.begins_at_one(actual) => {
                 build::element(actual.clone(), subscripts)
             }
             Kind::Element(actual_array, sections)
@@ -201,15 +225,25 @@ impl<'c> ArgumentAssociation<'c> {
     }
 
     fn unknown_for(&self, node: &Formula) -> Formula {
-        self.unknowns.replacement_for(node, self.statement)
+        self.lowering.unknowns.replacement_for(node, self.statement)
     }
 
     /// Translates a variable of the callee's host into the caller's terms.
     fn translate_host_variable(&self, unit: &str, name: &str) -> Option<Formula> {
-        let UnitVariables { tree, resolved, flow, .. } = *self.variables;
+        let UnitVariables { tree, resolved, flow, .. } = *self.lowering.variables;
         if tree.unit_path(flow.unit) != unit {
             return None;
         }
-        Some(self.variables.value(resolved.symbol_at(self.statement, tree.names.get(name)?)?))
+        Some(self.lowering.variables.value(resolved.symbol_at(self.statement, tree.names.get(name)?)?))
     }
+}
+
+/// Returns a value as a dummy argument sees it, which cuts a string to the declared length.
+fn visible_characters(dummy: &CalleeDummy, actual: Formula) -> Option<Formula> {
+    let Type::Character(Some(length)) = dummy.type_ else { return Some(actual) };
+    if is_conversion_known(&actual, dummy.type_) {
+        return Some(converted(actual, dummy.type_));
+    }
+    let is_scalar_variable = actual.rank() == 0 && root_variable(&actual).is_some();
+    is_scalar_variable.then(|| build::substring(actual, Some(build::integer(1)), Some(build::integer(length.into()))))
 }

@@ -57,7 +57,7 @@ fn initial_value(lowering: &ExpressionLowering<'_>, symbol: SymbolId, node: &For
     (build::is_constant(&value) || matches!(value.kind(), Kind::Array(_))).then_some(value)
 }
 
-fn derived_type_of(variables: &UnitVariables<'_>, object: &Formula) -> Option<TypeId> {
+pub(super) fn derived_type_of(variables: &UnitVariables<'_>, object: &Formula) -> Option<TypeId> {
     let resolved = variables.resolved;
     match object.kind() {
         Kind::Value(variable) => resolved.symbol(variables.symbol_of(&variable.root)?).type_?.derived(),

@@ -94,8 +94,7 @@ impl<'u> ExpressionLowering<'u> {
 
     /// Lowers the arguments of a call, if its procedure has a contract.
     pub(crate) fn arguments_of<'c>(&'c self, callee: &'c Callee<'c>) -> Option<ArgumentAssociation<'c>> {
-        let lower = |argument: &Expression| self.expression(callee.site.statement, argument);
-        Some(ArgumentAssociation::new(self.variables, self.unknowns, callee, callee.contract.as_deref()?, &lower))
+        Some(ArgumentAssociation::new(self, callee, callee.contract.as_deref()?))
     }
 
     pub(super) fn call_transformer<'c>(&'c self, callee: &'c Callee<'c>) -> CallTransformer<'c> {
