@@ -193,24 +193,17 @@ pub(super) fn parse_line_length(text: &str) -> Result<FixedLineLength, String> {
     }
 }
 
-/// Arguments of the commands that show one file.
-#[derive(Args, Debug)]
-pub(super) struct FileArguments {
-    /// The Fortran file; `-` reads standard input
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
-    #[command(flatten)]
-    pub source: SourceArguments,
-}
-
 /// Arguments of `debug`.
 #[derive(Args, Debug)]
 pub(super) struct DebugArguments {
     /// The phase whose result is printed
     #[arg(value_enum, value_name = "PHASE")]
     pub phase: Phase,
+    /// The Fortran file; `-` reads standard input
+    #[arg(value_name = "FILE")]
+    pub file: PathBuf,
     #[command(flatten)]
-    pub file: FileArguments,
+    pub source: SourceArguments,
 }
 
 /// The phases that have a dump.

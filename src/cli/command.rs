@@ -3,7 +3,7 @@
 
 use clap::{Parser, Subcommand};
 
-use super::arguments::{CompletionsArguments, DebugArguments, ExplainArguments, FileArguments, ManArguments};
+use super::arguments::{CompletionsArguments, DebugArguments, ExplainArguments, ManArguments};
 use super::check::{CHECK_EXAMPLES, CheckArguments};
 use super::guard::{GUARD_EXAMPLES, GuardArguments};
 use super::infer::{INFER_EXAMPLES, InferArguments};
@@ -107,8 +107,6 @@ pub(super) enum Command {
     /// The cache is in the directory that CAMFORT_CACHE_DIR names, or else in `camfort-rs` in the user's cache
     /// directory. It makes repeated runs faster and never changes their results.
     Clean,
-    /// Print the syntax tree of a file (for bug reports)
-    Parse(FileArguments),
     /// Print the result of one analysis phase for a file
     Debug(DebugArguments),
     /// Print a completion script for a shell

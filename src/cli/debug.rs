@@ -1,4 +1,4 @@
-//! `camfort-rs parse FILE` and `camfort-rs debug PHASE FILE`: print the result of one phase for one file.
+//! `camfort-rs debug PHASE FILE`: prints the result of one phase for one file.
 
 use std::collections::BTreeSet;
 use std::io::{self, Read};
@@ -19,12 +19,13 @@ use camfort_stencil::computations::{self, Request};
 use camfort_syntax::print::{tree_text, unparse};
 
 use super::Exit;
-use super::arguments::{FileArguments, Phase};
+use super::arguments::{DebugArguments, Phase};
 use super::settings::Settings;
 use super::terminal::Terminal;
 
 /// Prints the result of a phase.
-pub(super) fn run(phase: Phase, arguments: &FileArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+pub(super) fn run(arguments: &DebugArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    let phase = arguments.phase;
     let path = arguments.file.as_path();
     let named_paths = [path.to_path_buf()];
     let settings = Settings::load(&named_paths, arguments.source.flags(), &arguments.source.config)?;

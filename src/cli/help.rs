@@ -12,7 +12,7 @@ use super::command::Arguments;
 const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
     ("Daily use", &["infer", "check", "guard", "lint", "explain"]),
     ("Further analyses", &["shapes", "requires", "inputs", "survey"]),
-    ("Tooling", &["server", "clean", "completions", "man", "parse", "debug"]),
+    ("Tooling", &["server", "clean", "completions", "man", "debug"]),
 ];
 
 /// The options under a heading that `-h` shows. A command's own options have no heading.
@@ -26,7 +26,6 @@ fn inapplicable_options(command: &str) -> &'static [&'static str] {
         "requires" => &["paper", "primary_only"],
         "inputs" => &["paper", "solver"],
         "survey" => &["solver"],
-        "parse" => &["paper", "solver", "primary_only"],
         _ => &[],
     }
 }

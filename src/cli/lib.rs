@@ -54,7 +54,6 @@ use std::io::{self, Write};
 
 use camfort_diagnostics::render::quotation::printable;
 
-use arguments::Phase;
 use command::Command;
 
 pub use exit::Exit;
@@ -120,8 +119,7 @@ fn execute(command: Command, terminal: &mut Terminal) -> anyhow::Result<Exit> {
         Command::Inputs(arguments) => inputs::run(&arguments, terminal),
         Command::Survey(arguments) => survey::run(&arguments, terminal),
         Command::Server(arguments) => server::run(&arguments),
-        Command::Parse(arguments) => debug::run(Phase::Tree, &arguments, terminal),
-        Command::Debug(arguments) => debug::run(arguments.phase, &arguments.file, terminal),
+        Command::Debug(arguments) => debug::run(&arguments, terminal),
         Command::Explain(arguments) => explain::run(&arguments, terminal),
         Command::Clean => clean::run(terminal),
         Command::Completions(arguments) => completions::run(&arguments, terminal),

@@ -1,4 +1,4 @@
-//! Prints the syntax tree for `camfort-rs parse FILE`.
+//! Prints the syntax tree for `camfort-rs debug tree FILE`.
 //!
 //! Each statement has one line, indented by its nesting, with its position, its [`StatementKind`] and its fully
 //! parenthesised text. An unparsed statement shows its cooked text and the reason. Each OpenMP and OpenACC directive

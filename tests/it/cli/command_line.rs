@@ -281,8 +281,7 @@ fn every_phase_has_a_dump() {
         let outcome = folder.run(&["debug", phase, "a.f90"]);
         assert!(outcome.status == 0 && outcome.output.contains(part), "{phase}: {}", outcome.output);
     }
-    assert_eq!(folder.run(&["parse", "a.f90"]).output, folder.run(&["debug", "tree", "a.f90"]).output);
-    assert_eq!(folder.run(&["parse", "none.f90"]).status, 2);
+    assert_eq!(folder.run(&["debug", "tree", "none.f90"]).status, 2);
 }
 
 /// Reading a device may never end, and reading a pipe without a writer blocks forever.

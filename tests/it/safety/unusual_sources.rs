@@ -42,7 +42,7 @@ fn deep_ifs() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("deeper.f90");
     std::fs::write(&path, large_sources::deep_ifs(20_000)).unwrap();
-    assert!(run_command(&["parse"], &path).contains("+ 19999)"));
+    assert!(run_command(&["debug", "tree"], &path).contains("+ 19999)"));
 }
 
 #[test]
