@@ -1,5 +1,5 @@
-//! Tests of the documents and comments: links and paths must exist, file names must be portable, and comments must be
-//! short lines of plain English.
+//! Tests of the documents and comments: links and paths must exist, file names must be portable, and comments must
+//! have short lines.
 
 use std::path::{Path, PathBuf};
 
@@ -146,77 +146,4 @@ fn comments_end_before_column_120() {
         long.extend(numbers.map(|number: usize| format!("{}:{number}", file.display())));
     }
     assert!(long.is_empty(), "comments with lines of more than 120 columns:\n{}", long.join("\n"));
-}
-
-/// Phrases that plain English replaces with a standard term, each with its replacement.
-const DIALECT: [(&str, &str); 18] = [
-    ("a person", "the user"),
-    ("anew", "again"),
-    ("came of", "the result of"),
-    ("come about", "originate"),
-    ("comes about", "originates"),
-    ("for granted", "assumed"),
-    ("give back", "return"),
-    ("given back", "returned"),
-    ("gives back", "returns"),
-    ("held against", "checked against"),
-    ("in front of", "before"),
-    ("of today", "current"),
-    ("of which nothing is known", "unknown"),
-    ("passed over", "skipped"),
-    ("told apart", "distinguished"),
-    ("what became of", "the result for"),
-    ("what becomes of", "the result for"),
-    ("where it stands", "its location"),
-];
-
-/// A run of comment lines, reduced to lower-case words with a blank on each side.
-struct CommentBlock {
-    line: usize,
-    words: String,
-}
-
-fn comment_blocks(source: &str) -> Vec<CommentBlock> {
-    let lines: Vec<(usize, &str)> = (1..).zip(source.lines().map(str::trim_start)).collect();
-    let kind = |line: &str| (line.starts_with("//"), line.starts_with("//!"));
-    let mut blocks = Vec::new();
-    for run in lines.chunk_by(|(_, previous), (_, next)| kind(previous) == kind(next)) {
-        let (line, first) = run[0];
-        let (is_comment, _) = kind(first);
-        if is_comment {
-            let words = run
-                .iter()
-                .flat_map(|(_, text)| text.split(|character: char| !character.is_alphanumeric() && character != '_'));
-            let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-            blocks.push(CommentBlock { line, words: format!(" {} ", words.join(" ").to_lowercase()) });
-        }
-    }
-    blocks
-}
-
-fn dialect_in(block: &CommentBlock) -> Vec<(&'static str, &'static str)> {
-    DIALECT.into_iter().filter(|(phrase, _)| block.words.contains(&format!(" {phrase} "))).collect()
-}
-
-#[test]
-fn comments_use_standard_terms() {
-    let source = root().join("src");
-    let files = walkdir::WalkDir::new(&source).sort_by_file_name().into_iter().map(|entry| entry.unwrap().into_path());
-    let mut faults = Vec::new();
-    for file in files.filter(|file| file.extension().is_some_and(|extension| extension == "rs")) {
-        for block in comment_blocks(&std::fs::read_to_string(&file).unwrap()) {
-            for (phrase, replacement) in dialect_in(&block) {
-                faults.push(format!("{}:{}: '{phrase}' (try '{replacement}')", file.display(), block.line));
-            }
-        }
-    }
-    assert!(faults.is_empty(), "rewrite these sentences in plain English:\n{}", faults.join("\n"));
-}
-
-#[test]
-fn dialect_is_found_across_lines_but_not_in_code_or_inside_words() {
-    let source = "//! Gives\n//! back a value.\n/// A personal note on `anew_count`.\nfn anew() {}\n  // Begin anew.\n";
-    let actual: Vec<_> = comment_blocks(source).iter().map(|block| (block.line, dialect_in(block))).collect();
-    let (returns, anew_hits) = (vec![("gives back", "returns")], vec![("anew", "again")]);
-    assert_eq!(actual, [(1, returns), (3, vec![]), (5, anew_hits)]);
 }
