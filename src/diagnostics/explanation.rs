@@ -1,7 +1,8 @@
 //! The rule pages, as Markdown that is also readable as plain text.
 
-use similar::{Algorithm, DiffOp, capture_diff_slices, group_diff_ops};
+use similar::{Algorithm, DiffOp, group_diff_ops};
 
+use super::edit::differences;
 use super::{Example, Registry, Rule};
 
 /// The width at which paragraphs are wrapped.
@@ -53,7 +54,7 @@ fn diff(old: &str, new: &str, context: usize) -> String {
             changes.map(|change| format!("{}{}", change.tag(), change.value()).trim_end().to_owned() + "\n"),
         )
     };
-    let hunks = group_diff_ops(capture_diff_slices(Algorithm::Myers, &old, &new), context);
+    let hunks = group_diff_ops(differences(Algorithm::Myers, &old, &new), context);
     Vec::from_iter(hunks.into_iter().map(hunk)).join(" ...\n")
 }
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::path::{Component, Path};
 
 use rustc_hash::FxHashMap;
-use similar::{Algorithm, DiffOp, capture_diff_slices, group_diff_ops};
+use similar::{Algorithm, DiffOp, group_diff_ops};
 
 use crate::paths;
 
@@ -24,7 +24,14 @@ pub fn differences<T: Eq + Hash>(algorithm: Algorithm, old: &[T], new: &[T]) -> 
     };
     let sequence: Vec<usize> = old.iter().chain(new).map(&mut number).collect();
     let (old, new) = sequence.split_at(old.len());
-    capture_diff_slices(algorithm, old, new)
+    integer_differences(algorithm, old, new)
+}
+
+/// Runs the algorithm. This function is neither generic nor inlined, so that no other crate compiles it again.
+#[inline(never)]
+#[expect(clippy::disallowed_methods, reason = "this is the one instance")]
+fn integer_differences(algorithm: Algorithm, old: &[usize], new: &[usize]) -> Vec<DiffOp> {
+    similar::capture_diff_slices(algorithm, old, new)
 }
 
 /// Returns a unified diff from `old` to `new` for `git apply` or `patch -p1`. It is empty if nothing changed.

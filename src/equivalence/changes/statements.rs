@@ -5,6 +5,7 @@ use std::mem::discriminant;
 use std::ops::{Range, RangeInclusive};
 use std::sync::Arc;
 
+use camfort_diagnostics::edit::differences;
 use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_project::program::calls::call_site;
 use camfort_project::workspace::Side::{self, New, Old};
@@ -13,7 +14,7 @@ use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::*;
 use rustc_hash::FxHashSet;
-use similar::{Algorithm, DiffOp, DiffTag, capture_diff_slices};
+use similar::{Algorithm, DiffOp, DiffTag};
 
 use super::meaning::Meanings;
 use super::operands::{ChangedOperand, OperandCounts, changed_operands};
@@ -158,7 +159,7 @@ impl<'d, 'm> StatementDiff<'d, 'm> {
     fn new(meanings: &'d [Meanings<'m>; 2]) -> Self {
         let ids = meanings.each_ref().map(|meanings| control_statements(meanings.unit));
         let hashes = [Old, New].map(|side| Vec::from_iter(ids[side].iter().map(|&id| meanings[side].statement(id))));
-        let operations = capture_diff_slices(Algorithm::Myers, &hashes[Old], &hashes[New]);
+        let operations = differences(Algorithm::Myers, &hashes[Old], &hashes[New]);
         let changes = operations.iter().filter(|operation| operation.tag() != DiffTag::Equal);
         let hunks = changes.map(|change: &DiffOp| [change.old_range(), change.new_range()]).collect();
         let equal = operations.iter().filter(|operation| operation.tag() == DiffTag::Equal);

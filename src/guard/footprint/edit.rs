@@ -7,13 +7,14 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
+use camfort_diagnostics::edit::differences;
 use camfort_diagnostics::fingerprint::without_layout;
 use camfort_diagnostics::{Finding, Location};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_project::workspace::program::Versions;
 use camfort_source::{SourceText, words};
 use rustc_hash::{FxHashMap, FxHashSet};
-use similar::{Algorithm, DiffTag, capture_diff_slices};
+use similar::{Algorithm, DiffTag};
 
 use super::FootprintChange;
 use crate::record::changed_files::assigned_names;
@@ -105,7 +106,7 @@ impl<'v> EditFinder<'v> {
         let branches = Branches::new(&new.file);
         lines.iter().for_each(|&line| finding.add_change(branches.branch_at(line).into()));
         let is_marked = finding.location.path == new.file.path && lines.contains(&finding.location.start.line);
-        if let Some(&line) = lines.first().filter(|_| !is_marked) {
+        if !is_marked && let Some(&line) = lines.first() {
             finding.location = Location::whole_line(&new.file, line);
             finding.marks.retain(|mark| mark.location.path != new.file.path || mark.location.start.line != line);
             let is_elsewhere = statement.path != new.file.path || !new.lines().contains(&statement.start.line);
@@ -153,7 +154,7 @@ fn edited_definitions(users: [&[WrittenStatement]; 2]) -> [Vec<WrittenStatement>
         statements.filter(|statement| assigned_names(statement.text()).any(is_used)).collect()
     });
     // Other loops may repeat the old definition, so equal statements cancel in their order.
-    let changes = capture_diff_slices(
+    let changes = differences(
         Algorithm::Myers,
         &Vec::from_iter(old.iter().map(WrittenStatement::text)),
         &Vec::from_iter(new.iter().map(WrittenStatement::text)),

@@ -5,12 +5,13 @@
 
 use std::ops::Range;
 
+use camfort_diagnostics::edit::differences;
 use camfort_interpreter::program::{File, ProgramUnit};
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::print::{Style, statement_text};
 use camfort_syntax::{Construct, ConstructKind, StatementId, StatementKind};
 use rustc_hash::FxHashSet;
-use similar::{Algorithm, DiffTag, capture_diff_slices};
+use similar::{Algorithm, DiffTag};
 
 use crate::runs::loops::{repeats_work, statements_of};
 
@@ -66,7 +67,7 @@ impl<'p> Splitter<'p> {
 
         let mut hunks = Vec::new();
         let mut next = [0; 2];
-        for operation in capture_diff_slices(Algorithm::Myers, &old, &new) {
+        for operation in differences(Algorithm::Myers, &old, &new) {
             let ends = [next[Old] + operation.old_range().len(), next[New] + operation.new_range().len()];
             if operation.tag() == DiffTag::Equal {
                 let pairs = items[Old][next[Old]..ends[Old]].iter().zip(&items[New][next[New]..]);
