@@ -113,6 +113,10 @@ impl Condition {
     }
 
     pub fn all(operands: impl IntoIterator<Item = Condition>) -> Condition {
+        Condition::conjunction(operands.into_iter().filter(|operand| *operand != Condition::True).collect())
+    }
+
+    fn conjunction(operands: Operands) -> Condition {
         let mut conjuncts = match flatten_parts(true, operands) {
             ControlFlow::Continue(conjuncts) => conjuncts,
             ControlFlow::Break(result) => return result,
@@ -128,6 +132,10 @@ impl Condition {
     }
 
     pub fn any(operands: impl IntoIterator<Item = Condition>) -> Condition {
+        Condition::disjunction(operands.into_iter().filter(|operand| *operand != Condition::False).collect())
+    }
+
+    fn disjunction(operands: Operands) -> Condition {
         let mut disjuncts = match flatten_parts(false, operands) {
             ControlFlow::Continue(disjuncts) => disjuncts,
             ControlFlow::Break(result) => return result,
@@ -291,15 +299,14 @@ impl Condition {
     }
 }
 
+/// The operands of a conjunction or a disjunction, without its identity element.
+type Operands = SmallVec<[Condition; 8]>;
+
 /// Flattens and sorts the parts of a conjunction (`is_conjunction`) or disjunction. Returns `Break` with the constant
 /// result if one part determines it.
-fn flatten_parts(
-    is_conjunction: bool,
-    operands: impl IntoIterator<Item = Condition>,
-) -> ControlFlow<Condition, Vec<Condition>> {
+fn flatten_parts(is_conjunction: bool, mut operands: Operands) -> ControlFlow<Condition, Vec<Condition>> {
     let (identity, annihilator) =
         if is_conjunction { (Condition::True, Condition::False) } else { (Condition::False, Condition::True) };
-    let mut operands: SmallVec<[Condition; 8]> = operands.into_iter().filter(|operand| *operand != identity).collect();
     if operands.contains(&annihilator) {
         return ControlFlow::Break(annihilator);
     }

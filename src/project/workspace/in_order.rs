@@ -34,18 +34,28 @@ pub(super) fn process_in_order<T: Sync, R: Send, B: Send>(
             queue.finish_item(number, catch_unwind(AssertUnwindSafe(|| work(&items[number]))));
         }
     };
-    pool.in_place_scope(|scope| {
-        (0..thread_count).for_each(|_| scope.spawn(|_| serve()));
+    let mut break_value = None;
+    with_workers(pool, &serve, &mut || {
         // However this ends, the workers must stop waiting for room.
         let _stop = StopGuard(&queue);
         for _ in items {
             let result = queue.next().unwrap_or_else(|panic| resume_unwind(panic));
             if let ControlFlow::Break(value) = consume(result) {
-                return Some(value);
+                break_value = Some(value);
+                break;
             }
         }
-        None
-    })
+    });
+    break_value
+}
+
+/// Runs `worker` on each thread of the pool and `consumer` on the calling thread, and waits for all of them. This
+/// function is not generic, so that the pool's code is compiled once.
+fn with_workers(pool: &rayon_core::ThreadPool, worker: &(dyn Fn() + Sync), consumer: &mut dyn FnMut()) {
+    pool.in_place_scope(|scope| {
+        (0..pool.current_num_threads()).for_each(|_| scope.spawn(|_| worker()));
+        consumer();
+    });
 }
 
 /// The queue between the workers and the consumer.
