@@ -5,12 +5,14 @@
 //! - `excerpt` starts a run in the middle of a procedure.
 //! - `source` names the inputs, and `counterparts` says which of them the other version has too.
 //! - `opaque`, `transfers` and `skipping` stand in for calls, input/output and statements that are not executed.
+//!   `call_log` pairs the calls of two runs.
 //! - `observe` collects the values that others can see, and `probing` watches operands.
 //! - `learning` passes the roles and constraints of the inputs on to later runs.
 //! - `world` connects all these to the machine.
 
 mod arguments;
 mod assumptions;
+mod call_log;
 mod counterparts;
 mod excerpt;
 mod invent;
@@ -35,11 +37,11 @@ use std::rc::Rc;
 use camfort_syntax::StatementId;
 use rustc_hash::FxHashMap;
 
+use self::call_log::CallLog;
 pub use self::counterparts::{Axis, DummyRole, Extent, Layout, Margins, Move};
 pub use self::excerpt::Excerpt;
 use self::invent::Region;
 use self::observe::Root;
-use self::opaque::CallLog;
 use self::source::Source;
 use self::undeclared::Tokens;
 use crate::execution::{Budget, Call, Execution};
