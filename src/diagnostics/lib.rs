@@ -32,6 +32,7 @@ mod finding;
 pub mod fingerprint;
 mod gaps;
 mod harm;
+pub mod input_schema;
 mod levels;
 pub mod paths;
 pub mod picture;

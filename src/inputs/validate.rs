@@ -373,7 +373,10 @@ fn merge_violation(
 ) -> bool {
     let is_in_group = outcome.group_reads.iter().any(|read| read.at == fault.read_site);
     let is_violation = is_in_group && matches!(fault.kind, DataFaultKind::ViolatesCondition(_));
-    let Some(failure) = fault.failure.as_ref().filter(|_| is_violation) else { return false };
+    if !is_violation {
+        return false;
+    }
+    let Some(failure) = &fault.failure else { return false };
     let statement = site_text(outcome.plan, failure.at);
     let mut values = failing_values.iter().filter(|(_, location)| *location == statement).map(|(value, _)| *value);
     let Some(value) = values.next() else { return false };
@@ -385,7 +388,7 @@ fn merge_violation(
     };
     let is_replaced =
         !fault.is_approximate && values.all(|other_value| other_value == value) && index_at(fault.position).is_none();
-    if let Some(index) = index_at(value).filter(|_| is_replaced) {
+    if is_replaced && let Some(index) = index_at(value) {
         namelist_findings[index] = finding.clone();
     }
     true

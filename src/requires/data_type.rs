@@ -32,11 +32,8 @@ impl SchemaType {
 
     fn new(resolved: &Resolved, type_: Option<SymbolType>, shape: Option<&Shape>, depth: u8) -> Self {
         let rank = shape.map_or(0, |shape| usize::from(shape.rank));
-        let extent = |dimension: usize| {
-            let bounds = shape?.bounds.get(dimension)?;
-            Some((bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?).max(0))
-        };
-        let derived_type = type_.and_then(|type_| type_.derived()).filter(|_| depth < MAX_DEPTH);
+        let extent = |dimension: usize| shape?.bounds.get(dimension)?.extent();
+        let derived_type = if depth < MAX_DEPTH { type_.and_then(|type_| type_.derived()) } else { None };
         let base = match derived_type.and_then(|id| resolved.derived_type(id)) {
             Some(table) => {
                 let component = |component: &TypeComponent| {

@@ -52,11 +52,13 @@ impl<'p> RequirementLine<'p> {
                     line.requirements.push(requirement);
                     line.atom_counts = *line.atom_counts.start().min(&atoms)..=*line.atom_counts.end().max(&atoms);
                     // The condition is no longer the only one at its stop.
-                    line.condition = line.condition.take().filter(|_| is_printed);
+                    if !is_printed {
+                        line.condition = None;
+                    }
                 }
                 None => lines.push(RequirementLine {
                     requirements: vec![requirement],
-                    condition: Some(condition).filter(|_| is_printed || length <= MAX_SOLE_CONDITION_LENGTH),
+                    condition: (is_printed || length <= MAX_SOLE_CONDITION_LENGTH).then_some(condition),
                     atom_counts: atoms..=atoms,
                 }),
             }

@@ -5,6 +5,7 @@
 //! express, are listed under `x-requires`. In the schema they are replaced by true, after negations have been pushed
 //! down to the comparisons, so valid input is never rejected.
 
+use camfort_diagnostics::input_schema::{fits_single_precision, prefix_items};
 use serde_json::{Map, Value, json};
 
 use super::data_type::{ElementType, SchemaType};
@@ -292,9 +293,7 @@ impl PropertyNames<'_> {
         for (dimension, subscript) in subscripts.iter().enumerate().rev() {
             let FormulaSubscript::Index(index) = subscript else { return None };
             let position = index.as_integer()?.checked_sub((*argument.type_.lower_bounds.get(dimension)?)?)?;
-            // The schema lists all earlier elements, so it can reach only the first few hundred.
-            let mut items = vec![Value::Bool(true); u8::try_from(position).ok()?.into()];
-            items.push(schema);
+            let items = prefix_items(usize::try_from(position).ok()?, schema)?;
             schema = json!({ "prefixItems": items });
         }
         Some(nested_schema(&steps, schema, false))
@@ -315,7 +314,10 @@ impl PropertyNames<'_> {
                 Some(PropertyPath { steps, default: Some(input.previous_value.clone()).filter(build::is_constant) })
             }
             Kind::Component(object, member) => {
-                let mut path = self.path(object).filter(|_| object.rank() == 0)?;
+                if object.rank() != 0 {
+                    return None;
+                }
+                let mut path = self.path(object)?;
                 path.steps.push(member.name.to_string());
                 Some(path)
             }
@@ -371,8 +373,7 @@ fn constant_to_json(formula: &Formula, type_: Type) -> Option<Value> {
         Kind::Integer(value) => Some((*value).into()),
         Kind::Logical(value) => Some((*value).into()),
         Kind::Text(value) => Some(value.to_string().into()),
-        // A single-precision variable rounds the input `0.1` to a number that differs from `0.1d0`.
-        Kind::Real(value) if type_ == Type::Real(4) && f64::from(value.value() as f32) != value.value() => None,
+        Kind::Real(value) if type_ == Type::Real(4) && !fits_single_precision(value.value()) => None,
         Kind::Real(value) => Some(real_to_f64(*value, type_).into()),
         _ => None,
     }

@@ -435,7 +435,10 @@ impl<'p> Checker<'p, '_> {
             DataExpression::Variable(_) if declaration.bounds.is_empty() => Some(vec![0]),
             _ => self.evaluator(false).element_indices(target),
         };
-        let Some(indices) = indices.filter(|_| !declaration.is_opaque) else { return self.store.forget(variable) };
+        let indices = match indices {
+            Some(indices) if !declaration.is_opaque => indices,
+            _ => return self.store.forget(variable),
+        };
         for (index, number) in indices.into_iter().enumerate() {
             let value = match &result {
                 Data::Scalar(value) => value.as_ref(),

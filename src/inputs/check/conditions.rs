@@ -87,7 +87,8 @@ impl<'p> Checker<'p, '_> {
     pub(super) fn check_capacity(&mut self, read: &'p ReadStep, reference: &'p DataExpression) {
         let last = |subscript: &'p DataSubscript| match subscript {
             DataSubscript::Index(index) => Some(index),
-            DataSubscript::Range(_, upper, step) => upper.as_ref().filter(|_| step.is_none()),
+            DataSubscript::Range(_, upper, None) => upper.as_ref(),
+            DataSubscript::Range(_, _, Some(_)) => None,
         };
         let (array, subscripts): (_, Vec<Option<&DataExpression>>) = match reference {
             DataExpression::Element(array, subscripts) => (*array, subscripts.iter().map(Some).collect()),
@@ -107,9 +108,10 @@ impl<'p> Checker<'p, '_> {
         let limit =
             self.loop_limits.iter().rev().find(|(variable, _)| *subscript == DataExpression::Variable(*variable));
         let cause = limit.map_or(subscript, |(_, limit)| limit);
-        let Some(origin) = evaluator.witness(cause).filter(|_| evaluator.evaluate_integer(cause).is_some()) else {
+        let Some(origin) = evaluator.witness(cause) else { return };
+        if evaluator.evaluate_integer(cause).is_none() {
             return;
-        };
+        }
         let message = format!("a subscript of '{}' is out of bounds", plan.variables[array.index()].name);
         let kind =
             DataFaultKind::ViolatesCondition(format!("{} <= {upper}", expression_text(cause, &plan.variables, true)));

@@ -129,7 +129,8 @@ impl<'p> Checker<'p, '_> {
                 let declaration = variable.map(|variable| &self.plan.variables[variable.index()]);
                 let is_opaque = declaration.is_none_or(|declaration| declaration.is_opaque);
                 let is_scalar = declaration.is_some_and(|declaration| declaration.bounds.is_empty());
-                let target = |number| (variable.filter(|_| !is_opaque), number, *data_type);
+                let tracked_variable = if is_opaque { None } else { variable };
+                let target = |number| (tracked_variable, number, *data_type);
                 match reference {
                     DataExpression::Variable(_) if is_scalar => {
                         return self.read_value(read, target(Some(0)), reference);
@@ -279,7 +280,7 @@ impl<'p> Checker<'p, '_> {
                 continue;
             }
             let is_opaque = self.plan.variables[variable.index()].is_opaque;
-            let variable = Some(variable).filter(|_| !is_opaque);
+            let variable = if is_opaque { None } else { Some(variable) };
             // Values of a group count as read in the order in which the group declares its variables.
             self.sequence_number = base_number + ((index as u64) << GROUP_BITS) + number.unwrap_or(0) as u64;
             if let (Some(range), Scanned::Value(field)) = (substring, &mut input) {

@@ -194,7 +194,10 @@ impl ProcedureCode {
 
     /// Returns the path of the source file or included file that contains a line.
     pub(crate) fn path_of(&self, site: CodeLine) -> &str {
-        self.paths.get(site.file as usize).filter(|_| site.file > 0).unwrap_or(&self.path)
+        if site.file == 0 {
+            return &self.path;
+        }
+        self.paths.get(site.file as usize).unwrap_or(&self.path)
     }
 }
 

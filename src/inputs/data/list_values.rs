@@ -337,7 +337,7 @@ impl ListReader {
         let (value, loss) = truncated_string(&self.token[start..], length);
         let loss = if drops_only_blanks { loss } else { Some(Loss::Truncated) };
         // For an unterminated string, only the missing quote is worth reporting.
-        let loss = loss.filter(|_| is_closed);
+        let loss = if is_closed { loss } else { None };
         Ok(Field { value, position: self.start, loss })
     }
 }

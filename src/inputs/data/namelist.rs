@@ -311,8 +311,9 @@ impl GroupReader<'_, '_> {
 
     /// Reads the values after `=`, up to the next name.
     fn read_values(&mut self, targets: &NameTargets) {
-        let Some(first) = targets.runs.first().filter(|_| targets.is_unbounded) else {
-            return self.fill_elements(targets, false);
+        let first = match targets.runs.first() {
+            Some(first) if targets.is_unbounded => first,
+            _ => return self.fill_elements(targets, false),
         };
         loop {
             let start = self.cursor.position();

@@ -95,7 +95,10 @@ impl Connections {
     /// Records that the OPEN at `node` connects a unit. `is_constant` is true if the statement's `FILE=` is a constant.
     pub(super) fn open(&mut self, unit: IoUnit, node: CodeNodeId, is_constant: bool, names: &FileNames) {
         self.connect(unit, ConnectionSource::Open(node));
-        let Some(&name) = names.by_node.get(&node).filter(|_| !is_constant) else { return };
+        if is_constant {
+            return;
+        }
+        let Some(&name) = names.by_node.get(&node) else { return };
         let opens = Rc::make_mut(&mut self.opens_by_name).entry(name).or_default();
         if opens.has_changed {
             *opens = OpensOfName::default();

@@ -202,7 +202,7 @@ pub(super) fn constant_states(program_flow: &ProgramFlow<'_>, names: &FileNames)
             let node = order[index];
             let predecessors = &program_flow.predecessors[node];
             let has_back_edge = predecessors.iter().any(|&predecessor| positions[predecessor] >= index);
-            let old_state = entry_states[node].as_ref().filter(|_| has_back_edge);
+            let old_state = if has_back_edge { entry_states[node].as_ref() } else { None };
             let mut incoming_states = old_state
                 .into_iter()
                 .chain(predecessors.iter().filter_map(|&predecessor| exit_states[predecessor].as_ref()));
@@ -244,8 +244,12 @@ fn tracked_variables(flow: &ProgramFlow<'_>, with_values: bool) -> Vec<bool> {
                 [&do_loop.lower, &do_loop.upper].into_iter().for_each(|bound| mark(bound, &mut is_relevant))
             }
             NodeKind::Open(open) => {
-                let specifiers = open.unit.iter().chain(open.file.iter().filter(|_| with_values));
-                specifiers.for_each(|specifier| mark(specifier, &mut is_relevant));
+                if let Some(unit) = &open.unit {
+                    mark(unit, &mut is_relevant);
+                }
+                if with_values && let Some(file) = &open.file {
+                    mark(file, &mut is_relevant);
+                }
                 open.new_unit.iter().for_each(|unit| is_relevant[unit.index()] = true);
             }
             _ => {}

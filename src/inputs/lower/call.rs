@@ -44,7 +44,7 @@ impl<'t> UnitLowerer<'t> {
                 && self.expressions.structure_type(id, target).is_none()
         };
         let assignment = sites.last().filter(|call| call.form == CallForm::Assignment);
-        let call = assignment.or_else(|| sites.iter().find(|call| is_value(call)).filter(|_| is_scalar()))?;
+        let call = assignment.or_else(|| sites.iter().find(|call| is_value(call) && is_scalar()))?;
         call.known_callee().map(|_| call)
     }
 

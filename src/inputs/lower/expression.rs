@@ -105,7 +105,8 @@ impl<'t> ExpressionLowerer<'t> {
         if let Some(&position) = self.dummies.get(&symbol) {
             return (Owner::Dummy(position), String::new());
         }
-        if let Some((block, position)) = self.resolved.common_block(symbol).filter(|_| declaration.scope == self.scope)
+        if declaration.scope == self.scope
+            && let Some((block, position)) = self.resolved.common_block(symbol)
         {
             return (Owner::Common(block.text(&self.tree.names).to_owned()), position.to_string());
         }

@@ -27,7 +27,9 @@ impl<'t> UnitLowerer<'t> {
             return self.add_node(site, NodeKind::Read(Box::new(read)));
         }
         let has_default_modes = ["decimal", "blank", "pad"].iter().all(|mode| self.specifier(transfer, mode).is_none());
-        let Some((read, targets)) = self.scalar_read(id, (transfer, unit), form).filter(|_| has_default_modes) else {
+        let scalar_read = self.scalar_read(id, (transfer, unit), form);
+        let modelled_read = if has_default_modes { scalar_read } else { None };
+        let Some((read, targets)) = modelled_read else {
             let handlers = ["end", "err"].map(|keyword| self.handler_node(transfer, keyword)).into_iter().flatten();
             let branch =
                 |successor, label| self.add_node(site, NodeKind::Branch(DataExpression::Unknown, label, successor));

@@ -51,7 +51,10 @@ impl ExpressionLowerer<'_> {
         let is_scalar_variable = matches!(resolved.symbol(symbol).kind, SymbolKind::Variable)
             && resolved.part_shapes(tree, statement, structure).iter().all(Option::is_none)
             && !resolved.has_pointer_component(tree, statement, structure);
-        let path = self.component_path(structure).filter(|_| is_scalar_variable)?;
+        let path = self.component_path(structure)?;
+        if !is_scalar_variable {
+            return None;
+        }
         let type_ = resolved.type_of(tree, statement, structure);
         let mut leaves = Vec::new();
         self.add_leaves(Leaf { path, type_, ..Leaf::default() }, &mut leaves, 0)?;

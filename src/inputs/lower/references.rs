@@ -21,8 +21,9 @@ impl<'t> UnitLowerer<'t> {
         let is_secondary = |call: &&CallSite<'_>| principal.is_none_or(|principal| !std::ptr::eq(principal, *call));
         for call in calls.sites(id).iter().filter(is_secondary).filter(|call| call.form != CallForm::Undeclared) {
             // An operation does not change its operands, and an assignment is lowered as a change of its target.
-            let arguments = call.arguments.iter().filter(|_| call.reference.is_some());
-            let argument_symbols: Vec<_> = arguments.filter_map(|argument| symbol(argument.reference()?)).collect();
+            let arguments = if call.reference.is_some() { call.arguments.as_slice() } else { &[] };
+            let argument_symbols: Vec<_> =
+                arguments.iter().filter_map(|argument| symbol(argument.reference()?)).collect();
             let targets = self.targets(call);
             if let ([(callee, CallKind::Call)], Some(_)) = (&targets[..], self.tested_result(call)) {
                 next = self.invocation(&argument_symbols, call, (callee.clone(), CallKind::Test), "", next);
@@ -52,8 +53,8 @@ impl<'t> UnitLowerer<'t> {
         if matches!(call.resolution, CallResolution::Library(_) | CallResolution::Intrinsic) {
             return Vec::new();
         }
-        if let Some(name) =
-            call.external.filter(|_| !matches!(call.known_callee(), Some(ProcedureLocation::ThisFile(_))))
+        if let Some(name) = call.external
+            && !matches!(call.known_callee(), Some(ProcedureLocation::ThisFile(_)))
         {
             // The main program determines which of several external procedures is meant.
             return vec![match self.tree().names.get(name).and_then(|name| self.entries.get(&name)) {

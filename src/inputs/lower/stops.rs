@@ -80,9 +80,12 @@ impl UnitLowerer<'_> {
 
     /// Treats a STOP that is the last statement of a main program, outside any construct, as the program's normal end.
     pub(super) fn mark_final_stop_normal(&mut self) {
+        if !self.is_main() {
+            return;
+        }
         let tree = self.tree();
         let is_last = |id: &&StatementId| !matches!(tree.statements[**id].kind, StatementKind::End { .. });
-        let Some(&last) = self.statements.iter().rev().find(is_last).filter(|_| self.is_main()) else { return };
+        let Some(&last) = self.statements.iter().rev().find(is_last) else { return };
         if tree.construct_of[last].is_none() && matches!(tree.statements[last].kind, StatementKind::Stop { .. }) {
             let site = self.site(last);
             for &node in &self.message_stops {
@@ -102,9 +105,11 @@ impl UnitLowerer<'_> {
             is_reachable[node] = true;
             has_end |= matches!(self.nodes[node].kind, NodeKind::Stop | NodeKind::Return);
         }
+        if has_end {
+            return;
+        }
         let reachable_stops = self.message_stops.iter().copied().filter(|&node| is_reachable[node]);
-        let last = reachable_stops.max_by_key(|&node| self.nodes[node].site);
-        let Some(last) = last.filter(|_| !has_end) else { return };
+        let Some(last) = reachable_stops.max_by_key(|&node| self.nodes[node].site) else { return };
         let is_error = matches!(&self.nodes[last].kind, NodeKind::Fail(message) if is_error_message(message));
         if self.is_main() || !is_error {
             self.nodes[last].kind = NodeKind::Stop;

@@ -44,10 +44,14 @@ impl MemberDeclaration {
         if self.has_configured_bounds {
             member.bounds.fill(None);
         }
-        if let Some(shape) = self.shape.as_ref().filter(|_| member.bounds.contains(&None)) {
+        if let Some(shape) = &self.shape
+            && member.bounds.contains(&None)
+        {
             member.shape_text.clone_from(shape);
         }
-        if let Some(text) = self.type_with_kind.as_ref().filter(|_| member.lacks_kind) {
+        if member.lacks_kind
+            && let Some(text) = &self.type_with_kind
+        {
             member.type_text.clone_from(text);
             member.data_type = member.data_type.map(|data_type| match data_type {
                 DataType::Integer(_) => DataType::Integer(8),
@@ -84,7 +88,7 @@ pub(super) fn declarations(
             };
             let comments = comments.get_or_insert_with(|| DeclarationComments::new(tree));
             let shape = entity.shape.as_ref().or(declaration.attributes.iter().find_map(Attribute::dimension));
-            let symbol = resolved.symbol_at(id, entity.name.name).filter(|_| structure.is_none());
+            let symbol = if structure.is_none() { resolved.symbol_at(id, entity.name.name) } else { None };
             let has_named_bounds = match symbol {
                 Some(symbol) => resolved.symbol(symbol).shape.as_ref().is_some_and(|shape| shape.has_named_bounds),
                 None => shape.is_some(),

@@ -15,7 +15,7 @@ pub(super) fn group_member(view: &FileView<'_>, id: SymbolId) -> GroupMember {
     let symbol = view.names().symbol(id);
     let key = EntityKey::for_symbol(view, id);
     let name = key.as_ref().map_or(view.tree().names.text(symbol.name), EntityKey::last_name);
-    let type_ = symbol.type_.filter(|_| matches!(symbol.kind, SymbolKind::Variable) && !symbol.is_doubtful);
+    let type_ = if matches!(symbol.kind, SymbolKind::Variable) && !symbol.is_doubtful { symbol.type_ } else { None };
     let member = typed_member(view, name, type_, symbol.shape.as_ref(), 0);
     let has_aliases = symbol.may_have_aliases() || symbol.in_common;
     let is_unaliased = member.data_type.is_some() && !(has_aliases || symbol.is_dummy || symbol.is_volatile);
@@ -34,7 +34,8 @@ fn typed_member(
     let data_type = type_.and_then(data_type);
     let structure = type_.and_then(|type_| view.names().derived_type(type_.derived()?));
     let is_polymorphic = type_.is_some_and(|type_| matches!(type_.base, BaseType::Class(_)));
-    let components = structure.filter(|_| !is_polymorphic).and_then(|structure| components(view, structure, depth));
+    let components =
+        if is_polymorphic { None } else { structure.and_then(|structure| components(view, structure, depth)) };
     let type_text = match (data_type, structure) {
         (Some(data_type), _) => data_type.to_string(),
         (None, Some(structure)) => format!("type({})", structure.name),

@@ -63,7 +63,7 @@ impl FileUsage {
         let units = if view.configuration().is_primary() { tree.executable_units() } else { Vec::new() };
         for unit in units {
             let certain_statements = certainly_executed_from(tree, tree.units[unit].first);
-            let name = tree.unit_name(unit).filter(|_| tree.units[unit].kind != UnitKind::MainProgram);
+            let name = if tree.units[unit].kind == UnitKind::MainProgram { None } else { tree.unit_name(unit) };
             let is_wanted = |symbol| resolved.symbol(symbol).use_associated && !symbols.contains(&symbol);
             usage.procedures.push(ProcedureUsage {
                 name: name.map(|name| tree.names.text(name).to_owned()),
@@ -130,10 +130,10 @@ pub(super) fn first_uses(
         let action_start = kind.action().map_or(u32::MAX, |action| action.span.start);
         walk_references(&tree.names, kind, &mut |reference, access| {
             let name = reference.parts[0].name;
-            let symbol = resolved.symbol_at(id, name.name).filter(|&symbol| is_wanted(symbol));
-            let Some(symbol) = symbol.filter(|_| access == Access::Read && name.span.start < action_start) else {
+            if access != Access::Read || name.span.start >= action_start {
                 return;
-            };
+            }
+            let Some(symbol) = resolved.symbol_at(id, name.name).filter(|&symbol| is_wanted(symbol)) else { return };
             if matches!(resolved.symbol(symbol).kind, SymbolKind::Variable) && seen.insert(symbol) {
                 let range = CodeRange::new(view.texts(), name.span);
                 uses.extend(EntityKey::for_symbol(view, symbol).map(|key| (key.name, range)));

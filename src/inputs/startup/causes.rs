@@ -85,8 +85,11 @@ impl CauseFinder<'_> {
         state: ErrorState,
     ) -> Option<CauseList> {
         let constant = |is_true: bool| Some(Rc::new(if is_true { vec![Vec::new()] } else { Vec::new() }));
+        let (operation, operands) = builder.graph.parts(value)?;
         // A namelist variable is not a flag, even if the program sometimes overrides it.
-        let (operation, operands) = builder.graph.parts(value).filter(|_| !builder.is_input(value))?;
+        if builder.is_input(value) {
+            return None;
+        }
         let operands = operands.to_vec();
         let last = operands.last().and_then(|&last| builder.as_integer(last));
         match (state, operation, operands.as_slice()) {

@@ -198,7 +198,7 @@ impl<'a> FileEvaluation<'a> {
                 let is_known = value.substring.is_none()
                     && !self.hidden_value.is_some_and(|hidden_value| std::ptr::eq(hidden_value, value));
                 elements.resize(elements.len().max(number + 1), None);
-                elements[number] = value.value.clone().filter(|_| is_known);
+                elements[number] = if is_known { value.value.clone() } else { None };
             }
         }
         Some(if variable.is_array { Data::Array(elements) } else { Data::Scalar(elements.pop().flatten()) })

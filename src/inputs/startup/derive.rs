@@ -141,7 +141,8 @@ fn fill_text_and_inputs(trace: &ExecutionTrace<'_>, condition: &mut StartupCondi
     // A text whose innermost test names no namelist variable does not tell the user what to change.
     let (_, innermost_names) = violated_condition(trace, &condition.tests[..1]);
     let is_helpful = inputs.iter().any(|&input| innermost_names.contains(&trace.inputs[input as usize].name));
-    (condition.text, condition.inputs) = (text.filter(|_| is_helpful), inputs);
+    condition.text = if is_helpful { text } else { None };
+    condition.inputs = inputs;
 }
 
 /// Replaces the message of a STOP by a more specific message, if the program printed one when it set the error flag or
@@ -155,8 +156,10 @@ fn choose_message(
     let cause_message =
         cause.iter().rev().filter(|&&conjunct| conjunct != test).find_map(|conjunct| finder.messages.get(conjunct));
     let is_code = !condition.message.contains(char::is_alphabetic);
-    let message = cause_message.or_else(|| finder.messages.get(&test).filter(|_| is_code));
-    if let Some(&message) = message.filter(|_| condition.consequence == Consequence::Stop) {
+    let message = if is_code { cause_message.or_else(|| finder.messages.get(&test)) } else { cause_message };
+    if let Some(&message) = message
+        && condition.consequence == Consequence::Stop
+    {
         message.clone_into(&mut condition.message);
     }
 }

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use camfort_diagnostics::input_schema::{fits_single_precision, prefix_items};
 use camfort_source::limits;
 use rustc_hash::FxHashMap;
 use serde_json::{Value as Schema, json};
@@ -248,9 +249,8 @@ impl<'p> SchemaWriter<'p> {
         let [&Value::Integer(lower), &Value::Integer(index)] = [self.scalar(lower)?, self.scalar(index)?] else {
             return None;
         };
-        // The schema lists all earlier elements, so it can reach only the first few hundred.
-        let mut items = vec![Schema::Bool(true); u8::try_from(index.checked_sub(lower)?).ok()?.into()];
-        items.push(self.element_schema(array, operator, constant)?);
+        let position = usize::try_from(index.checked_sub(lower)?).ok()?;
+        let items = prefix_items(position, self.element_schema(array, operator, constant)?)?;
         let lists = json!({ "type": "array", "minItems": items.len(), "prefixItems": items });
         Some(self.set_within(array, &lists, TestedPart::OneElement))
     }
@@ -410,11 +410,10 @@ impl<'p> SchemaWriter<'p> {
     }
 }
 
-/// Returns whether a variable of some type cannot hold a constant. Single precision rounds the input `0.1` to a number
-/// that differs from `0.1d0`.
+/// Returns whether a variable of some type cannot hold a constant.
 fn is_too_precise(constant: &Value, data_type: Option<DataType>) -> bool {
     data_type == Some(DataType::Real(4))
-        && matches!(*constant, Value::Real(number, _) if f64::from(number as f32) != number)
+        && matches!(*constant, Value::Real(number, _) if !fits_single_precision(number))
 }
 
 /// Returns the relation that holds after its operands are exchanged.

@@ -291,7 +291,10 @@ pub fn constant_ordering(left: &Formula, right: &Formula) -> Option<Ordering> {
 
 /// Moves a comparison inside a MERGE: `merge(a, b, mask) < c` becomes a choice between `a < c` and `b < c`.
 fn lift_choice(relation: SignedRelation, left: &Formula, right: &Formula) -> Option<Formula> {
-    let merge_arguments = |side: &Formula| side.as_merge().filter(|_| side.rank() == 0 && side.size() < 40).cloned();
+    let merge_arguments = |side: &Formula| {
+        let arguments = side.as_merge()?;
+        (side.rank() == 0 && side.size() < 40).then(|| arguments.clone())
+    };
     if let Some([when_true, when_false, mask]) = merge_arguments(left) {
         let compare = |left| signed_comparison(relation, left, right.clone());
         return Some(logical_choice(&mask, &compare(when_true), &compare(when_false)));

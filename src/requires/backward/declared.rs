@@ -2,7 +2,6 @@
 
 use camfort_semantics::names::SymbolId;
 use camfort_syntax::{DimensionSpec, Intent};
-use rustc_hash::FxHashSet;
 
 use super::formula::{Formula, Type, VariableRoot};
 use super::procedure::{CalleeDummy, ProcedureContract};
@@ -11,17 +10,14 @@ use super::unit::{BackwardUnit, declared_extents};
 /// Returns a contract with the dummy arguments of a unit and the variables that it may change.
 pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     let Some(heading) = unit.heading() else { return ProcedureContract::default() };
-    let positions = || unit.flow.statements.indices();
-    let changed_symbols: FxHashSet<SymbolId> =
-        positions().flat_map(|position| unit.changes.changed_at(position)).copied().collect();
     let dummies = heading.dummies.iter().zip(&unit.variables.dummies);
     let mut procedure = ProcedureContract {
         name: heading.name.to_owned(),
-        dummies: dummies.map(|(dummy, &symbol)| describe_dummy(unit, dummy.name, symbol, &changed_symbols)).collect(),
+        dummies: dummies.map(|(dummy, &symbol)| describe_dummy(unit, dummy.name, symbol)).collect(),
         may_change_anything: unit.flow.effects.has_implicit_call(),
         ..ProcedureContract::default()
     };
-    for &symbol in &changed_symbols {
+    for &symbol in &unit.changes.changed_symbols {
         let root = unit.variables.root(symbol);
         if root.is_shared() {
             procedure.changed_variables.insert(root);
@@ -32,7 +28,7 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     }
     let unit_path = unit.tree.unit_path(unit.flow.unit);
     let is_nonlocal = |root: &&VariableRoot| !matches!(root, VariableRoot::Host(host, _) if **host == unit_path);
-    for position in positions() {
+    for position in unit.flow.statements.indices() {
         let calls = unit.changes.calls(unit.flow.statements[position]);
         let contracts = || calls.iter().map(|callee| callee.contract.as_ref());
         let changed_by_callees = contracts().flatten().flat_map(|contract| &contract.changed_variables);
@@ -44,19 +40,14 @@ pub(super) fn declared_contract(unit: &BackwardUnit<'_>) -> ProcedureContract {
     procedure
 }
 
-/// Describes a dummy argument. `changed_symbols` lists the variables that the statements of the unit may change.
-fn describe_dummy(
-    unit: &BackwardUnit<'_>,
-    name: &str,
-    symbol: Option<SymbolId>,
-    changed_symbols: &FxHashSet<SymbolId>,
-) -> CalleeDummy {
+/// Describes a dummy argument.
+fn describe_dummy(unit: &BackwardUnit<'_>, name: &str, symbol: Option<SymbolId>) -> CalleeDummy {
     let variable = symbol.map(|symbol| unit.resolved.symbol(symbol));
     let value = symbol.map(|symbol| unit.variables.value(symbol));
     let intent = variable.and_then(|variable| variable.intent);
     let is_written = |symbol: SymbolId| {
         intent == Some(Intent::Out)
-            || changed_symbols.contains(&symbol)
+            || unit.changes.changed_symbols.contains(&symbol)
             || unit.resolved.symbol(symbol).is_volatile
             || unit.changes.exposed_to_calls.contains(&unit.variables.root(symbol))
     };

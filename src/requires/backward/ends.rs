@@ -77,7 +77,10 @@ impl Failures {
         for end in self.normal_ends[first..].iter().take_while(|end| end.position == position) {
             // If it fails anyway, the following code imposes no condition.
             let is_certain_failure = self.certain.get(&position) == Some(&end.is_in_action);
-            let Some(stop_condition) = end.no_return_if.as_ref().filter(|_| !is_certain_failure) else { continue };
+            if is_certain_failure {
+                continue;
+            }
+            let Some(stop_condition) = &end.no_return_if else { continue };
             let id = unit.flow.statements[position];
             precondition = match &unit.tree.statements[id].kind {
                 // Do not lengthen an unknown condition with its guard.

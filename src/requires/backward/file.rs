@@ -182,7 +182,10 @@ impl<'v> FileConditions<'v> {
         let positions =
             |contract: &ProcedureContract| site.associate(contract.dummies.iter().map(|dummy| dummy.name.as_str()));
         let is_aligned = contracts.windows(2).all(|neighbours| positions(&neighbours[0]) == positions(&neighbours[1]));
-        ProcedureContract::merge(&contracts).filter(|_| is_aligned).map(Arc::new)
+        if !is_aligned {
+            return None;
+        }
+        ProcedureContract::merge(&contracts).map(Arc::new)
     }
 }
 

@@ -455,7 +455,7 @@ impl Formula {
     /// Returns the arguments `[when_true, when_false, mask]` if the expression is a reference to MERGE.
     pub fn as_merge(&self) -> Option<&[Formula; 3]> {
         let Kind::Call(name, arguments) = self.kind() else { return None };
-        arguments.as_slice().try_into().ok().filter(|_| &**name == "merge")
+        if &**name == "merge" { arguments.as_slice().try_into().ok() } else { None }
     }
 
     pub fn is_integer_scalar(&self) -> bool {
@@ -500,7 +500,10 @@ impl Kind {
     /// result.
     pub fn inquired_allocatable(&self) -> Option<&Formula> {
         let Kind::Call(name, arguments) = self else { return None };
-        let mut object = arguments.first().filter(|_| is_inquiry(name) && !matches!(&**name, "present" | "kind"))?;
+        if !is_inquiry(name) || matches!(&**name, "present" | "kind") {
+            return None;
+        }
+        let mut object = arguments.first()?;
         loop {
             match object.kind() {
                 Kind::Value(variable) => return variable.is_allocatable.then_some(object),

@@ -46,7 +46,10 @@ impl Propagation<'_> {
     /// Returns the next statement to visit when walking backward from `position` to `first`, the start of the block.
     pub(super) fn previous_statement(&self, position: FlowPosition, first: FlowPosition) -> Option<FlowPosition> {
         let previous = (position > first).then(|| position - 1)?;
-        let Some((goal, ..)) = self.goal.target.as_ref().filter(|_| !self.goal.covers_all_paths) else {
+        if self.goal.covers_all_paths {
+            return Some(previous);
+        }
+        let Some((goal, ..)) = self.goal.target.as_ref() else {
             return Some(previous);
         };
         let last_active =

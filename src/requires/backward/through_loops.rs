@@ -170,12 +170,16 @@ impl Propagation<'_> {
         let mut precondition = combine_paths(paths)?;
         let all_changed = self.analysis.loop_changes(header, blocks);
         for root in self.changed_variables(header, blocks, &precondition) {
-            let value = counted_loop.as_ref().filter(|_| !leaves_early).and_then(|counted_loop| {
-                if root_variable(&counted_loop.variable).as_ref() == Some(&root) {
-                    return counted_loop.value_after();
+            let value = match &counted_loop {
+                _ if leaves_early => None,
+                Some(counted_loop) if root_variable(&counted_loop.variable).as_ref() == Some(&root) => {
+                    counted_loop.value_after()
                 }
-                self.value_after_iterations(header, &root, &all_changed.roots, counted_loop.iterations()?)
-            });
+                Some(counted_loop) => counted_loop
+                    .iterations()
+                    .and_then(|count| self.value_after_iterations(header, &root, &all_changed.roots, count)),
+                None => None,
+            };
             precondition = match value {
                 Some(value) => substitute_variable(&precondition, &root, &mut |_| Some(value.clone())),
                 None => unit.unknowns.forget(&precondition, &root, statement),

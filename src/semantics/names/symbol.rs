@@ -100,10 +100,11 @@ impl Symbol {
     pub fn byte_size(&self) -> Option<i64> {
         let type_ = self.type_?;
         let element_size = if type_.is_character() { type_.length.unwrap_or(1) } else { type_.bytes()? };
-        let mut bounds = self.shape.iter().flat_map(|shape| &shape.bounds).filter(|_| !self.is_pointer);
-        bounds.try_fold(element_size, |size, bounds| {
-            size.checked_mul(bounds.upper?.checked_sub(bounds.lower?)?.checked_add(1)?.max(0))
-        })
+        if self.is_pointer {
+            return Some(element_size);
+        }
+        let mut bounds = self.shape.iter().flat_map(|shape| &shape.bounds);
+        bounds.try_fold(element_size, |size, bounds| size.checked_mul(bounds.extent()?))
     }
 
     /// Returns whether another name may denote the variable's storage, through a pointer or EQUIVALENCE.
@@ -321,6 +322,13 @@ pub struct Bounds {
     pub lower: Option<i64>,
     /// The upper bound, if it is constant.
     pub upper: Option<i64>,
+}
+
+impl Bounds {
+    /// Returns the number of elements in the dimension, if both bounds are constant.
+    pub fn extent(self) -> Option<i64> {
+        Some(self.upper?.checked_sub(self.lower?)?.checked_add(1)?.max(0))
+    }
 }
 
 /// The interface of a procedure.

@@ -62,8 +62,13 @@ impl<'p, 'f> EffectTable<'p, 'f> {
         if callees.is_empty() && is_broadcast(call) {
             return variables;
         }
-        let effects: Option<Vec<Rc<DirectChanges>>> =
-            callees.iter().map(|callee| self.direct_changes(callee.procedure).filter(|_| !callee.is_entry)).collect();
+        let effects: Option<Vec<Rc<DirectChanges>>> = callees
+            .iter()
+            .map(|callee| {
+                let changes = self.direct_changes(callee.procedure);
+                if callee.is_entry { None } else { changes }
+            })
+            .collect();
         let Some(effects) = effects.filter(|effects| !effects.is_empty()) else {
             return [variables, call.changed_variables.clone()].concat();
         };

@@ -195,10 +195,10 @@ impl<'f> LinkedProgram<'f> {
         let (file, code) = self.procedures[procedure];
         // The first node is that of the END statement.
         let end = code.nodes.first().map_or(0, |node| node.site.line);
-        let encloses_site =
-            move |branch: &&BuildBranch| branch.lines.contains(&site.line) && !branch.lines.contains(&end);
-        let branches = self.files[file].branches.iter().filter(move |_| site.file == 0);
-        branches.filter(encloses_site).map(|branch| branch.directives.as_str())
+        let encloses_site = move |branch: &&BuildBranch| {
+            site.file == 0 && branch.lines.contains(&site.line) && !branch.lines.contains(&end)
+        };
+        self.files[file].branches.iter().filter(encloses_site).map(|branch| branch.directives.as_str())
     }
 
     /// Formats a line of a procedure as `file:line`.

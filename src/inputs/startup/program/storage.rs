@@ -87,7 +87,7 @@ impl<'f> SlotTable<'f> {
     /// Returns a storage slot, followed by the slots of the components if the slot holds a structure.
     pub(crate) fn with_components(&self, slot: SlotNumber) -> impl Iterator<Item = SlotNumber> {
         let StorageSlot { key, declaration, .. } = self.get(slot);
-        let root = key.split(['%', '(']).next().filter(|_| declaration.variable.data_type.is_none());
+        let root = if declaration.variable.data_type.is_none() { key.split(['%', '(']).next() } else { None };
         let is_part = move |candidate: &SlotNumber| {
             self.get(*candidate).key.strip_prefix(key).is_some_and(|rest| rest.starts_with(['%', '(']))
         };

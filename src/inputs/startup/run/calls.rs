@@ -171,10 +171,11 @@ impl<'f> SymbolicExecutor<'_, 'f> {
                 Owner::Dummy(position) => frame.aliases.get(position).is_none_or(Option::is_none),
                 _ => !variable.is_shared,
             };
-            for slot in slot.filter(|_| is_local).into_iter().flat_map(|slot| self.effects.slots.with_components(slot))
-            {
-                state.set(slot, None);
-                state.set(slot + 1, None);
+            if is_local && let Some(slot) = *slot {
+                for slot in self.effects.slots.with_components(slot) {
+                    state.set(slot, None);
+                    state.set(slot + 1, None);
+                }
             }
         }
     }

@@ -100,9 +100,11 @@ impl<'f> SymbolicExecutor<'_, 'f> {
         let has_effect =
             matches!(code_node.kind, NodeKind::Assign(..) | NodeKind::Call(_) | NodeKind::Read(_) | NodeKind::Fail(_));
         let mut is_compiled = SymbolicValue::TRUE;
-        for directives in self.program.branch_directives(procedure, code_node.site).filter(|_| has_effect) {
-            let branch = *self.branch_conditions.entry(directives).or_insert_with(|| self.trace.builder.unknown());
-            is_compiled = self.builder().and(is_compiled, branch);
+        if has_effect {
+            for directives in self.program.branch_directives(procedure, code_node.site) {
+                let branch = *self.branch_conditions.entry(directives).or_insert_with(|| self.trace.builder.unknown());
+                is_compiled = self.builder().and(is_compiled, branch);
+            }
         }
         let [compiled_state, skipped_state] = self.fork(state, is_compiled, [LiteralRole::Test; 2]);
         let mut next = compiled_state.map_or(Vec::new(), |state| self.execute(node, state));

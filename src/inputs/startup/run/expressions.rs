@@ -19,7 +19,8 @@ impl MergeContext for SymbolicExecutor<'_, '_> {
         let declaration = self.effects.slots.get(slot).declaration;
         // Only a main program starts with the declared values. A named constant always has its value.
         let is_start = self.frames[0].code.is_main;
-        let initialiser = self.program.initial_value(declaration).filter(|_| is_start || !declaration.is_shared);
+        let initialiser =
+            if is_start || !declaration.is_shared { self.program.initial_value(declaration) } else { None };
         let value = match (initialiser, declaration.variable.data_type) {
             _ if slot % 2 == 1 && is_start => SymbolicValue::OMITTED,
             (Some(initialiser), Some(data_type)) if slot.is_multiple_of(2) => {

@@ -197,7 +197,9 @@ impl SymbolicExecutor<'_, '_> {
                     candidates.push(variable);
                     change
                 });
-                *common_change = change.filter(|_| *common_change == change);
+                if *common_change != change {
+                    *common_change = None;
+                }
             }
         }
         let is_private = |variable: &CodeVariable| {

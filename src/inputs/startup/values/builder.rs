@@ -58,8 +58,10 @@ impl ValueBuilder {
     }
 
     fn constant(&mut self, value: Data) -> SymbolicValue {
-        let key = postcard::to_stdvec(&value).ok().filter(|_| value != Data::Scalar(None));
-        let Some(key) = key else { return self.unknown() };
+        if value == Data::Scalar(None) {
+            return self.unknown();
+        }
+        let Ok(key) = postcard::to_stdvec(&value) else { return self.unknown() };
         if let Some(&existing_value) = self.by_constant.get(&key) {
             return existing_value;
         }

@@ -99,7 +99,9 @@ impl ValueGraph {
     pub(crate) fn dependencies(&self, values: &[SymbolicValue]) -> Vec<SymbolicValue> {
         let (mut visited, mut pending) = (FxHashSet::default(), values.to_vec());
         while let Some(value) = pending.pop() {
-            if let Some((_, operands)) = self.parts(value).filter(|_| visited.insert(value.0)) {
+            if let Some((_, operands)) = self.parts(value)
+                && visited.insert(value.0)
+            {
                 pending.extend(operands);
             }
         }

@@ -10,7 +10,7 @@ use camfort_semantics::names::SymbolId;
 use camfort_syntax::visit::{Access, walk_references};
 use camfort_syntax::{DoControl, ExpressionKind, IoOperation, Reference, StatementId, StatementKind};
 use fixedbitset::FixedBitSet;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::callee::{Callee, CalleeLookup};
 use super::variables::UnitVariables;
@@ -23,6 +23,8 @@ pub(crate) struct UnitChanges<'u> {
     callees: &'u dyn CalleeLookup,
     /// The variables and arrays that each statement may change.
     by_position: FxHashMap<FlowPosition, Vec<SymbolId>>,
+    /// The variables and arrays that any statement may change.
+    pub changed_symbols: FxHashSet<SymbolId>,
     /// The CALL and the function references of each statement, in source order.
     calls: FxHashMap<StatementId, Vec<Callee<'u>>>,
     /// The variables of the unit that pointers may point to.
@@ -75,7 +77,8 @@ impl<'u> UnitChanges<'u> {
             symbols.retain(|symbol| !unchanged_arguments.contains(symbol));
             symbols.extend(flow.effects.implicit_in(position..=position).filter_map(ImplicitEffect::variable));
         }
-        UnitChanges { variables, flow, callees, by_position, calls, pointer_targets, exposed_to_calls }
+        let changed_symbols = by_position.values().flatten().copied().collect();
+        UnitChanges { variables, flow, callees, by_position, changed_symbols, calls, pointer_targets, exposed_to_calls }
     }
 
     /// Returns the variables and arrays that the statement at a position may change.

@@ -93,6 +93,5 @@ fn may_change(lowering: &ExpressionLowering<'_>, node: &Formula) -> bool {
     let ExpressionLowering { variables, changes, .. } = *lowering;
     let Kind::Value(variable) = node.kind() else { return false };
     let Some(symbol) = variables.symbol_of(&variable.root) else { return !variable.is_constant };
-    changes.exposed_to_calls.contains(&variable.root)
-        || variables.flow.statements.indices().any(|position| changes.changed_at(position).contains(&symbol))
+    changes.exposed_to_calls.contains(&variable.root) || changes.changed_symbols.contains(&symbol)
 }

@@ -257,10 +257,9 @@ impl<'u> ExpressionLowering<'u> {
         if let Some(cached_value) = self.constants.borrow().get(&symbol) {
             return Some(cached_value.clone());
         }
-        let definition = self.initial_values.variable_value(symbol);
-        let definition = definition.filter(|_| !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS));
-        let Some((statement, value)) = definition else {
-            return Some(self.variables.value(symbol));
+        let (statement, value) = match self.initial_values.variable_value(symbol) {
+            Some(definition) if !limits::reached!(MAX_ASSOCIATIONS, depth >= MAX_ASSOCIATIONS) => definition,
+            _ => return Some(self.variables.value(symbol)),
         };
         // Its value may inquire about itself: `big = huge(big)`.
         self.constants.borrow_mut().insert(symbol, self.variables.value(symbol));
@@ -431,20 +430,19 @@ impl<'u> ExpressionLowering<'u> {
         let Kind::Value(variable) = array.kind() else { return None };
         let symbol = self.variables.symbol_of(&variable.root)?;
         let bounds = &self.resolved.symbol(symbol).shape.as_ref()?.bounds;
-        let bounds_of = |index: usize| bounds.get(index).and_then(|bounds| Some((bounds.lower?, bounds.upper)));
         match (name, dimension) {
             ("size", None) => {
-                let extents = (0..bounds.len())
-                    .map(|index| bounds_of(index).and_then(|(lower, upper)| Some((upper? - lower + 1).max(0))));
+                let extents = bounds.iter().map(|bounds| bounds.extent());
                 extents.collect::<Option<Vec<_>>>().map(|extents| build::integer(extents.iter().product()))
             }
             (_, Some(dimension)) => {
                 let index = usize::try_from(dimension.as_integer()?).ok()?.checked_sub(1)?;
-                let (lower, upper) = bounds_of(index)?;
+                let bounds = bounds.get(index)?;
+                let lower = bounds.lower?;
                 match name {
-                    "size" => Some(build::integer((upper? - lower + 1).max(0))),
+                    "size" => Some(build::integer(bounds.extent()?)),
                     "lbound" => Some(build::integer(lower)),
-                    _ => Some(build::integer(upper?)),
+                    _ => Some(build::integer(bounds.upper?)),
                 }
             }
             _ => None,
