@@ -23,3 +23,9 @@ pub use family::{Family, ProgramFamily};
 /// The families that need only one file and the declarations that it uses.
 pub const FILE_FAMILIES: &[&dyn Family] =
     &[&loops::Loops, &twins::Twins, &undefined::Undefined, &parallel::Parallel, &formats::Formats];
+
+/// Returns the item of an iterator that has exactly one.
+fn only_item<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
+    let first = items.next()?;
+    items.next().is_none().then_some(first)
+}

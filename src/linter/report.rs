@@ -93,8 +93,11 @@ impl Reporter<'_> {
 
 /// Removes the findings that depend on the control flow of a procedure whose constructs do not nest.
 fn remove_misread(tree: &Tree, findings: &mut Vec<Finding>) {
+    if tree.nesting_errors.is_empty() {
+        return;
+    }
     let location = |span| Location::from_span(&tree.source.texts, span);
-    for unit in tree.units.iter().filter(|_| !tree.nesting_errors.is_empty()) {
+    for unit in &tree.units {
         let [first, last] = [unit.first, unit.contains.unwrap_or(unit.last)].map(|id| tree.statements[id].span);
         let body = Span::new(first.start, last.end.max(first.start));
         if tree.nesting_errors.iter().any(|(span, _)| body.encloses(*span)) {

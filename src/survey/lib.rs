@@ -134,11 +134,12 @@ fn assignment(
             dimensionality: reads.iter().map(|read| read.indices.len()).max().unwrap_or(0) as u32,
             reference_count: classify::reference_count(reads) as u32,
             shape: classes.shape,
-            operator: array
-                .as_ref()
-                .ok()
-                .filter(|_| !paper_mode)
-                .and_then(|access| operator_class(&operator_of(computation, index, access)?.sum)),
+            operator: match array.as_ref() {
+                Ok(access) if !paper_mode => {
+                    operator_of(computation, index, access).and_then(|operator| operator_class(&operator.sum))
+                }
+                _ => None,
+            },
             outcome,
             specifications,
         }

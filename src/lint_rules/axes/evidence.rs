@@ -100,7 +100,10 @@ impl TieWeights {
             let declaration = dimension.bounds.iter().find(|bounds| !bounds.variables.is_empty());
             // A vector of constant or computed size is often a buffer for anything.
             let is_buffer = dimensions.len() == 1 && !dimension.bounds.is_empty();
-            let most_used = || dimension.subscripts.iter().max_by_key(|usage| usage.count).filter(|_| !is_buffer);
+            if is_buffer && declaration.is_none() {
+                continue;
+            }
+            let most_used = || dimension.subscripts.iter().max_by_key(|usage| usage.count);
             let Some(anchor) = declaration.or_else(most_used) else { continue };
             for usage in dimension.bounds.iter().chain(&dimension.subscripts) {
                 let count = usage.count - u32::from(std::ptr::eq(usage, anchor));
@@ -193,8 +196,9 @@ pub(super) fn collect(view: &FileView<'_>) -> FileAxes {
             arrays.push((array.key.clone(), dimensions));
         }
     }
-    let copy_source =
-        |value: &IndexSite| sites.sets[value.set].first().copied().filter(|_| value.origin == IndexOrigin::Variable);
+    let copy_source = |value: &IndexSite| {
+        if value.origin == IndexOrigin::Variable { sites.sets[value.set].first().copied() } else { None }
+    };
     let mut definitions: Vec<_> =
         sites.assignments.iter().map(|assignment| (assignment.variable, copy_source(&assignment.value))).collect();
     definitions.dedup();

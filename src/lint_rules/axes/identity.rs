@@ -110,7 +110,7 @@ impl<'t> Identities<'t> {
         let mut identity = DataIdentity {
             owner: String::new(),
             name: tree.names.text(symbol.name).to_owned(),
-            type_: symbol.type_.filter(|_| !is_missing),
+            type_: if is_missing { None } else { symbol.type_ },
             constant: if let SymbolKind::Parameter(value) = symbol.kind { value } else { None },
             is_local: false,
             is_allocatable: symbol.is_allocatable,
@@ -118,7 +118,7 @@ impl<'t> Identities<'t> {
         let is_imported = symbol.use_associated && symbol.declaration_span.is_none();
         if is_imported && let Some(origin) = self.resolved.origin(tree, id) {
             (identity.owner, identity.name) = (origin.module.to_owned(), origin.name.to_owned());
-        } else if let Some(unit) = self.resolved.unit_of_scope(symbol.scope).filter(|_| !is_missing) {
+        } else if !is_missing && let Some(unit) = self.resolved.unit_of_scope(symbol.scope) {
             let texts = &tree.source.texts;
             let unit_text = texts.index_at(tree.statements[tree.units[unit].first].span.start);
             let is_included = symbol.declaration_span.is_some_and(|span| texts.index_at(span.start) != unit_text);

@@ -241,7 +241,8 @@ impl<'t> IndexReader<'t> {
         let is_prefix = bounds[0].is_none_or(|lower| ShiftedExpression::new(lower) == ShiftedExpression::literal(1));
         let length =
             ends[1].variables.first().filter(|term| is_prefix && bounds[1].is_some_and(|end| end.span == term.span));
-        let length = length.filter(|_| ends[1].offset == 0 && ends[1].variables.len() == 1).map(|term| term.variable);
+        let length =
+            if ends[1].offset == 0 && ends[1].variables.len() == 1 { length.map(|term| term.variable) } else { None };
         self.sites.ranges.push(RangeSite {
             statement: self.statement,
             unit: self.unit,
@@ -258,8 +259,10 @@ impl<'t> IndexReader<'t> {
 
     /// Records an occurrence of an array with its subscripts or bounds.
     pub(super) fn add_tuple(&mut self, array: usize, role: TupleRole, span: Span, indices: SmallVec<[IndexSite; 3]>) {
-        for index in indices.iter().filter(|_| role == TupleRole::Declaration) {
-            self.sites.sets[index.set].iter().for_each(|&variable| self.sites.variables[variable].is_extent = true);
+        if role == TupleRole::Declaration {
+            for index in &indices {
+                self.sites.sets[index.set].iter().for_each(|&variable| self.sites.variables[variable].is_extent = true);
+            }
         }
         if indices.len() == self.sites.arrays[array].rank {
             let (statement, unit, enclosing_loop) = (self.statement, self.unit, self.innermost_loop());

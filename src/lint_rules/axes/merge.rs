@@ -124,7 +124,8 @@ impl ProgramEvidence {
             let sources = definitions.range((copy, None)..(copy + 1, None));
             let total: usize = sources.clone().map(|(_, count)| count).sum();
             let (&(_, source), &count) = sources.max_by_key(|&(_, count)| count)?;
-            source.filter(|_| count == total || self.variables[copy].key.starts_with("::") && 4 * count > 3 * total)
+            let is_dominant = count == total || self.variables[copy].key.starts_with("::") && 4 * count > 3 * total;
+            if is_dominant { source } else { None }
         };
         std::iter::successors(Some(variable), source).take(MAX_COPY_CHAIN).last().unwrap_or(variable)
     }

@@ -118,7 +118,8 @@ pub(super) fn solve(files: &[(&Path, &FileAxes)]) -> ProgramAxes {
     let ProgramEvidence { variables, indices, arrays, signatures, square_uses, origins, lengths, parts, .. } = program;
     let mut model = ProgramAxes { variables, indices, signatures, origins, lengths, ..ProgramAxes::default() };
     model.add_members(&partition, &groups);
-    let extent_axis = |variable: usize| model.axis_of(&[variable]).filter(|_| model.variables[variable].is_extent);
+    let extent_axis =
+        |variable: usize| if model.variables[variable].is_extent { model.axis_of(&[variable]) } else { None };
     model.parts = parts.into_iter().filter_map(|(part, whole)| extent_axis(part).zip(extent_axis(whole))).collect();
     let mut mixtures = model.add_ties(&partition);
     for (key, dimensions) in arrays {

@@ -18,6 +18,7 @@ use super::rules::MIXED_AXIS_RANGE;
 use super::sites::{BoundTerm, IndexOrigin, NO_VARIABLES, RangeSite, TupleRole};
 use super::subscripts::{cite_dimension, exchanged_with, is_permuted, unused_counter};
 use super::uses::{IndexUse, IndexUses, SuspectIndex};
+use crate::only_item;
 
 /// A range with one variable left blank, used to find similar ranges. It lists the variables in order, each with the
 /// end of the range at which it occurs. `None` is the blank.
@@ -105,7 +106,9 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
         for term in &wrong_terms {
             finding.blame(file.location(term.span), format!("not on {}", file.axis_phrase(&correct_variables)));
         }
-        if let Some(first) = uses.first().filter(|_| range.counter.is_some()) {
+        if range.counter.is_some()
+            && let Some(first) = uses.first()
+        {
             cite_use(file, &mut finding, first);
         }
         file.explain_contrast(&mut finding, &wrong_variables, &correct_variables);
@@ -158,8 +161,7 @@ impl<'c, 'f> RangeChecker<'c, 'f> {
                 vec![&text, &array],
             ),
         };
-        let mut foreign_terms = self.off_axis_terms(range, expected);
-        let foreign_term = foreign_terms.next().filter(|_| foreign_terms.next().is_none());
+        let foreign_term = only_item(self.off_axis_terms(range, expected));
         let reason = reason.or_else(|| self.size_doubt(range, first, foreign_term));
         let mut finding = file.finding(&MIXED_AXIS_RANGE, range.statement, reason, message);
         subjects.into_iter().for_each(|subject| finding.add_subject(subject));

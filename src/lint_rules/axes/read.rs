@@ -21,6 +21,7 @@ use super::sites::{
     ArgumentSite, AssignmentSite, CallWithAxes, DummySite, FileSites, IndexOrigin, IndexSite, NO_VARIABLES,
     PassedValue, ProcedureSite, TupleRole,
 };
+use crate::only_item;
 
 /// The maximum number of nested loops whose variables are tracked.
 const MAX_LOOPS: usize = 128;
@@ -58,7 +59,7 @@ fn switched_size(formula: &Expression) -> Option<&Expression> {
     walk_subexpressions(formula, &mut |expression| {
         names.extend(matches!(expression.kind, ExpressionKind::Reference(_)).then_some(expression))
     });
-    let mut sizes = <[_; 2]>::try_from(names).ok()?.into_iter().filter(|&size| {
+    let sizes = <[_; 2]>::try_from(names).ok()?.into_iter().filter(|&size| {
         let value = |rank| {
             constant_value(formula, &|operand| match as_name(operand) {
                 Some(_) => Some(if std::ptr::eq(operand, size) { ARBITRARY_SIZE } else { rank }),
@@ -67,7 +68,7 @@ fn switched_size(formula: &Expression) -> Option<&Expression> {
         };
         [2, 3].map(value).contains(&Some(ARBITRARY_SIZE)) && [1, 2].map(value).contains(&Some(1))
     });
-    sizes.next().filter(|_| sizes.next().is_none())
+    only_item(sizes)
 }
 
 struct SiteReader<'t>(IndexReader<'t>);
@@ -145,10 +146,13 @@ impl<'t> SiteReader<'t> {
             let (is_in_loop, tree, id) = (self.is_in_loop(), self.0.tree, self.0.statement);
             let is_conditional = tree.statements[id].kind.action().is_some()
                 || tree.constructs_around(id).next().is_some_and(|construct| construct.kind == ConstructKind::If);
-            let range =
-                self.0.innermost_loop().filter(|_| is_conditional && ShiftedExpression::new(expression).offset == 1);
-            let limit = range.and_then(|range| self.0.sites.ranges[range].length);
-            self.0.sites.parts.extend(limit.map(|limit| (variable, limit)));
+            if is_conditional
+                && let Some(range) = self.0.innermost_loop()
+                && ShiftedExpression::new(expression).offset == 1
+            {
+                let limit = self.0.sites.ranges[range].length;
+                self.0.sites.parts.extend(limit.map(|limit| (variable, limit)));
+            }
             let variable = &mut self.0.sites.variables[variable];
             variable.is_incremented |= variable.is_local && is_in_loop;
             return;
@@ -211,7 +215,10 @@ impl<'t> SiteReader<'t> {
         drop(exchanges);
         let [left, right] = [left, right].map(|operand| {
             let is_counter = operand.as_name().is_some_and(|name| self.0.loop_over(name.name).is_some());
-            let variable = self.0.designated_variable(operand).filter(|_| !is_counter)?;
+            let variable = self.0.designated_variable(operand)?;
+            if is_counter {
+                return None;
+            }
             Some(self.0.intern_set(smallvec![variable]))
         });
         left.zip(right)

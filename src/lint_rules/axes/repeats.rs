@@ -126,9 +126,10 @@ pub(super) fn repeated_subscripts(file: &AxisFile<'_>) -> Vec<Finding> {
             index.counter_range().is_some_and(|other_range| !uses_counter(tuple, other_range))
                 && is_clear(index.set, tuple.indices[first].set)
         });
-        let Some(omitted_index) = omitted_index.filter(|_| counts[&(tuple.array, first, second)] == (1, true)) else {
+        let Some(omitted_index) = omitted_index else { continue };
+        if counts[&(tuple.array, first, second)] != (1, true) {
             continue;
-        };
+        }
         let array = file.array_name(tuple);
         let message = format!("Subscripts {} and {} of '{array}' use the same loop variable", first + 1, second + 1);
         let mut finding = file.finding(&WRONG_AXIS_SUBSCRIPT, tuple.statement, None, message);

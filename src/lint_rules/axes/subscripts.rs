@@ -10,6 +10,7 @@ use super::reasons::AxisReason;
 use super::rules::WRONG_AXIS_SUBSCRIPT;
 use super::sites::{IndexOrigin, RangeSite, TupleRole};
 use super::uses::{IndexSource, IndexUse, IndexUses, SuspectIndex};
+use crate::only_item;
 
 /// Returns the X002 findings of a file, one for each distinct reference of a statement. The ranges in `reported_ranges`
 /// already have a finding.
@@ -143,7 +144,7 @@ pub(super) fn exchanged_with(file: &AxisFile<'_>, usage: &IndexUse<'_>) -> Optio
 pub(super) fn unused_counter<'f>(file: &'f AxisFile<'_>, usage: &IndexUse<'_>) -> Option<&'f RangeSite> {
     let ranges = &file.sites.ranges;
     let is_used = |range: usize| usage.tuple.indices.iter().any(|index| index.counter_range() == Some(range));
-    let mut candidates = std::iter::successors(usage.tuple.enclosing_loop, |&range| ranges[range].enclosing_loop)
+    let candidates = std::iter::successors(usage.tuple.enclosing_loop, |&range| ranges[range].enclosing_loop)
         .filter(|&range| file.axis(ranges[range].set) == Some(usage.expected.axis) && !is_used(range));
-    candidates.next().filter(|_| candidates.next().is_none()).map(|range| &ranges[range])
+    only_item(candidates).map(|range| &ranges[range])
 }

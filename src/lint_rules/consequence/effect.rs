@@ -265,8 +265,8 @@ impl<'a, 't> ValueTrace<'a, 't> {
             let StatementKind::InputOutput(output) = self.tree.statements[id].kind.executed_statement() else {
                 return None;
             };
-            Some(self.formatted_output(id, output)?.0)
-                .filter(|_| self.ends_branch_with(id, |last| self.may_be_failure(last)))
+            let log = self.formatted_output(id, output)?.0;
+            self.ends_branch_with(id, |last| self.may_be_failure(last)).then_some(log)
         };
         self.logs.get_or_init(|| self.tree.statements.indices().filter_map(log_of).collect()).contains(&destination)
     }

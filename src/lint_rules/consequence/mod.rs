@@ -99,7 +99,7 @@ impl Consequences<'_, '_> {
         let unreachable_reason = |unit| self.program?.unreachable_reason(self.file.view, unit);
         if matches!(statement.kind, declarative!()) {
             // Other files share a declaration that is included.
-            return unreachable_reason(unit).filter(|_| tree.source.texts.is_in_root(statement.span));
+            return if tree.source.texts.is_in_root(statement.span) { unreachable_reason(unit) } else { None };
         }
         let mut trace = ValueTrace::new(self.file.accesses(), unit, self.is_infeasible);
         if finding.rule.harm == Harm::Variable {

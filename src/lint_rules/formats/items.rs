@@ -32,8 +32,10 @@ pub(super) fn size(context: ExpressionContext<'_>, item: &Expression) -> Option<
 
 /// Returns the number of iterations of an implied DO with constant bounds and no step.
 pub(super) fn trip_count(context: ExpressionContext<'_>, implied_do: &ImpliedDo) -> Option<i64> {
+    if implied_do.step.is_some() {
+        return None;
+    }
     extent(context.integer_constant(&implied_do.lower), context.integer_constant(&implied_do.upper))
-        .filter(|_| implied_do.step.is_none())
 }
 
 /// Returns the size of the first operand that may be an array. The other operands conform with it.

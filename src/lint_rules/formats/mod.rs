@@ -137,7 +137,10 @@ fn declared_text(file: &FileContext<'_>, initial_values: &InitialValues<'_>, sym
     if let Some((_, value)) = initial_values.variable_value(symbol) {
         return constant_text(file.tree(), value, &|_| None);
     }
-    let origin = file.names().origin(file.tree(), symbol).filter(|_| file.view.configuration().is_primary())?;
+    if !file.view.configuration().is_primary() {
+        return None;
+    }
+    let origin = file.names().origin(file.tree(), symbol)?;
     let view = file.view.project().read(origin.file).ok()?;
     let (_, value) = InitialValues::new(view.tree(), view.names()).module_value(origin.module, origin.name)?;
     constant_text(view.tree(), value, &|_| None)
@@ -242,10 +245,12 @@ impl<'t> FormatControl<'t> {
         let successor =
             |&position: &usize| if position + 1 < self.letters.len() { position + 1 } else { self.reversion };
         let next: NextDescriptors = accepting_positions.map(successor).collect();
-        match type_.zip(positions.last()).filter(|_| next.is_empty()) {
-            Some((type_, &position)) => Err(Mismatch { item, type_, letter: self.letters.get(position).copied() }),
-            None => Ok(next),
+        if next.is_empty()
+            && let Some((type_, &position)) = type_.zip(positions.last())
+        {
+            return Err(Mismatch { item, type_, letter: self.letters.get(position).copied() });
         }
+        Ok(next)
     }
 }
 

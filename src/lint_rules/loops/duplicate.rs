@@ -438,7 +438,7 @@ impl<'t> DuplicateSearch<'_, 't> {
             else {
                 return None;
             };
-            Some(condition).filter(|_| !tree.is_from_macro(header))
+            (!tree.is_from_macro(header)).then_some(condition)
         });
         let [(first_index, first), (index, second)] = self.find_repeat(conditions)?;
         let body = |branch: usize| {

@@ -79,7 +79,10 @@ impl<'t> LoopFile<'t> {
     pub(super) fn extremum_arguments<'r>(&self, id: StatementId, reference: &'r Reference) -> Vec<&'r Expression> {
         let function = reference.arguments().nth(1).and_then(|_| self.context(id).intrinsic(reference));
         let is_extremum = function.is_some_and(|(function, _)| matches!(function.name, "min" | "max"));
-        reference.arguments().filter(|_| is_extremum).filter_map(Argument::expression).collect()
+        if !is_extremum {
+            return Vec::new();
+        }
+        reference.arguments().filter_map(Argument::expression).collect()
     }
 
     pub(super) fn location(&self, span: Span) -> Location {
@@ -136,7 +139,8 @@ fn written_bounds(tree: &Tree, resolved: &Resolved) -> FxHashMap<ArrayKey, Vec<O
         for (entity, shape) in statement.kind.shapes() {
             let Some(symbol) = symbol(entity.name.name) else { continue };
             let array = resolved.symbol(symbol);
-            let range = |(index, dimension)| declared_range(dimension).filter(|_| !array.is_placeholder_bound(index));
+            let range =
+                |(index, dimension)| if array.is_placeholder_bound(index) { None } else { declared_range(dimension) };
             let bounds = shape.dimensions.iter().enumerate().map(range).collect();
             record(ArrayKey { symbol, components: Vec::new() }, bounds);
         }

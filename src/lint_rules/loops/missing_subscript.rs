@@ -18,6 +18,7 @@ use super::reasons::LoopReason;
 use super::rules::{LOOP_REPEATS_ASSIGNMENT, WHOLE_ARRAY_IN_LOOP};
 use super::unit::{CountedLoop, LoopUnit, MAX_REFERENCES};
 use crate::context::{Mention, MentionContext};
+use crate::only_item;
 
 /// The maximum number of loops around an assignment that is examined. The work grows with the square of this number.
 const MAX_DEPTH: u32 = 32;
@@ -268,8 +269,11 @@ impl<'u, 't> LoopStore<'u, 't> {
         let has_same_rank = open_dimensions.len() > 1 && indexing_count == open_dimensions.len();
         let matches = open_dimensions.iter().filter_map(|&dimension| Some((dimension, loop_over(dimension)?)));
         let best_match = matches.max_by_key(|(_, do_loop)| do_loop.id);
-        let (dimension, do_loop) =
-            best_match.or_else(|| Some((open_dimensions[0], *loops.first()?)).filter(|_| has_same_rank))?;
+        let (dimension, do_loop) = match best_match {
+            Some(best_match) => best_match,
+            None if has_same_rank => (open_dimensions[0], *loops.first()?),
+            None => return None,
+        };
         let reasons = self.fill_doubts(do_loop, dimension, has_same_rank)?;
         let span = self.target.span();
         let (target, counter) = (file.quote(self.id, span), file.quote(do_loop.header, do_loop.variable.span));
@@ -303,7 +307,10 @@ impl<'u, 't> LoopStore<'u, 't> {
             }
             subscripts.push(text);
         }
-        let last = self.target.parts.last().filter(|_| self.part + 1 == self.target.parts.len())?;
+        if self.part + 1 != self.target.parts.len() {
+            return None;
+        }
+        let last = self.target.parts.last()?;
         let name = Span::new(self.target.span().start, last.name.span.end);
         Some(format!("{}({})", file.text(self.id, name), subscripts.join(",")))
     }
@@ -337,7 +344,7 @@ impl<'u, 't> LoopStore<'u, 't> {
     fn displaced_dimension(&self, do_loop: &CountedLoop<'_>) -> Option<(usize, &'t Expression)> {
         let names =
             || self.subscripts.iter().filter_map(|subscript| ShiftedExpression::new(subscript.expression()?).name);
-        let mut candidates = self.subscripts.iter().enumerate().filter_map(|(dimension, argument)| {
+        let candidates = self.subscripts.iter().enumerate().filter_map(|(dimension, argument)| {
             let subscript = argument.expression()?;
             let index = ShiftedExpression::new(subscript);
             // A dimension that has a loop variable of its own is not displaced, unless that variable occurs twice.
@@ -351,7 +358,7 @@ impl<'u, 't> LoopStore<'u, 't> {
                 self.unit.runs_over(do_loop, &self.array, dimension) || is_bound && !self.unit.uses_counter(do_loop);
             (is_candidate && !has_own_counter).then_some((dimension, subscript))
         });
-        candidates.next().filter(|_| candidates.next().is_none())
+        only_item(candidates)
     }
 
     /// Returns `None` if assigning the same element in each iteration may be intended. Otherwise returns the reasons

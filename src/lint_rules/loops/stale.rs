@@ -21,6 +21,7 @@ use super::reasons::LoopReason;
 use super::rules::STALE_LOOP_VARIABLE;
 use super::unit::{CountedLoop, LoopUnit};
 use crate::context::{Mention, MentionContext, SubscriptSite};
+use crate::only_item;
 
 /// The maximum number of reaching definitions that are examined for one read.
 pub(super) const MAX_DEFINITIONS: usize = 64;
@@ -93,8 +94,11 @@ fn initialised_by_data(unit: &LoopUnit<'_, '_>) -> FxHashSet<SymbolId> {
     let (tree, mut symbols) = (unit.file.tree, FxHashSet::default());
     for &id in unit.flow.statements.iter().filter(|&&id| matches!(tree.statements[id].kind, StatementKind::Data(_))) {
         walk_references(&tree.names, &tree.statements[id].kind, &mut |reference, access| {
-            let first = reference.parts.first().filter(|_| access == Access::Initialized);
-            symbols.extend(first.and_then(|first| unit.file.resolved.symbol_at(id, first.name.name)));
+            if access == Access::Initialized
+                && let Some(first) = reference.parts.first()
+            {
+                symbols.extend(unit.file.resolved.symbol_at(id, first.name.name));
+            }
         });
     }
     symbols
@@ -258,10 +262,10 @@ fn complete_finding(unit: &LoopUnit<'_, '_>, finding: &mut Finding, suspects: &[
 /// over that dimension and whose variable is missing from the array reference.
 fn intended_counter<'u, 't>(unit: &'u LoopUnit<'_, 't>, read: &Mention<'_>) -> Option<&'u CountedLoop<'t>> {
     let site = subscript_site(read)?;
-    let mut candidates = unit.loops_around(read.position).filter(|do_loop| {
+    let candidates = unit.loops_around(read.position).filter(|do_loop| {
         !has_subscript(&site, do_loop.variable.name) && unit.runs_over(do_loop, &site.key(), site.dimension)
     });
-    candidates.next().filter(|_| candidates.next().is_none())
+    only_item(candidates)
 }
 
 fn has_subscript(site: &SubscriptSite<'_>, name: Name) -> bool {

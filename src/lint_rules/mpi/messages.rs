@@ -30,9 +30,9 @@ pub(super) fn findings(view: &FileView<'_>, transfers: &Transfers) -> Vec<Findin
             let is_conditional = tree.construct_of[id].is_some() || statement.kind.action().is_some();
             let choice = is_conditional.then(|| (tree.unit_of[id], call.parts[0].name.name, form(message.buffer)));
             let holds_with = |names| CallSite { names, ..site }.wrong_datatype(&message).is_some();
-            match site.wrong_datatype(&message).filter(|_| in_any_build.as_ref().is_none_or(holds_with)) {
-                Some(finding) => findings.push((choice, finding)),
-                None => matching_choices.extend(choice),
+            match site.wrong_datatype(&message) {
+                Some(finding) if in_any_build.as_ref().is_none_or(holds_with) => findings.push((choice, finding)),
+                _ => matching_choices.extend(choice),
             }
         }
     }

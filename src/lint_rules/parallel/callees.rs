@@ -40,7 +40,7 @@ pub(super) fn calls<'t>(file: &ParallelFile<'t>, statement: StatementId) -> Vec<
             class => matches!(class, Some(PartClass::Function | PartClass::StatementFunction | PartClass::Unknown)),
         };
         if access == Access::Called || !last.lists.is_empty() && !access.requires_variable() && is_function() {
-            let symbol = resolved.symbol_at(statement, last.name.name).filter(|_| reference.parts.len() == 1);
+            let symbol = if reference.parts.len() == 1 { resolved.symbol_at(statement, last.name.name) } else { None };
             let unit = symbol.and_then(|symbol| file.accesses.procedures.certain_unit(symbol));
             calls.push(RegionCall { statement, reference, name, symbol, unit });
         }
@@ -126,7 +126,9 @@ pub(super) fn static_writes<'f>(file: &'f ParallelFile<'_>, first: UnitId) -> Ve
     let mut writes: Vec<CalleeWrite<'f>> = Vec::new();
     let mut units = vec![(first, true)];
     let mut next = 0;
-    while let Some(&(id, is_always_called)) = units.get(next).filter(|_| !limits::exceeds!(next, MAX_CALLEES)) {
+    while let Some(&(id, is_always_called)) = units.get(next)
+        && !limits::exceeds!(next, MAX_CALLEES)
+    {
         next += 1;
         if is_thread_aware(file, id) {
             continue;
@@ -157,8 +159,11 @@ fn is_static_write(file: &ParallelFile<'_>, unit: &UnitAccesses, access: &DataAc
     let variable = file.resolved.symbol(access.variable.symbol);
     let starts_at_constant = |term_variable| {
         let value = unit.value_info(term_variable);
-        let counter = value.scope.filter(|_| value.origin == ValueOrigin::Counter).map(|id| &unit.loops[id].counter);
-        counter.and_then(Option::as_ref).is_some_and(|counter| counter.first.as_constant().is_some())
+        if value.origin != ValueOrigin::Counter {
+            return false;
+        }
+        let counter = value.scope.and_then(|id| unit.loops[id].counter.as_ref());
+        counter.is_some_and(|counter| counter.first.as_constant().is_some())
     };
     let is_same_in_every_call = |subscript: &AccessSubscript| match subscript {
         AccessSubscript::Index(index) => !any_variable(index, &mut |term_variable| !starts_at_constant(term_variable)),

@@ -152,10 +152,11 @@ impl<'c, 'f> DirectiveEdit<'c, 'f> {
     /// Creates the edit for some advice. Returns `None` if the text comes from a macro, covers several lines, or names
     /// the variable only through its common block or a DO CONCURRENT locality.
     fn new(file: &ParallelFile<'_>, construct: &'c ParallelConstruct<'f>, advice: &ClauseAdvice) -> Option<Self> {
-        let old = match construct.listed_sharing(advice.symbol).filter(|_| must_leave_clause(construct, advice.symbol))
-        {
-            Some(attribute) => Some(attribute.listing_clause.filter(|clause| clause.common_blocks.is_empty())?),
-            None => None,
+        let old = match construct.listed_sharing(advice.symbol) {
+            Some(attribute) if must_leave_clause(construct, advice.symbol) => {
+                Some(attribute.listing_clause.filter(|clause| clause.common_blocks.is_empty())?)
+            }
+            _ => None,
         };
         let span = old.map_or(Span::new(construct.span.end, construct.span.end), |old| old.span);
         let is_from_macro = match construct.directive {

@@ -39,7 +39,10 @@ pub(super) fn findings(nest: &ConstructNest<'_, '_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut reported_span = None;
     for (bound, value) in bounds.iter().zip(values) {
-        let Some(value) = value.filter(|_| reported_span != Some(bound.section_span)) else { continue };
+        if reported_span == Some(bound.section_span) {
+            continue;
+        }
+        let Some(value) = value else { continue };
         if let Some(finding) =
             bound.too_large_finding(nest, &unit, &value).or_else(|| bound.too_small_finding(nest, &unit, &value))
         {

@@ -35,8 +35,10 @@ impl DeviceTemporaries {
     pub(super) fn into_findings(self) -> Vec<Finding> {
         let is_convention = self.0.len() > MAX_LOOPS_SHARING_TEMPORARY;
         let mut findings: Vec<Finding> = self.0.into_iter().flatten().collect();
-        for finding in findings.iter_mut().filter(|_| is_convention) {
-            finding.lower_severity(ParallelReason::DeviceConvention);
+        if is_convention {
+            for finding in &mut findings {
+                finding.lower_severity(ParallelReason::DeviceConvention);
+            }
         }
         findings
     }
@@ -125,7 +127,7 @@ impl LoopParallelism {
                     None => has_any(&["gang", "worker", "vector"]),
                 };
                 let is_outermost = nest.find_enclosing(construct.parent, &[Loop]).is_none() || has_any(&["gang"]);
-                let binding_construct = compute_index.filter(|_| is_outermost).unwrap_or(index);
+                let binding_construct = if is_outermost { compute_index.unwrap_or(index) } else { index };
                 let sharing =
                     if compute_index.is_some() { ImplicitSharing::PrivateScalars } else { ImplicitSharing::Unknown };
                 let is_serial = has_any(&["seq", "auto"])
@@ -139,7 +141,7 @@ impl LoopParallelism {
                 // The threads of a single team still divide the loop of DISTRIBUTE PARALLEL DO.
                 let team = if construct.has_any_leaf(&[Parallel]) && !is_across_teams { Some(index) } else { team };
                 let is_task = construct.has_any_leaf(&[Taskloop]);
-                let binding_construct = team.filter(|_| !is_task).unwrap_or(index);
+                let binding_construct = if is_task { index } else { team.unwrap_or(index) };
                 let sharing =
                     if team.is_some() || is_task { ImplicitSharing::Shared } else { ImplicitSharing::Unknown };
                 let is_doacross = construct.clause("ordered").is_some_and(|clause| !clause.items.is_empty());

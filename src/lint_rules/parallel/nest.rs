@@ -71,7 +71,10 @@ impl<'f> ParallelConstruct<'f> {
 
     /// Returns the data-sharing attribute that a variable gets from a clause that lists it, or from a DEFAULT clause.
     pub(super) fn sharing(&self, symbol: SymbolId) -> Option<SharingClause<'f>> {
-        self.listed_sharing(symbol).or(self.default_sharing.filter(|_| !self.is_counter(symbol)))
+        match self.listed_sharing(symbol) {
+            None if self.default_sharing.is_some() && !self.is_counter(symbol) => self.default_sharing,
+            listed_sharing => listed_sharing,
+        }
     }
 
     /// Tests whether the construct has a private copy of a variable that is not initialised from the value outside.
@@ -125,7 +128,9 @@ impl<'f, 't> ConstructNest<'f, 't> {
             // The clauses of a directive on the loop take the place of its locality.
             let has_directive =
                 || directives.regions[regions.clone()].iter().any(|region| region.statements.start == statement);
-            if let Some(header) = concurrent_header(&tree.statements[statement].kind).filter(|_| !has_directive()) {
+            if let Some(header) = concurrent_header(&tree.statements[statement].kind)
+                && !has_directive()
+            {
                 let nest = concurrent_nest.get_or_insert_with(|| ConstructNest::empty(file, id, None));
                 nest.add_concurrent(statement, header);
             }
@@ -146,12 +151,15 @@ impl<'f, 't> ConstructNest<'f, 't> {
         let mut counters = FxHashSet::default();
         for inner_loop in self.loops_in(statements.clone()).map(|id| &self.unit.loops[id]) {
             counters.extend(inner_loop.counter.as_ref().map(|counter| counter.symbol));
-            let header = concurrent_header(&self.file.tree.statements[inner_loop.header].kind);
-            let localities = header.filter(|_| self.api.is_some()).into_iter().flat_map(|header| &header.locality);
-            let locals =
-                localities.filter(|locality| self.file.tree.names.text(locality.keyword.name).starts_with("local"));
-            let names = locals.flat_map(|locality| &locality.names);
-            counters.extend(names.filter_map(|&name| self.file.symbol(inner_loop.header, name)));
+            if self.api.is_some()
+                && let Some(header) = concurrent_header(&self.file.tree.statements[inner_loop.header].kind)
+            {
+                let localities = header.locality.iter();
+                let locals =
+                    localities.filter(|locality| self.file.tree.names.text(locality.keyword.name).starts_with("local"));
+                let names = locals.flat_map(|locality| &locality.names);
+                counters.extend(names.filter_map(|&name| self.file.symbol(inner_loop.header, name)));
+            }
         }
         ParallelConstruct {
             directive: None,

@@ -160,8 +160,10 @@ impl<'a, 'n, 'f, 't> ClauseChange<'a, 'n, 'f, 't> {
     /// Tests whether a clause that stays, on the directive or inside its construct, names the variable.
     fn is_in_other_clause(&self) -> bool {
         let (construct, symbol) = (self.construct, self.advice.symbol);
-        let listing = construct.listed_sharing(symbol).filter(|_| must_leave_clause(construct, symbol));
-        let old = listing.and_then(|attribute| attribute.listing_clause);
+        let old = match construct.listed_sharing(symbol) {
+            Some(attribute) if must_leave_clause(construct, symbol) => attribute.listing_clause,
+            _ => None,
+        };
         let returns_result = |clause: &Clause| {
             matches!(self.advice.clause, NewClause::Reduction(_))
                 && (clause.name == "copy" || clause.name == "map" && matches!(&*clause.modifiers, "" | "tofrom"))

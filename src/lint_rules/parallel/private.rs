@@ -57,8 +57,11 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         }
         findings.extend(carried_values(nest, construct_index));
         for variable in variables.iter().filter(|variable| variable.is_fully_tracked()) {
-            let finding = variable.check_uninitialised().or_else(|| variable.check_lost_value());
-            findings.extend(finding.filter(|_| !file.threadprivate.may_be_threadprivate(variable.symbol)));
+            if let Some(finding) = variable.check_uninitialised().or_else(|| variable.check_lost_value())
+                && !file.threadprivate.may_be_threadprivate(variable.symbol)
+            {
+                findings.push(finding);
+            }
         }
     }
     with_replacements(effects, findings)
@@ -68,13 +71,16 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
 /// gets the value of whichever iteration its thread ran before.
 fn carried_values(nest: &ConstructNest<'_, '_>, index: usize) -> Vec<AdvisedFinding> {
     let (file, unit, construct) = (nest.file, nest.unit, &nest.constructs[index]);
+    if construct.loops.is_empty() {
+        return Vec::new();
+    }
     let clause_of = |symbol| {
         construct
             .listed_sharing(symbol)
             .filter(|clause| clause.listing_clause.is_some_and(|listing| listing.name == "firstprivate"))
     };
     let mut by_symbol: BTreeMap<SymbolId, Vec<&DataAccess>> = BTreeMap::new();
-    for access in nest.accesses_in(&construct.statements).iter().filter(|_| !construct.loops.is_empty()) {
+    for access in nest.accesses_in(&construct.statements) {
         if clause_of(access.variable.symbol).is_some() {
             by_symbol.entry(access.variable.symbol).or_default().push(access);
         }
@@ -101,10 +107,10 @@ fn carried_values(nest: &ConstructNest<'_, '_>, index: usize) -> Vec<AdvisedFind
             writes.iter().all(is_excluded)
                 && stored_in.is_some_and(|target| nest.is_shared(target, read.statement, index))
         };
-        let read = reads
-            .iter()
-            .find(is_carried)
-            .filter(|_| accesses.iter().all(is_plain) && writes.iter().all(stores_element))?;
+        let read = reads.iter().find(is_carried)?;
+        if !accesses.iter().all(is_plain) || !writes.iter().all(stores_element) {
+            return None;
+        }
         let name = file.variable_name(read);
         let message = format!("'{name}' is private, so it does not keep its value from the previous iteration");
         let reason = Some(ParallelReason::CarriedValue);
@@ -233,7 +239,10 @@ impl<'f> PrivateVariable<'_, '_, 'f, '_> {
                 ]);
                 return Some(self.uninitialised_finding(reason, read, definition, None));
             }
-            let Some(definition) = definition.filter(|_| !read.is_masked) else { continue };
+            if read.is_masked {
+                continue;
+            }
+            let Some(definition) = definition else { continue };
             let invariance = invariance.get_or_insert_with(|| Invariance::new(self.effects, self.construct_index));
             let skip_conditions = writes.iter().map(|write| invariance.invariant_part(&write.guard).not());
             let conditions: Vec<Condition> = skip_conditions

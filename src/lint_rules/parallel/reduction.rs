@@ -38,14 +38,16 @@ fn reduction_operator(nest: &ConstructNest<'_, '_>, access: &DataAccess) -> Opti
         return (is_less || is_greater).then_some(if is_less == is_variable(second) { "min" } else { "max" });
     }
     if let ExpressionKind::Reference(function) = &value.kind {
-        let name = ["max", "min"].into_iter().find(|&name| name == file.tree.names.text(function.parts[0].name.name));
-        return name.filter(|_| function.arguments().filter_map(|argument| argument.expression()).any(is_variable));
+        let name =
+            ["max", "min"].into_iter().find(|&name| name == file.tree.names.text(function.parts[0].name.name))?;
+        return function.arguments().filter_map(|argument| argument.expression()).any(is_variable).then_some(name);
     }
     let ExpressionKind::Binary(operations) = &value.kind else { return None };
     match operations.rest.iter().find(|(_, operand)| is_variable(operand)) {
         Some((BinaryOperator::Subtract, _)) => None,
         Some((operator, _)) => reduction_identifier(operator),
-        None => reduction_identifier(&operations.rest.first().filter(|_| is_variable(&operations.first))?.0),
+        None if is_variable(&operations.first) => reduction_identifier(&operations.rest.first()?.0),
+        None => None,
     }
 }
 

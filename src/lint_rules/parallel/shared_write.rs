@@ -159,7 +159,8 @@ impl<'t> SharedWrite<'_, '_, '_, 't> {
     pub(super) fn finding(&self, reason: Option<ParallelReason>) -> AdvisedFinding {
         let (nest, file) = (self.effects.nest, self.effects.nest.file);
         let construct = &nest.constructs[self.construct_index];
-        let hidden_write = self.write.callee_write.filter(|_| self.write.is_hidden).map(|callee| callee.access);
+        let hidden_write =
+            if self.write.is_hidden { self.write.callee_write.map(|callee| callee.access) } else { None };
         let write = hidden_write.unwrap_or(&self.write.data);
         let name = file.variable_name(write);
         let writers = if construct.loops.is_empty() { "all threads" } else { "several parallel iterations" };

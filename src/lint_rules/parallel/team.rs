@@ -29,8 +29,11 @@ use super::shared_write::SharedWrite;
 /// Returns the conflicts between the threads of each team in a unit, at most one for each variable in a team.
 pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
     let nest = effects.nest;
+    if nest.api != Some(DirectiveApi::OpenMp) {
+        return Vec::new();
+    }
     let mut findings = Vec::new();
-    for (index, construct) in nest.analysable_constructs().filter(|_| nest.api == Some(DirectiveApi::OpenMp)) {
+    for (index, construct) in nest.analysable_constructs() {
         let is_team = construct.has_any_leaf(&[Parallel, Teams])
             && !construct.has_any_leaf(&[Do, Loop, Distribute, Workshare, Master, Masked]);
         if !is_team || has_one_thread(nest, index) {
@@ -41,9 +44,12 @@ pub(super) fn findings(effects: &NestEffects<'_, '_, '_>) -> Vec<Finding> {
         team.barriers = team.find_barriers();
         let is_shared = |access: &DataAccess| nest.is_shared(access.variable.symbol, access.statement, index);
         for accesses in effects.written_variables(&construct.statements, &is_shared) {
-            let finding = team.worst_conflict(&accesses);
             let symbol = accesses[0].data.variable.symbol;
-            findings.extend(finding.filter(|_| !nest.file.threadprivate.may_be_threadprivate(symbol)));
+            if let Some(finding) = team.worst_conflict(&accesses)
+                && !nest.file.threadprivate.may_be_threadprivate(symbol)
+            {
+                findings.push(finding);
+            }
         }
     }
     with_replacements(effects, findings)

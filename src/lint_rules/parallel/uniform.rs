@@ -114,7 +114,9 @@ impl<'a, 'n, 'f, 't> UniformValues<'a, 'n, 'f, 't> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "any other statement may differ between threads")]
     fn has_uniform_operands(&mut self, write: &CertainAccess<'_>) -> bool {
         let (nest, id) = (self.effects.nest, write.data.statement);
-        if let Some(callee) = write.callee_write.filter(|_| write.is_hidden) {
+        if write.is_hidden
+            && let Some(callee) = write.callee_write
+        {
             return callee.is_from_static_data;
         }
         let is_in_operands = |access: &&DataAccess| match nest.file.tree.statements[id].kind.executed_statement() {

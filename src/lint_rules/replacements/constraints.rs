@@ -163,7 +163,8 @@ impl<'v> ResolvedStatement<'v> {
 
     /// Describes an actual argument that does not suit its dummy argument.
     fn argument_violation(&self, call: &Reference) -> Option<String> {
-        let (names, symbol) = (&self.tree.names, self.symbol(call).filter(|_| call.parts.len() == 1));
+        let names = &self.tree.names;
+        let symbol = if call.parts.len() == 1 { self.symbol(call) } else { None };
         let bound = self.resolved.binding_of(self.tree, self.id, call);
         let is_intrinsic = symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Intrinsic));
         let is_generic = symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Generic { .. }));

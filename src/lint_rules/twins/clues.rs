@@ -226,7 +226,8 @@ impl<'c, 't> ClueFinder<'c, 't> {
                 }
             }
         }
-        if let Some((position, old, new)) = self.corrections().next().filter(|_| self.suspect.kind == SiteKind::Indices)
+        if self.suspect.kind == SiteKind::Indices
+            && let Some((position, old, new)) = self.corrections().next()
         {
             clues.set_count(Clue::IndexSeen, usage.index_occurrences(self.suspect, position, old));
             clues.set_count(Clue::ExpectedIndexSeen, usage.index_occurrences(self.suspect, position, new));

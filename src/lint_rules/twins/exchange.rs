@@ -81,7 +81,9 @@ fn shifted_variables(sites: &[TwinSite<'_>]) -> SmallVec<[Name; MAX_AXES]> {
     let mut variables = SmallVec::new();
     for site in sites.iter().filter(|site| site.kind == SiteKind::Indices) {
         for (index, source_index) in site.value.iter().zip(&site.written_indices) {
-            if let Some(variable) = index.name().filter(|_| index.offset != 0 && !source_index.is_bound)
+            if let Some(variable) = index.name()
+                && index.offset != 0
+                && !source_index.is_bound
                 && variables.len() < MAX_AXES
                 && !variables.contains(&variable)
             {

@@ -6,6 +6,7 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::site::{IndexBase, OffsetIndex, SiteValue, WrittenIndex};
+use crate::only_item;
 
 /// The scalars that hold a loop variable plus a constant, such as `ip` after `ip = i + 1` or `ip = min(i + 1, n)`.
 #[derive(Default, Debug)]
@@ -34,14 +35,16 @@ impl NeighbourNames {
 fn neighbour_index(tree: &Tree, value: &Expression) -> Option<OffsetIndex> {
     let shifted_index = |expression| {
         let ShiftedExpression { name, offset, .. } = ShiftedExpression::new(expression);
-        name.filter(|_| offset != 0).map(|name| OffsetIndex { base: IndexBase::Word(name), offset })
+        if offset == 0 {
+            return None;
+        }
+        name.map(|name| OffsetIndex { base: IndexBase::Word(name), offset })
     };
     if let Some(call) = as_reference(value) {
         if !matches!(tree.names.text(call.parts.first()?.name.name), "min" | "max" | "min0" | "max0") {
             return None;
         }
-        let mut neighbours = call.arguments().filter_map(|argument| shifted_index(argument.expression()?));
-        return neighbours.next().filter(|_| neighbours.next().is_none());
+        return only_item(call.arguments().filter_map(|argument| shifted_index(argument.expression()?)));
     }
     shifted_index(value)
 }
@@ -120,5 +123,8 @@ fn scalar_component(expression: &Expression) -> Option<Name> {
     variables.retain(|(_, term)| !matches!(term.kind, ExpressionKind::Literal(_)));
     let [(false, term)] = variables[..] else { return None };
     let parts = &as_reference(term)?.parts;
-    parts.last().filter(|_| parts.iter().all(|part| part.lists.is_empty())).map(|part| part.name.name)
+    if parts.iter().any(|part| !part.lists.is_empty()) {
+        return None;
+    }
+    parts.last().map(|part| part.name.name)
 }

@@ -115,7 +115,7 @@ impl<'f, 't> TwinPairs<'f, 't> {
                 let members = buckets.entry(key_of((class, key, fragment.sum_start))).or_default();
                 for (rank, &partner) in members.iter().rev().take(partner_count).enumerate() {
                     if is_selected(fragment.statement) || is_selected(file.fragments[partner].statement) {
-                        pairs.try_pair([partner, id], Some(rank).filter(|_| class == 0 && rank < 2));
+                        pairs.try_pair([partner, id], (class == 0 && rank < 2).then_some(rank));
                     }
                 }
                 members.push(id);
@@ -196,8 +196,9 @@ impl<'f, 't> TwinPairs<'f, 't> {
         let [earlier, later] = fragments.map(|fragment| &self.file.fragments[fragment]);
         let (shorter_length, longer_length) =
             (earlier.sites.len().min(later.sites.len()), earlier.sites.len().max(later.sites.len()));
-        let sibling_rank =
-            rank.filter(|_| self.distance(fragments) <= MAX_SIBLING_DISTANCE && earlier.unit == later.unit);
+        let are_siblings =
+            rank.is_some() && self.distance(fragments) <= MAX_SIBLING_DISTANCE && earlier.unit == later.unit;
+        let sibling_rank = if are_siblings { rank } else { None };
         let mut index = None;
         if 3 * shorter_length >= longer_length {
             let matching =

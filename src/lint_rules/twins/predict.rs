@@ -232,7 +232,7 @@ impl<'c, 't> SitePredictor<'c, 't> {
             (None, None) if old != new => NameChange::from_digits(old.offset, new.offset).into_iter().collect(),
             _ => SmallVec::new(),
         });
-        let name = old.name().filter(|_| kind != SiteKind::Number).map(|name| (name, names.text(name)));
+        let name = if kind == SiteKind::Number { None } else { old.name().map(|name| (name, names.text(name))) };
         for (changes, is_own_substitution) in [(substitution, true), (&self.block, false)] {
             let mut add = |prediction: OffsetIndex, source, count: usize, is_itself: bool| {
                 let other_count = count - usize::from(is_own_substitution && is_itself);

@@ -119,7 +119,9 @@ fn subjects(context: &TwinContext<'_, '_>, site: &TwinSite<'_>) -> Vec<String> {
 fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<String> {
     let (support, mut remarks) = (suspicion.support, Vec::new());
     let mirrored_count = support.get(PredictionSource::Transposition).saturating_sub(1);
-    if let Some(exchange) = expected_exchange(context, suspicion.comparison).filter(|_| mirrored_count > 0) {
+    if mirrored_count > 0
+        && let Some(exchange) = expected_exchange(context, suspicion.comparison)
+    {
         let mut variables = [exchange.0, exchange.1].map(|variable| context.tree.names.text(variable));
         variables.sort_unstable();
         let ([first, second], references) = (variables, counted(mirrored_count, "other reference"));
@@ -157,7 +159,7 @@ fn evidence(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion) -> Vec<Str
 fn quoted_text(context: &TwinContext<'_, '_>, suspicion: &TwinSuspicion, id: SiteId) -> String {
     let site = context.site(id);
     context.verbatim_text(site.statement, site.span).unwrap_or_else(|| {
-        let name = site.companion.filter(|_| site.kind == SiteKind::Indices).unwrap_or(id);
+        let name = if site.kind == SiteKind::Indices { site.companion.unwrap_or(id) } else { id };
         spelling(context, suspicion, context.site(name).value[0])
     })
 }

@@ -80,10 +80,14 @@ impl<'t> TwinSubstitution<'t> {
         let mut renamings = SmallVec::<[_; 8]>::new();
         for &sites in pairs {
             let [old, new] = sites.map(|site| &file.sites[site]);
-            match exchange.filter(|_| old.kind == SiteKind::Indices).map(|exchange| exchange.mirroring(old, new)) {
-                Some(Mirroring::Mirrored) => substitution.mirrored_count += 1,
-                Some(Mirroring::Contradicted) => substitution.contradicted_count += 1,
-                Some(Mirroring::Neutral) | None => {}
+            if let Some(exchange) = exchange
+                && old.kind == SiteKind::Indices
+            {
+                match exchange.mirroring(old, new) {
+                    Mirroring::Mirrored => substitution.mirrored_count += 1,
+                    Mirroring::Contradicted => substitution.contradicted_count += 1,
+                    Mirroring::Neutral => {}
+                }
             }
             if old.key == new.key {
                 continue;

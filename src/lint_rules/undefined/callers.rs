@@ -42,8 +42,10 @@ pub(super) fn actual_argument<'t>(
     let (position, actual) =
         arguments.find(|(_, argument)| argument.expression().is_some_and(|value| value.span == access.span))?;
     // All arguments from one macro have the same span.
-    let symbol =
-        resolved.symbol_at(access.statement, callee.name.name).filter(|_| !tree.is_from_macro(access.statement))?;
+    if tree.is_from_macro(access.statement) {
+        return None;
+    }
+    let symbol = resolved.symbol_at(access.statement, callee.name.name)?;
     Some((symbol, position, actual))
 }
 

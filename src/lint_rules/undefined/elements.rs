@@ -55,8 +55,10 @@ struct ArrayRead<'v, 'a> {
 
 /// Returns a finding on the first read of elements that are not defined. A warning is preferred to a note.
 pub(super) fn finding(variable: &TrackedVariable<'_>, solver: &mut ConditionSolver) -> Option<Finding> {
-    let declared_bounds =
-        variable.unit.bounds.get(&variable.key.symbol).filter(|_| variable.key.components.is_empty())?;
+    if !variable.key.components.is_empty() {
+        return None;
+    }
+    let declared_bounds = variable.unit.bounds.get(&variable.key.symbol)?;
     if limits::exceeds!(variable.writes.len(), MAX_WRITES) {
         return None;
     }

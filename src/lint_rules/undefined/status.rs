@@ -152,8 +152,10 @@ fn callee_effect<'a>(
     access: &DataAccess,
     depth: usize,
 ) -> Option<StatusEffect<'a>> {
-    let (callee, symbol) =
-        receiving_dummy(tracker.file, access).filter(|_| !limits::exceeds!(depth, MAX_CALL_DEPTH))?;
+    let (callee, symbol) = receiving_dummy(tracker.file, access)?;
+    if limits::exceeds!(depth, MAX_CALL_DEPTH) {
+        return None;
+    }
     let components = variable.key.components[access.variable.components.len()..].to_vec();
     let key = ArrayKey { symbol, components };
     if let Some(&cached_effect) = tracker.summaries.borrow().get(&(key.clone(), depth)) {

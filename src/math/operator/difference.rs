@@ -142,7 +142,10 @@ impl Operator {
     /// Returns a basis of the weights that can be added without losing the stated order. These are the differences of
     /// the first derivative that the order does not constrain, at each place where they fit.
     pub(super) fn free_weights(&self) -> Vec<Vec<(i64, Rational)>> {
-        let Some((first, last)) = self.points.filter(|_| self.free_count() > 0) else { return Vec::new() };
+        let Some((first, last)) = self.points else { return Vec::new() };
+        if self.free_count() == 0 {
+            return Vec::new();
+        }
         let derivative = (last - first + 1) as u32 - self.free_count();
         let difference = |start: i64| {
             let points = (start, start + i64::from(derivative));

@@ -85,9 +85,13 @@ impl<'o> PartialSums<'o> {
                 budget.spend(sums[set].as_ref().map_or(0, Weights::len) + weights.len())?;
                 let has_same_names =
                     |first: &Term| first.names.restricted_to(&names) == term.names.restricted_to(&names);
-                let rest =
-                    sums[set].as_ref().filter(|_| terms.get(set.trailing_zeros() as usize).is_none_or(has_same_names));
-                sums.push(rest.and_then(|rest| Weights::sum(rest.entries().chain(weights.entries()))));
+                let extended = match &sums[set] {
+                    Some(rest) if terms.get(set.trailing_zeros() as usize).is_none_or(has_same_names) => {
+                        Weights::sum(rest.entries().chain(weights.entries()))
+                    }
+                    _ => None,
+                };
+                sums.push(extended);
             }
             free_weights.push(free_weights_of(term, rank, &line, budget)?);
         }
@@ -141,7 +145,9 @@ impl<'o> PartialSums<'o> {
                         .map(move |(used, rest)| (used | set, rest.clone()))
                 })
                 .collect();
-            assignments.values_mut().filter(|_| !group.is_optional && !is_repeated).for_each(|rest| rest.push(group));
+            if !group.is_optional && !is_repeated {
+                assignments.values_mut().for_each(|rest| rest.push(group));
+            }
             for (used, rest) in matches {
                 if assignments.get(&used).is_none_or(|other| rest.len() < other.len()) {
                     assignments.insert(used, rest);
@@ -164,14 +170,17 @@ impl<'o> PartialSums<'o> {
 
     /// Returns the sets of terms that differ from a group only by free weights, and by the rounding of its literals.
     fn sets_of_same_order(&self, group: &WeightGroup, budget: &mut Budget) -> Result<Vec<TermSet>, BudgetExhausted> {
+        if self.free_weights.iter().all(|basis| basis.is_empty()) {
+            return Ok(Vec::new());
+        }
+
         let mut sets = Vec::new();
-        for (set, sum) in (0..).zip(&self.sums).take_while(|_| self.free_weights.iter().any(|basis| !basis.is_empty()))
-        {
+        for (set, sum) in (0..).zip(&self.sums) {
             let basis: Vec<&Weights> = self.members(set).flat_map(|index| &self.free_weights[index]).collect();
-            let Some(difference) = sum.as_ref().filter(|_| !basis.is_empty()).and_then(|sum| group.weights.minus(sum))
-            else {
+            if basis.is_empty() {
                 continue;
-            };
+            }
+            let Some(difference) = sum.as_ref().and_then(|sum| group.weights.minus(sum)) else { continue };
             budget.spend(basis.len() * basis.iter().map(|weights| weights.len()).sum::<usize>())?;
             sets.extend(difference.is_combination_of(&basis, group.rounding).then_some(set));
         }

@@ -60,10 +60,12 @@ impl Term {
             for ((point, weight), (offset, factor)) in
                 entries.iter().flat_map(|entry| factors.iter().map(move |factor| (entry, factor)))
             {
+                if product.len() >= MAX_TERM_POINTS {
+                    return Err(OperatorError::TooLarge);
+                }
                 let mut point = point.clone();
                 point[operator.dimension - 1] = *offset;
-                let weight = weight.times(*factor).filter(|_| product.len() < MAX_TERM_POINTS);
-                product.push((point, weight.ok_or(OperatorError::TooLarge)?));
+                product.push((point, weight.times(*factor).ok_or(OperatorError::TooLarge)?));
             }
             entries = product;
         }

@@ -92,7 +92,10 @@ pub fn split(scheme: &IntervalScheme) -> Vec<IntervalScheme> {
 }
 
 fn halves(interval: &Interval) -> Vec<Interval> {
-    let Some(direction) = interval.direction().filter(|_| !interval.is_printable()) else { return vec![*interval] };
+    let direction = match interval.direction() {
+        Some(direction) if !interval.is_printable() => direction,
+        _ => return vec![*interval],
+    };
     let contains_zero = interval.contains_zero();
     let sides = [Interval::new(interval.lower(), 0, contains_zero), Interval::new(0, interval.upper(), contains_zero)];
     sides.into_iter().flatten().filter_map(|side| side.with_direction(direction)).collect()

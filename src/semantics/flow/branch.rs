@@ -71,9 +71,11 @@ pub(super) fn branch_choice<'t>(
                 let target = block_of_label(label).filter(|target| successors.contains(target))?;
                 return test_branch(condition, &|block| block == target);
             }
+            if !matches!(action.kind, Kind::Cycle(_) | Kind::Exit(_)) {
+                return None;
+            }
             let next = next.filter(|next| successors.contains(next))?;
             test_branch(condition, &|block| block != next)
-                .filter(|_| matches!(action.kind, Kind::Cycle(_) | Kind::Exit(_)))
         }
         Kind::SelectCase(selector) => {
             Some(BranchChoice::Case { selector, cases: cases(tree, statements, control, position)? })

@@ -174,7 +174,9 @@ fn frontiers(flow: &ControlFlow, dominator_of: &IndexSlice<BlockId, [Option<Bloc
     for block in dominator_of.indices() {
         for predecessor in flow.predecessors(block) {
             let mut current = Some(predecessor);
-            while let Some(runner) = current.filter(|_| current != dominator_of[block]) {
+            while current != dominator_of[block]
+                && let Some(runner) = current
+            {
                 if last[runner].replace(block) == Some(block) {
                     // Another predecessor has already covered the rest of this path.
                     break;

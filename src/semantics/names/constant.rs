@@ -254,7 +254,7 @@ fn convert_literal(literal: &Literal, names: &NameTable) -> Constant<Name> {
         Ok(kind) => Constant::Integer(kind),
         Err(_) => names.get(kind).map_or(Constant::Unknown, Constant::Name),
     });
-    let digits = text.split('_').next().filter(|_| matches!(literal.kind, LiteralKind::Real));
+    let digits = if matches!(literal.kind, LiteralKind::Real) { text.split('_').next() } else { None };
     let real_value = digits.and_then(|digits| digits.replace(['d', 'q'], "e").parse().ok());
     Constant::Typed(Box::new(TypedLiteral { base, value, real_value, kind, length: None }))
 }
@@ -324,8 +324,10 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
                 None => (evaluate_real(first, environment)?, &rest[..]),
             };
             for (operation, operand) in rest {
-                let operand =
-                    evaluate_real(operand, environment).filter(|_| *operation != ArithmeticOperation::Power)?;
+                if *operation == ArithmeticOperation::Power {
+                    return None;
+                }
+                let operand = evaluate_real(operand, environment)?;
                 value = operation.apply_to_reals(value, operand, 8);
             }
             value.is_finite().then_some(value)
@@ -335,7 +337,7 @@ pub(super) fn evaluate_real<N>(constant: &Constant<N>, environment: &impl Enviro
         }
         Constant::Call(name, arguments) => {
             let is_conversion = matches!(environment.text(name), "real" | "dble" | "float");
-            evaluate_real(arguments.first().filter(|_| is_conversion)?, environment)
+            if is_conversion { evaluate_real(arguments.first()?, environment) } else { None }
         }
         Constant::Converted(operand, is_integer) => {
             evaluate_real(operand, environment).map(|value| if *is_integer { value.trunc() } else { value })

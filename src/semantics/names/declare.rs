@@ -225,7 +225,9 @@ impl DeclarationCollector<'_> {
         }
         if let Some(host) = self.scopes.get(scope).parent {
             self.declare_procedure(host, subprogram.name, is_function);
-            if let Some(generic) = self.open_generic_name(host).filter(|_| self.is_interface_body(scope)) {
+            if let Some(generic) = self.open_generic_name(host)
+                && self.is_interface_body(scope)
+            {
                 self.add_specifics(host, generic, std::iter::once(subprogram.name.name));
             }
         }
@@ -481,7 +483,7 @@ impl DeclarationCollector<'_> {
             // After the END of a contained procedure or an interface body, the line belongs to the host.
             let has_ended = self.tree.unit_of[previous].is_some_and(|unit| self.tree.units[unit].last == previous)
                 && matches!(self.tree.statements[previous].kind, StatementKind::End { .. });
-            let scope = self.scopes.get(unit).parent.filter(|_| has_ended).unwrap_or(unit);
+            let scope = if has_ended { self.scopes.get(unit).parent.unwrap_or(unit) } else { unit };
             let unseen_code = external_include(file).map_or(UnseenCode::Anything, |library| {
                 if library.may_declare_anything() { UnseenCode::Anything } else { UnseenCode::Library(library) }
             });

@@ -151,14 +151,14 @@ pub(super) fn resolve_properties<N: Clone>(declaration: &Declared<N>, resolver: 
             match &mut shape {
                 Some(shape) => {
                     real_values = may_be_real.then(|| evaluate_real_elements(value, resolver));
-                    elements = evaluate_elements(value, resolver).filter(|_| may_be_integer);
+                    elements = if may_be_integer { evaluate_elements(value, resolver) } else { None };
                     imply_upper_bound(shape, elements.as_deref());
                     SymbolKind::Parameter(None)
                 }
                 None => {
                     // An implicitly typed constant has no type yet, but is real if its value is.
-                    let integer = evaluate(value, resolver).filter(|_| may_be_integer);
-                    let real = (integer.is_none() && may_be_real).then(|| evaluate_real(value, resolver)).flatten();
+                    let integer = if may_be_integer { evaluate(value, resolver) } else { None };
+                    let real = if integer.is_none() && may_be_real { evaluate_real(value, resolver) } else { None };
                     real_values = real.map(|real| Arc::from([real]));
                     SymbolKind::Parameter(integer)
                 }

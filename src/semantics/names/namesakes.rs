@@ -100,7 +100,9 @@ impl ModuleNames {
                     let id = Some(first_id + candidate as u32);
                     for directory in target.into_iter().flat_map(|target| target.output_directories) {
                         let entry = in_build.entry((name.to_owned(), directory)).or_insert(id);
-                        *entry = id.filter(|_| *entry == id);
+                        if *entry != id {
+                            *entry = None;
+                        }
                     }
                 }
                 let files = candidates.iter().map(|&index| (index, modules[index].file.as_path()));

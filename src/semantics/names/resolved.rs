@@ -260,7 +260,7 @@ impl Resolved {
         let Member::Binding(table, binding) = self.member(type_.derived()?, name) else { return None };
         // The dynamic type of a polymorphic object may bind another procedure.
         let is_static = matches!(type_.base, BaseType::Derived(_));
-        let procedure = table.module.as_deref().zip(binding.target.as_deref()).filter(|_| is_static);
+        let procedure = if is_static { table.module.as_deref().zip(binding.target.as_deref()) } else { None };
         Some(BoundProcedure { procedure, passed_object: &binding.passed_object, object })
     }
 
@@ -407,7 +407,7 @@ impl Resolved {
         self.scopes_around(self.scope_of(statement)).find_map(|scope| {
             let lookup = self.find_in_used_modules(scope, name, names);
             let LookupResult::Symbol(_, export) = lookup else { return None };
-            self.origin_of(lookup).filter(|_| matches!(export.properties.kind, SymbolKind::Parameter(_)))
+            if matches!(export.properties.kind, SymbolKind::Parameter(_)) { self.origin_of(lookup) } else { None }
         })
     }
 

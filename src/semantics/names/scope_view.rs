@@ -49,7 +49,7 @@ impl Environment<Name> for ScopeView<'_> {
 impl Resolver<Name> for ScopeView<'_> {
     fn derived_type(&self, name: &Name) -> Option<TypeId> {
         let entity = self.entity(name);
-        let type_id = entity.type_.filter(|_| entity.is_derived_type).and_then(|type_| type_.derived());
+        let type_id = if entity.is_derived_type { entity.type_.and_then(|type_| type_.derived()) } else { None };
         type_id.or_else(|| self.resolved.placeholder_types.find(PlaceholderKey::Named(*name)))
     }
 

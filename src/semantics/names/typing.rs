@@ -206,7 +206,10 @@ impl ExpressionContext<'_> {
         let is_untyped = symbol.is_doubtful
             || matches!(symbol.kind, SymbolKind::Generic { .. })
             || matches!(self.resolved.classify_first_part(id, first), PartClass::Intrinsic | PartClass::Unknown);
-        let type_ = self.resolved.type_of(self.tree, self.statement, reference).filter(|_| !is_untyped)?;
+        if is_untyped {
+            return None;
+        }
+        let type_ = self.resolved.type_of(self.tree, self.statement, reference)?;
         (!matches!(type_.base, BaseType::Byte | BaseType::Unlimited | BaseType::Unknown)).then_some(type_)
     }
 

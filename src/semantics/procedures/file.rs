@@ -128,12 +128,12 @@ impl<'t> FileProcedures<'t> {
 
     /// Returns a unit's FUNCTION statement, if the unit is a function.
     pub fn function(&self, unit: UnitId) -> Option<&'t Subprogram> {
-        self.subprogram(unit).filter(|_| self.tree.units[unit].kind == UnitKind::Function)
+        if self.tree.units.get(unit)?.kind == UnitKind::Function { self.subprogram(unit) } else { None }
     }
 
     /// Returns a unit's FUNCTION or SUBROUTINE statement, if it has one.
     pub fn subprogram(&self, unit: UnitId) -> Option<&'t Subprogram> {
-        self.tree.subprogram(unit).filter(|_| self.tree.units[unit].kind != UnitKind::InterfaceBody)
+        if self.tree.units.get(unit)?.kind == UnitKind::InterfaceBody { None } else { self.tree.subprogram(unit) }
     }
 
     /// Returns the dummy argument of a procedure that receives the actual argument at a position, counted from 0.
@@ -152,7 +152,7 @@ impl<'t> FileProcedures<'t> {
         let procedure = self.resolved.symbol(symbol);
         // A generic name may also be the name of one of its specific procedures.
         let is_generic = matches!(procedure.kind, SymbolKind::Generic { .. });
-        if let Some(unit) = self.contained_unit(symbol).filter(|_| !is_generic) {
+        if !is_generic && let Some(unit) = self.contained_unit(symbol) {
             return Some(ProcedureLocation::ThisFile(unit));
         }
         let is_procedure = matches!(
@@ -174,7 +174,10 @@ impl<'t> FileProcedures<'t> {
     /// Returns the procedure of this file that a symbol denotes, unless a missing module or include file may define
     /// another procedure of that name.
     pub fn certain_unit(&self, symbol: SymbolId) -> Option<UnitId> {
-        self.location(symbol).filter(|_| !self.resolved.symbol(symbol).is_doubtful)?.unit_in_this_file()
+        if self.resolved.symbol(symbol).is_doubtful {
+            return None;
+        }
+        self.location(symbol)?.unit_in_this_file()
     }
 
     /// Returns the name of the external procedure that a symbol denotes, or `None` if the symbol is a module procedure.
@@ -202,7 +205,10 @@ impl<'t> FileProcedures<'t> {
             return unit.map(ProcedureLocation::ThisFile);
         }
         // The target of a CALL is not a function.
-        let file = self.resolved.file_of_external_function(name).filter(|_| is_function)?;
+        if !is_function {
+            return None;
+        }
+        let file = self.resolved.file_of_external_function(name)?;
         Some(ProcedureLocation::OtherFile { file, module: None, name })
     }
 

@@ -76,7 +76,10 @@ pub fn opening_message(tree: &Tree, block: &[StatementId]) -> String {
 /// Returns the text of an expression that is a character literal.
 pub fn literal_text(tree: &Tree, expression: &Expression) -> Option<String> {
     let ExpressionKind::Literal(literal) = &expression.kind else { return None };
-    string_contents(tree.names.text(literal.text)).filter(|_| literal.kind == LiteralKind::Character)
+    if literal.kind != LiteralKind::Character {
+        return None;
+    }
+    string_contents(tree.names.text(literal.text))
 }
 
 /// Returns the index at which the report before a STOP starts. The report is the run of statements in the STOP's block

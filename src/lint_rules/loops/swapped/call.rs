@@ -34,7 +34,8 @@ impl<'f, 't> CallingFile<'f, 't> {
         site.reference?;
         let mut locations = site.candidates();
         // The resolution omits an ENTRY, and a function that is called as a subroutine or the reverse.
-        if let Some(name) = site.external.filter(|_| locations.contains(&None))
+        if let Some(name) = site.external
+            && locations.contains(&None)
             && site.symbol.is_some_and(|id| !self.context.names().symbol(id).is_doubtful)
         {
             let files = self.externals.defining_files(name, self.context.tree()).into_iter();

@@ -209,7 +209,9 @@ impl<'a> IndexView<'a> {
                 module_entry.by_name.get(name).and_then(|&index| module_entry.symbols.get(index as usize));
             visit(NameSource::Module { id, local_symbol, is_incomplete: module_entry.is_incomplete })?;
             // The last pushed is visited first: a module's USE statements in order, then the host.
-            pending.extend(module_entry.host.filter(|_| host_view).map(|host| (host, name, true)));
+            if host_view && let Some(host) = module_entry.host {
+                pending.push((host, name, true));
+            }
             for (import, target) in module_entry.uses.iter().rev() {
                 let Some(remote) = import.remote_name(name) else { continue };
                 if remote != name {

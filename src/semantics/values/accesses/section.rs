@@ -58,7 +58,10 @@ impl UnitAccesses {
         term.terms().filter_map(|(atom, coefficient)| {
             let &Atom::SymbolicVariable(variable) = atom else { return None };
             let value = self.value_info(variable);
-            Some((variable, value.scope.filter(|_| value.origin == ValueOrigin::Counter)?, coefficient))
+            if value.origin != ValueOrigin::Counter {
+                return None;
+            }
+            Some((variable, value.scope?, coefficient))
         })
     }
 

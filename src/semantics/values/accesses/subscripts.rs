@@ -36,7 +36,10 @@ impl<'t> AccessRecorder<'t> {
             };
             let lower = lower.as_ref().map_or(constant(1), |lower| state.integer(lower));
             let is_deferred = variable.is_allocatable || variable.is_pointer;
-            let upper = upper.filter(|_| !variable.is_placeholder_bound(index)).map(|upper| state.integer(upper));
+            let upper = match upper {
+                Some(upper) if !variable.is_placeholder_bound(index) => Some(state.integer(upper)),
+                _ => None,
+            };
             ranges.push(SymbolicRange { lower: (!is_deferred).then_some(lower), upper });
         }
         self.bounds.insert(symbol, ranges);
@@ -44,8 +47,11 @@ impl<'t> AccessRecorder<'t> {
 
     /// Evaluates the subscripts of one use of a variable, and records the resulting accesses.
     pub(super) fn record(&mut self, state: &mut ScalarState<'_, '_>, guard: &Condition, usage: &VariableUse<'t>) {
-        let sections =
-            usage.callee.as_ref().filter(|_| usage.kind == AccessKind::Read).and_then(SummarisedCall::sections);
+        let sections = if usage.kind == AccessKind::Read {
+            usage.callee.as_ref().and_then(SummarisedCall::sections)
+        } else {
+            None
+        };
         let access = DataAccess {
             statement: usage.statement,
             span: usage.span,
@@ -59,8 +65,9 @@ impl<'t> AccessRecorder<'t> {
             callee_read: sections.and_then(|dummy| dummy.reads.first()).map(|&(_, span)| span),
             is_whole: usage.parts.len() <= 1 && usage.parts.iter().all(|part| part.lists.is_empty()),
         };
-        let Some(call) = usage.callee.as_ref().filter(|_| !access.subscripts.is_empty()) else {
-            return self.accesses.push(access);
+        let call = match &usage.callee {
+            Some(call) if !access.subscripts.is_empty() => call,
+            _ => return self.accesses.push(access),
         };
         match self.callee_accesses(state, call, &access) {
             Some(accesses) => self.accesses.extend(accesses),
@@ -130,13 +137,15 @@ impl<'t> AccessRecorder<'t> {
         if dummy.bounds.is_empty() {
             return Some(vec![access.clone()]);
         }
+        if !access.variable.components.is_empty() {
+            return None;
+        }
         let sections: Vec<(&AccessSection, Option<Span>)> = if access.kind.may_write() {
             dummy.writes.iter().map(|section| (section, None)).collect()
         } else {
             dummy.reads.iter().map(|(section, span)| (section, Some(*span))).collect()
         };
-        let declared_bounds =
-            self.bounds.get(&access.variable.symbol).filter(|_| access.variable.components.is_empty())?;
+        let declared_bounds = self.bounds.get(&access.variable.symbol)?;
         let mut actual = access.subscripts.clone();
         for (subscript, bounds) in actual.iter_mut().zip(declared_bounds) {
             if let AccessSubscript::Range(range) = subscript {
@@ -179,7 +188,10 @@ impl<'t> AccessRecorder<'t> {
             return state.term(actual);
         }
         let ExpressionKind::Reference(object) = &actual.kind else { return None };
-        let mut component = state.key(object).filter(|_| object.parts.iter().all(|part| part.lists.is_empty()))?;
+        if object.parts.iter().any(|part| !part.lists.is_empty()) {
+            return None;
+        }
+        let mut component = state.key(object)?;
         component.components.extend(&key.components);
         Some(state.integer_variable(component))
     }

@@ -423,8 +423,8 @@ impl<'t> VariableUseCollector<'_, 't> {
             let first = self.unit_uses.uses.len();
             let Some(usage) = self.passed_variable(argument) else {
                 // An inquiry need not evaluate an expression, as in `epsilon(x - 1.0)` or `size(shape(a))`.
-                for operand in self.unit_uses.uses[first..].iter_mut().filter(|_| is_inquired) {
-                    if matches!(operand.kind, AccessKind::Read | AccessKind::Inquire) {
+                for operand in &mut self.unit_uses.uses[first..] {
+                    if is_inquired && matches!(operand.kind, AccessKind::Read | AccessKind::Inquire) {
                         operand.kind = AccessKind::MayRead;
                     }
                 }

@@ -243,8 +243,11 @@ impl<'a, 't> ScalarState<'a, 't> {
                     is_repeatable &= row.is_some_and(|row| row.class != intrinsics::IntrinsicClass::Impure);
                     tests_allocation |= row.is_some_and(|row| row.name == "allocated");
                     let is_inquiry = row.is_some_and(intrinsics::Intrinsic::is_inquiry);
-                    inquired_argument =
-                        reference.arguments().next().filter(|_| is_inquiry).and_then(|argument| argument.expression());
+                    inquired_argument = if is_inquiry {
+                        reference.arguments().next().and_then(|argument| argument.expression())
+                    } else {
+                        None
+                    };
                     return;
                 }
                 is_repeatable &= classes.iter().zip(&reference.parts).all(|(class, part)| {
@@ -318,7 +321,10 @@ impl<'a, 't> ScalarState<'a, 't> {
     /// Returns the value that an assignment gives to a scalar variable.
     pub(super) fn assigned_value(&mut self, symbol: SymbolId, value: &Expression) -> KnownValue {
         let variable = self.procedures.resolved.symbol(symbol);
-        match variable.type_.filter(|_| variable.is_scalar_variable() && !variable.is_volatile) {
+        if !variable.is_scalar_variable() || variable.is_volatile {
+            return KnownValue::Unknown;
+        }
+        match variable.type_ {
             Some(type_) if type_.is_integer() => self.term(value).map_or(KnownValue::Unknown, KnownValue::Integer),
             Some(type_) if type_.base == BaseType::Logical => KnownValue::Logical(self.condition(value)),
             _ => KnownValue::Unknown,
@@ -369,7 +375,10 @@ impl Translator for ScalarState<'_, '_> {
     }
 
     fn logical_reference(&mut self, reference: &Reference) -> Option<Condition> {
-        let key = self.key(reference).filter(|_| self.is_plain_scalar(reference))?;
+        let key = self.key(reference)?;
+        if !self.is_plain_scalar(reference) {
+            return None;
+        }
         if let KnownValue::Logical(condition) = &self.versions[self.version(key.symbol)].1 {
             return Some(condition.clone());
         }

@@ -276,12 +276,17 @@ impl<'a, 't> AccessWalker<'a, 't> {
     }
 
     fn assign(&mut self, id: StatementId, target: &Reference, value: &Expression, uses: &[VariableUse<'t>]) {
-        let symbol =
-            target.as_name().filter(|_| !self.tree.is_fypp_generated(id)).and_then(|name| self.symbol(id, name));
+        let symbol = match target.as_name() {
+            Some(name) if !self.tree.is_fypp_generated(id) => self.symbol(id, name),
+            _ => None,
+        };
         let known_value =
             symbol.map_or(KnownValue::Unknown, |symbol| self.control.scalars.assigned_value(symbol, value));
         self.record_uses(id, uses);
-        let Some(symbol) = symbol.filter(|_| !matches!(known_value, KnownValue::Unknown)) else { return };
+        let Some(symbol) = symbol else { return };
+        if matches!(known_value, KnownValue::Unknown) {
+            return;
+        }
         if let KnownValue::Integer(term) = &known_value
             && self.change_counts.get(&symbol) == Some(&1)
         {
