@@ -15,8 +15,8 @@ use camfort_syntax::StatementId;
 use super::attach::{self, ModuleRegions, RegionScopes, RegionsByFile, Specifications};
 use super::builds::{self, OpenMpBuild, Variations};
 use super::check::{
-    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, covered_arrays,
-    describe_as_specified, open_operator_claims, specified_totals,
+    self, CheckInput, CheckRequest, CheckedFile, ClaimFilter, Descriptions, DetailedClaims, OperatorClaims,
+    check_operator_claims, covered_arrays, describe_as_specified, specified_totals,
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
 use super::formula::is_element_factor;
@@ -246,7 +246,8 @@ impl Stencils {
     /// Describes some statements again, with their loops unrolled and with the values of tables from other files. That
     /// is slow, so it is done only for the operators that need it.
     fn add_detail(&self, file: &mut StencilFile<'_>, library: &ProgramLibrary<'_>, variations: &Variations<'_>) {
-        let mut open_claims = open_operator_claims(file.check_input(&file.scopes()), &mut self.solver());
+        let OperatorClaims { confirmed, open: mut open_claims } =
+            check_operator_claims(file.check_input(&file.scopes()), &mut self.solver());
         let statements = open_claims.iter().map(|&(_, statement)| statement).collect();
         let mut computations = detailed_computations(file.view.tree(), file.view.names(), &statements, library);
         let withdraw = |computation: &mut Computation| variations.withdraw_dependent(computation);
@@ -255,7 +256,7 @@ impl Stencils {
         // A statement to which the detail adds nothing keeps its first description.
         open_claims.retain(|&(_, statement)| computations.iter().any(|computation| computation.statement == statement));
         let claims = open_claims.into_iter().map(|(claim, _)| claim).collect();
-        file.detail = DetailedClaims { claims, computations, obstacles: library.obstacles.take() };
+        file.detail = DetailedClaims { claims, confirmed, computations, obstacles: library.obstacles.take() };
         if !file.detail.claims.is_empty() {
             let descriptions = describe_as_specified(file.check_input(&file.scopes()), true);
             apply_descriptions(&mut file.detail.computations, descriptions, &withdraw);

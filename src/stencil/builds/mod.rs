@@ -26,6 +26,7 @@ use std::ops::Range;
 use camfort_project::workspace::FileView;
 use camfort_source::is_name_byte;
 use camfort_syntax::{StatementId, declarative};
+use rustc_hash::FxHashSet;
 
 use crate::computations::first_on_line;
 
@@ -54,6 +55,29 @@ pub(crate) fn line_starts<'v>(view: &'v FileView<'_>) -> impl Iterator<Item = (S
     let translate = view.primary().all_texts().span_converter(view.texts());
     let executable = tree.statements.indices().filter(|&id| !matches!(tree.statements[id].kind, declarative!()));
     executable.map(move |id| (id, translate(tree.statements[first_on_line(tree, id)].span).start))
+}
+
+/// The [lines](line_starts) of a file that may still get a comment. All configurations that compile a line must agree
+/// on its comment, so a single one can close the line, and the later ones need not analyse it.
+#[derive(Default)]
+pub(crate) struct OpenLines {
+    closed: FxHashSet<u32>,
+}
+
+impl OpenLines {
+    pub(crate) fn contains(&self, line: u32) -> bool {
+        !self.closed.contains(&line)
+    }
+
+    /// Returns the statements that a configuration must analyse.
+    pub(crate) fn statements(&self, view: &FileView<'_>) -> FxHashSet<StatementId> {
+        line_starts(view).filter_map(|(id, line)| self.contains(line).then_some(id)).collect()
+    }
+
+    /// Closes the lines that a configuration compiles, unless it proposes a comment for them.
+    pub(crate) fn close_except(&mut self, compiled: impl Iterator<Item = u32>, proposed: &FxHashSet<u32>) {
+        self.closed.extend(compiled.filter(|line| !proposed.contains(line)));
+    }
 }
 
 /// Returns the positions of the names and numbers in source text, except those in `!` comments.

@@ -439,9 +439,23 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
     branches.dedup_by(|inner, outer| outer.encloses(*inner));
     let mut names = names_assigned_in(tree, branches.into_iter());
 
-    let has_statement_macro = macros.values().any(|varying_macro| varying_macro.form == MacroForm::Other);
-    let lines = texts.root().bytes.split(|&byte| byte == b'\n').take_while(|_| has_statement_macro);
-    for line in lines.filter(|line| line_role(line, source.form) == LineRole::Code) {
+    if macros.values().any(|varying_macro| varying_macro.form == MacroForm::Other) {
+        names.extend(names_assigned_by_macros(tree, macros));
+    }
+
+    let scalars = resolved.symbols().enumerate().filter(move |(_, symbol)| {
+        names.contains(&symbol.name)
+            && symbol.is_scalar_variable()
+            && symbol.type_.is_some_and(|type_| type_.is_integer())
+    });
+    scalars.map(|(index, _)| SymbolId::from_usize(index))
+}
+
+/// Returns the names that may be assigned by the macros that are used as whole statements.
+fn names_assigned_by_macros(tree: &Tree, macros: &VaryingMacros) -> Vec<Name> {
+    let mut names = Vec::new();
+    let lines = tree.source.texts.root().bytes.split(|&byte| byte == b'\n');
+    for line in lines.filter(|line| line_role(line, tree.source.form) == LineRole::Code) {
         let Some(first) = word_ranges(line).next() else { continue };
         let name = String::from_utf8_lossy(&line[first.clone()]);
         let rest = &line[first.end..];
@@ -457,13 +471,7 @@ fn scalars_set_by_build(tree: &Tree, resolved: &Resolved, macros: &VaryingMacros
             names.extend(words.filter_map(|word| tree.names.get(&word)));
         }
     }
-
-    let scalars = resolved.symbols().enumerate().filter(move |(_, symbol)| {
-        names.contains(&symbol.name)
-            && symbol.is_scalar_variable()
-            && symbol.type_.is_some_and(|type_| type_.is_integer())
-    });
-    scalars.map(|(index, _)| SymbolId::from_usize(index))
+    names
 }
 
 /// Returns the names of a tree that the lines of code in some spans give a value, whether or not they are compiled.

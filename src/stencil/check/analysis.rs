@@ -184,7 +184,7 @@ impl Check {
         context: &Context<'_, FileReadSummaries>,
         missing: &mut MissingSpecifications,
     ) -> CheckOutcome {
-        let open_statements = missing.open_statements(view);
+        let open_statements = missing.open_lines.statements(view);
         let is_open = |id| open_statements.contains(&id);
         let mut file = self.stencils.analyse_statements(view, context, AnalysisDepth::MissingStencils, &is_open);
         let inference = std::mem::take(&mut file.inference);

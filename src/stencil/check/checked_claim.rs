@@ -1,5 +1,7 @@
 //! The claims of a file with their verdicts, for use by other analyses.
 
+use std::collections::BTreeSet;
+
 use camfort_math::Budget;
 use camfort_solve::Solver;
 use camfort_syntax::StatementId;
@@ -23,20 +25,29 @@ pub struct CheckedClaim<'s> {
     pub holds: bool,
 }
 
-/// Returns the claims of operators that do not hold, each with the assignment that it describes. A claim is given as in
-/// [`DetailedClaims`](super::DetailedClaims).
-pub(crate) fn open_operator_claims(
-    input: CheckInput<'_>,
-    solver: &mut dyn Solver,
-) -> Vec<((usize, usize), StatementId)> {
-    let mut open_claims = Vec::new();
+/// The claims of operators, by their verdicts. A claim is given as in [`DetailedClaims`](super::DetailedClaims).
+#[derive(Default)]
+pub(crate) struct OperatorClaims {
+    /// The claims that hold.
+    pub confirmed: BTreeSet<(usize, usize)>,
+    /// The claims that may hold with more detail, each with the assignment that it describes.
+    pub open: Vec<((usize, usize), StatementId)>,
+}
+
+/// Checks the claims of all operators in a file.
+pub(crate) fn check_operator_claims(input: CheckInput<'_>, solver: &mut dyn Solver) -> OperatorClaims {
+    let mut result = OperatorClaims::default();
     let mut budget = Budget::new(MAX_EXPANSION_STEPS);
     let attachments = input.specifications.attached.iter().enumerate();
     for (number, attachment) in attachments.filter(|(_, attachment)| attachment.specification.operator().is_some()) {
         let claims = check_specification_claims(input, number, attachment, solver, &mut budget);
-        for (claim, variable) in
-            claims.iter().zip(&attachment.specification.variables).filter(|(claim, _)| !claim.holds)
-        {
+        for (claim, variable) in claims.iter().zip(&attachment.specification.variables) {
+            let key = (number, variable.offset);
+            if claim.holds {
+                result.confirmed.insert(key);
+                continue;
+            }
+
             let computation =
                 claim.read.map(|(computation, _)| computation).or_else(|| described_computation(input, attachment));
             // The caller describes the assignment again in detail, by itself and in one build. That would miss the
@@ -45,12 +56,10 @@ pub(crate) fn open_operator_claims(
                 let depends_on_build = computation.formula.as_ref().err() == Some(&Obstacle::DependsOnBuild);
                 computation.is_assignment && computation.shared_arrays.is_empty() && !depends_on_build
             };
-            open_claims.extend(
-                computation.filter(is_alone).map(|computation| ((number, variable.offset), computation.statement)),
-            );
+            result.open.extend(computation.filter(is_alone).map(|computation| (key, computation.statement)));
         }
     }
-    open_claims
+    result
 }
 
 /// Returns the claims of one specification, one for each array that it names. All specifications of a file share the

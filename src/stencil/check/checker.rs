@@ -134,9 +134,7 @@ impl<'s, 'c> Checker<'s, 'c> {
         let mut group = self.group_claims(claims, access);
         let remaining_claims: Vec<Claim<'s>> =
             group.consistent.iter().map(|denoted_claim| denoted_claim.claim).collect();
-        let violation =
-            |(index, claim)| Some((index, conformance::claim_violation(self.input, access, claim, self.solver)?));
-        let violations: Vec<(usize, Violation)> = group.consistent.iter().enumerate().filter_map(violation).collect();
+        let violations = self.violations(&group.consistent, access);
         self.report_unevaluable(&mut group, access, violations.is_empty());
 
         let Some(first) = group.consistent.first() else { return Verdict::Fails };
@@ -174,6 +172,20 @@ impl<'s, 'c> Checker<'s, 'c> {
                 verdict
             }
         }
+    }
+
+    /// Returns the position and the violation of each claim that does not hold.
+    fn violations(&mut self, claims: &[DenotedClaim<'s>], access: &ArrayAccess) -> Vec<(usize, Violation)> {
+        let mut violations = Vec::new();
+        for (index, denoted_claim) in claims.iter().enumerate() {
+            let Claim { specification_index, variable, .. } = denoted_claim.claim;
+            if !self.input.detail.confirmed.contains(&(specification_index, variable.offset))
+                && let Some(violation) = conformance::claim_violation(self.input, access, denoted_claim, self.solver)
+            {
+                violations.push((index, violation));
+            }
+        }
+        violations
     }
 
     /// Reports the claims whose region cannot be evaluated. For a claim with an invalid dimension, the fix substitutes

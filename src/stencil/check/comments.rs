@@ -11,7 +11,7 @@ use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
 use super::fix;
 use super::input::{CheckInput, CheckRequest};
-use super::verdict::StaleClaim;
+use super::verdict::{CommentLines, StaleClaim};
 use crate::attach::{finding, inactive_specifications, span_of, whole_span};
 use crate::infer::Coverage;
 use crate::infer::{CommentStyle, CoveredArrays, without_covered};
@@ -53,11 +53,14 @@ pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> 
     findings
 }
 
-/// Returns the findings for specifications in inactive preprocessor branches (S009), and the number of `stencil` and
+/// Returns the findings for specifications in inactive preprocessor branches (S009), and the lines of `stencil` and
 /// `access` specifications in those branches. If the user has excluded the other branches, they are only counted.
-pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -> (Vec<AttributedFinding>, usize) {
+pub(super) fn inactive_branch_findings(
+    tree: &Tree,
+    request: CheckRequest<'_>,
+) -> (Vec<AttributedFinding>, CommentLines) {
     if request.is_auxiliary {
-        return (Vec::new(), 0);
+        return (Vec::new(), CommentLines::new());
     }
     let message = "The specification is not checked, because no configuration compiles its branch";
     let texts = &tree.source.texts;
@@ -69,9 +72,13 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
             && !(request.is_compiled_elsewhere)(path, start.line)
     };
     let spans: Vec<Span> = inactive_specifications(tree).into_iter().filter(is_checked_with_file).collect();
-    let specification_count = spans.iter().filter(|span| !is_declaration(texts.bytes(**span))).count();
+    let mut lines = CommentLines::new();
+    for &span in spans.iter().filter(|span| !is_declaration(texts.bytes(**span))) {
+        let (path, start, _) = texts.locate(span);
+        lines.insert((path.to_path_buf(), start.line));
+    }
     if !request.has_all_branches {
-        return (Vec::new(), specification_count);
+        return (Vec::new(), lines);
     }
 
     // An includer that was not named may compile any branch of a header, unless the header itself disables that.
@@ -89,7 +96,7 @@ pub(super) fn inactive_branch_findings(tree: &Tree, request: CheckRequest<'_>) -
         let finding = finding(tree, &rules::INACTIVE_SPECIFICATION, span, message);
         AttributedFinding { stale_claims, ..AttributedFinding::unattached(finding) }
     });
-    (findings.collect(), specification_count)
+    (findings.collect(), lines)
 }
 
 fn obsolete_keyword_findings<'t>(

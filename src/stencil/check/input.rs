@@ -46,6 +46,8 @@ pub struct CheckRequest<'d> {
 pub struct DetailedClaims {
     /// Each claim, as the index of its specification and the offset of its array's name there.
     pub claims: BTreeSet<(usize, usize)>,
+    /// The claims of operators that hold without detail, and so need not be verified again.
+    pub confirmed: BTreeSet<(usize, usize)>,
     /// The computations, in source order.
     pub computations: Vec<Computation>,
     /// For each variable whose definition does not always hold, a clause that gives the reason.

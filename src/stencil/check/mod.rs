@@ -45,8 +45,8 @@ use super::computations::ComputationId;
 use super::rules;
 
 pub use analysis::{Check, CheckOptions, CheckOutcome};
-pub(crate) use checked_claim::open_operator_claims;
 pub use checked_claim::{CheckedClaim, check_specification_claims};
+pub(crate) use checked_claim::{OperatorClaims, check_operator_claims};
 pub use finding::WitnessRecord;
 pub use input::{CheckInput, CheckRequest, CheckedFile, ClaimFilter, DetailedClaims};
 pub(crate) use interpret::{Descriptions, describe_as_specified, specified_totals};
@@ -117,7 +117,7 @@ pub fn check(
     findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
     findings.extend(comments::comment_findings(input));
-    let (inactive_findings, in_inactive_branches) = comments::inactive_branch_findings(input.scopes.tree, request);
+    let (inactive_findings, inactive_lines) = comments::inactive_branch_findings(input.scopes.tree, request);
     findings.extend(inactive_findings);
     let findings = apply_suppressions(input, findings, request);
 
@@ -127,9 +127,10 @@ pub fn check(
     };
     let verdicts = verdicts.into_iter().map(|verdict| verdict.unwrap_or(Verdict::NotChecked));
     let verdicts = SpecificationVerdicts {
-        specification_count: verdicts.len() + input.specifications.invalid_count + in_inactive_branches,
+        specification_count: verdicts.len() + input.specifications.invalid_count + inactive_lines.len(),
         invalid_count: input.specifications.invalid_count,
         attached: input.specifications.attached.iter().map(location).zip(verdicts).collect(),
+        inactive_lines,
         stale_claims: findings.iter().filter(is_error).flat_map(|entry| entry.stale_claims.clone()).collect(),
         needs_author: findings.iter().filter(is_error).any(needs_author),
         has_short_forms: input

@@ -48,6 +48,9 @@ impl StaleClaim {
     }
 }
 
+/// Lines of comments, each as the path of its file and its number from 1.
+pub(super) type CommentLines = BTreeSet<(PathBuf, u32)>;
+
 /// The specifications of a file, and their verdicts.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct SpecificationVerdicts {
@@ -57,6 +60,8 @@ pub struct SpecificationVerdicts {
     pub(super) invalid_count: usize,
     /// The location and the verdict of each attached specification.
     pub(super) attached: Vec<(Location, Verdict)>,
+    /// The comments that no configuration so far compiles. Each counts as one specification.
+    pub(super) inactive_lines: CommentLines,
     /// The claims that cause an error and that `infer --update` replaces or deletes, each with the path of its file.
     pub stale_claims: BTreeSet<(PathBuf, StaleClaim)>,
     /// Whether an update cannot correct some malformed comment, because that is a declaration or may be prose.
@@ -89,9 +94,20 @@ impl SpecificationVerdicts {
         for (location, verdict) in
             other.attached.into_iter().filter(|(location, _)| unmatched_verdicts.contains_key(location))
         {
-            // The primary configuration has already counted the specifications in inactive branches of included files.
-            self.specification_count += usize::from(view.texts().find_by_path(&location.path).is_none());
+            let was_inactive = self.inactive_lines.remove(&(location.path.clone(), location.start.line));
+            // A comment that the primary configuration compiles, but cannot attach, has been counted as invalid.
+            let is_counted = was_inactive || view.is_active(&location.path, location.start.line);
+            self.specification_count += usize::from(!is_counted);
             self.attached.push((location, verdict));
+        }
+
+        // A header that the primary configuration does not include may have inactive branches too.
+        for (path, line) in other.inactive_lines {
+            let is_in_line = |(location, _): &(Location, Verdict)| location.start.line == line && location.path == path;
+            if view.texts().find_by_path(&path).is_none() && !self.attached.iter().any(is_in_line) {
+                let is_new = self.inactive_lines.insert((path, line));
+                self.specification_count += usize::from(is_new);
+            }
         }
         self.specification_count = self.specification_count.max(self.attached.len());
     }

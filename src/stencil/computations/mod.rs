@@ -172,7 +172,8 @@ pub fn computations(
 }
 
 /// Describes some assignments with their short loops and sums unrolled, and with the values of module variables. The
-/// result is in source order, and omits the assignments to which that adds nothing.
+/// result is in source order, and omits the assignments to which that adds nothing. An assignment that adds to a scalar
+/// is described by its total, and not by its increment.
 pub fn detailed_computations(
     tree: &Tree,
     resolved: &Resolved,
@@ -211,89 +212,26 @@ fn unit_computations(
     unit: &UnitContext<'_>,
     grids: Option<&GridDimensions<'_>>,
     specified_statements: &BTreeSet<StatementId>,
-    Request { selection, is_wanted, has_operator, .. }: Request<'_>,
+    request: Request<'_>,
 ) -> Vec<Computation> {
-    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
-    let describe = |root: &Root| {
-        let loops = if specified_statements.is_empty() { Vec::new() } else { enclosing_loops(unit, root.position) };
-        let by_array = describe::group_by_array(unit, root);
-        let statement = flow.statements[root.position];
-        let needs_formula = match selection {
-            _ if paper_mode => false,
-            _ if has_operator(lines::first_on_line(tree, statement)) => true,
-            Selection::SpecifiedLines => false,
-            Selection::ShownNeighbours => !specified_statements.contains(&first_on_line(tree, statement)),
-            Selection::Roots if !specified_statements.contains(&statement) => describe::may_combine_elements(&by_array),
-            Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
-                !describe::is_pointwise(unit, root)
-            }
-        };
-        let describe_with = |needs_formula| {
-            let formula = describe::plain_formula(unit, root, needs_formula);
-            describe::describe(unit, grids, root, &by_array, formula)
-        };
-
-        // Only a stencil gets an operator, and most statements without an offset turn out not to be one.
-        let is_doubtful = needs_formula
-            && selection == Selection::Stencils
-            && !specified_statements.contains(&statement)
-            && is_alone_on_line(tree, statement)
-            && !describe::has_offset_in_loop(unit, root);
-        let without_formula = is_doubtful.then(|| describe_with(false)).filter(|found| !found.reads_neighbour);
-        let computation = without_formula.unwrap_or_else(|| describe_with(needs_formula));
-
-        // Only its operator shows whether a far offset needs a comment.
-        let lacks_formula = selection == Selection::ShownNeighbours
-            && !needs_formula
-            && computation.arrays.iter().flatten().any(ArrayAccess::has_far_offset);
-        Computation { loops, ..if lacks_formula { describe_with(true) } else { computation } }
-    };
+    let ValueContext { tree, paper_mode, .. } = unit.values;
+    let Request { selection, is_wanted, .. } = request;
+    let describe = |root: &Root| describe_as_requested(unit, grids, specified_statements, request, root);
 
     let mut search = FlowSearch::new(unit);
     let mut computations = Vec::new();
-    if !matches!(selection, Selection::SpecifiedLines | Selection::ShownNeighbours) {
-        let describe_root = |root: &Root| {
-            let statement = flow.statements[root.position];
-            let is_pointwise = !paper_mode
-                && !specified_statements.contains(&statement)
-                && is_alone_on_line(tree, statement)
-                && !has_specifiable_operands(&tree.statements[statement].kind)
-                && describe::is_pointwise(unit, root);
-            // This selection annotates only stencils, so the arrays of `b(i) = a(i)` need no description.
-            let computation = match is_pointwise && selection == Selection::Stencils {
-                true => describe::describe(unit, None, root, &[], Err(Obstacle::NoFormula)),
-                false => describe(root),
-            };
-            debug_assert!(!(is_pointwise && computation.reads_neighbour));
-            Computation { is_pointwise, ..computation }
-        };
-        let (roots, covered_positions) = unit.describe_roots(&mut search, false, describe_root);
-        computations = roots;
-        if !paper_mode {
-            computations.extend(unit.origin_roots(&mut search, covered_positions, describe));
-            computations.extend(unit.operand_roots(&mut search, describe));
+    let mut parts = BTreeSet::new();
+    match selection {
+        Selection::SpecifiedLines => {}
+        Selection::ShownNeighbours => parts = shown_neighbours(unit, grids, specified_statements, is_wanted),
+        Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => {
+            computations = unit_roots(unit, &mut search, specified_statements, selection, &describe);
         }
     }
-
-    let parts = match selection {
-        Selection::ShownNeighbours => {
-            let wanted = flow.statements.iter_enumerated().filter(|&(_, &id)| is_wanted(id));
-            let stencils = wanted.filter(|&(position, &id)| {
-                specified_statements.contains(&id)
-                    || !is_alone_on_line(tree, id)
-                    || unit.may_show_neighbour(grids, position)
-            });
-            stencils.map(|(_, &id)| id).collect()
-        }
-        Selection::Stencils | Selection::All if !paper_mode => {
-            computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts).copied().collect()
-        }
-        Selection::SpecifiedLines
-        | Selection::SpecifiedUnits
-        | Selection::Roots
-        | Selection::Stencils
-        | Selection::All => BTreeSet::new(),
-    };
+    if matches!(selection, Selection::Stencils | Selection::All) && !paper_mode {
+        let statements = computations.iter().filter(|root| !root.is_pointwise).flat_map(|root| &root.parts);
+        parts = statements.map(|&statement| ComputationId { statement, is_assignment: true }).collect();
+    }
     add_non_roots(unit, &mut search, specified_statements, &parts, selection, &describe, &mut computations);
     computations.sort_by_key(Computation::id);
     if paper_mode {
@@ -311,12 +249,110 @@ fn unit_computations(
     computations
 }
 
+/// Describes a computation, with its formula only if the request needs that.
+fn describe_as_requested(
+    unit: &UnitContext<'_>,
+    grids: Option<&GridDimensions<'_>>,
+    specified_statements: &BTreeSet<StatementId>,
+    Request { selection, has_operator, .. }: Request<'_>,
+    root: &Root,
+) -> Computation {
+    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
+    let loops = if specified_statements.is_empty() { Vec::new() } else { enclosing_loops(unit, root.position) };
+    let by_array = describe::group_by_array(unit, root);
+    let statement = flow.statements[root.position];
+    let is_specified = specified_statements.contains(&statement);
+    let describe_with = |needs_formula| {
+        let formula = describe::plain_formula(unit, root, needs_formula);
+        describe::describe(unit, grids, root, &by_array, formula)
+    };
+    let with_formula_if = |needs_formula: fn(&Computation) -> bool| {
+        let computation = describe_with(false);
+        if needs_formula(&computation) { describe_with(true) } else { computation }
+    };
+
+    let computation = match selection {
+        _ if paper_mode => describe_with(false),
+        _ if has_operator(first_on_line(tree, statement)) => describe_with(true),
+        Selection::SpecifiedLines => describe_with(false),
+        // Only its operator shows whether a far offset needs a comment.
+        Selection::ShownNeighbours if specified_statements.contains(&first_on_line(tree, statement)) => {
+            with_formula_if(|found| found.arrays.iter().flatten().any(ArrayAccess::has_far_offset))
+        }
+        Selection::ShownNeighbours => describe_with(true),
+        Selection::Roots if !is_specified => describe_with(describe::may_combine_elements(&by_array)),
+        _ if describe::is_pointwise(unit, root) => describe_with(false),
+        // Only a stencil gets an operator, and most statements without an offset turn out not to be one.
+        Selection::Stencils
+            if !is_specified && is_alone_on_line(tree, statement) && !describe::has_offset_in_loop(unit, root) =>
+        {
+            with_formula_if(|found| found.reads_neighbour)
+        }
+        Selection::SpecifiedUnits | Selection::Roots | Selection::Stencils | Selection::All => describe_with(true),
+    };
+    Computation { loops, ..computation }
+}
+
+/// Finds and describes the roots of a unit.
+fn unit_roots(
+    unit: &UnitContext<'_>,
+    search: &mut FlowSearch<'_, '_>,
+    specified_statements: &BTreeSet<StatementId>,
+    selection: Selection,
+    describe: &dyn Fn(&Root) -> Computation,
+) -> Vec<Computation> {
+    let ValueContext { tree, flow, paper_mode, .. } = unit.values;
+    let describe_root = |root: &Root| {
+        let statement = flow.statements[root.position];
+        let is_pointwise = !paper_mode
+            && !specified_statements.contains(&statement)
+            && is_alone_on_line(tree, statement)
+            && !has_specifiable_operands(&tree.statements[statement].kind)
+            && describe::is_pointwise(unit, root);
+        // This selection annotates only stencils, so the arrays of `b(i) = a(i)` need no description.
+        let computation = if is_pointwise && selection == Selection::Stencils {
+            describe::describe(unit, None, root, &[], Err(Obstacle::NoFormula))
+        } else {
+            describe(root)
+        };
+        debug_assert!(!(is_pointwise && computation.reads_neighbour));
+        Computation { is_pointwise, ..computation }
+    };
+
+    let (mut roots, covered_positions) = unit.describe_roots(search, false, describe_root);
+    if !paper_mode {
+        roots.extend(unit.origin_roots(search, covered_positions, describe));
+        roots.extend(unit.operand_roots(search, describe));
+    }
+    roots
+}
+
+/// Returns the computations that [`Selection::ShownNeighbours`] treats as parts. They include conditions and arguments.
+fn shown_neighbours(
+    unit: &UnitContext<'_>,
+    grids: Option<&GridDimensions<'_>>,
+    specified_statements: &BTreeSet<StatementId>,
+    is_wanted: &dyn Fn(StatementId) -> bool,
+) -> BTreeSet<ComputationId> {
+    let ValueContext { tree, flow, .. } = unit.values;
+    let mut parts = BTreeSet::new();
+    for (position, &statement) in flow.statements.iter_enumerated().filter(|&(_, &id)| is_wanted(id)) {
+        if specified_statements.contains(&statement)
+            || !is_alone_on_line(tree, statement)
+            || unit.may_show_neighbour(grids, position)
+        {
+            parts.extend([false, true].map(|is_assignment| ComputationId { statement, is_assignment }));
+        }
+    }
+    parts
+}
+
 /// Adds to the roots of a unit the other computations that have a comment, or may get one.
 fn add_non_roots(
     unit: &UnitContext<'_>,
     search: &mut FlowSearch<'_, '_>,
     specified_statements: &BTreeSet<StatementId>,
-    parts: &BTreeSet<StatementId>,
+    parts: &BTreeSet<ComputationId>,
     selection: Selection,
     describe: &dyn Fn(&Root) -> Computation,
     computations: &mut Vec<Computation>,
@@ -326,7 +362,7 @@ fn add_non_roots(
     let mut statements: BTreeSet<StatementId> =
         range.into_iter().flat_map(|(first, last)| specified_statements.range(first..=last)).copied().collect();
     if !paper_mode {
-        statements.extend(parts);
+        statements.extend(parts.iter().map(|part| part.statement));
         // A comment covers a whole line, such as `b(i) = a(i-1); s = a(i)`, so the rest of that line is described too.
         let sharing_roots =
             computations.iter().filter(|root| !root.is_assignment || !is_alone_on_line(tree, root.statement));
@@ -350,7 +386,7 @@ fn add_non_roots(
         let non_roots = missing.filter_map(|is_assignment| unit.non_root(search, position, is_assignment));
         for root in non_roots.filter(|root| !(is_optional && describe::is_pointwise(unit, root))) {
             let has_reads = !root.contributions.is_empty();
-            let is_part = (root.is_assignment || selection == Selection::ShownNeighbours) && parts.contains(&statement);
+            let is_part = parts.contains(&ComputationId { statement, is_assignment: root.is_assignment });
             // A part such as `half = 0.5` has nothing to annotate, but a comment above it must still be checked.
             if has_reads || root.is_assignment && (!is_part || specified_statements.contains(&statement)) {
                 computations.push(Computation { is_part, ..describe(&root) });

@@ -150,7 +150,7 @@ impl Infer {
         context: &Context<'_, FileReadSummaries>,
         candidates: &Candidates,
     ) -> (Inference, CheckedFile) {
-        let open_statements = candidates.open_statements(view);
+        let open_statements = candidates.open_lines.statements(view);
         self.infer_statements(view, context, &|id| open_statements.contains(&id))
     }
 

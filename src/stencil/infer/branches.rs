@@ -13,7 +13,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::convert::as_bound;
 use super::included::is_shared;
 use super::{Approximation, InferOutcome, Inference, InferredComputation, InferredSpecification, Reason};
-use crate::builds::{Combinations, has_conditional_code, line_starts};
+use crate::builds::{Combinations, OpenLines, has_conditional_code, line_starts};
 use crate::computations::ComputationId;
 
 /// Infers the specifications of the statements with some spans in one of the [`Combinations`].
@@ -95,16 +95,10 @@ pub(super) fn merge_configurations(
 pub(super) struct Candidates {
     /// The spans of the statements that have had a specification, by their [line](line_starts).
     annotated: BTreeSet<(u32, Span)>,
-    /// The lines that some configuration compiles without a specification.
-    plain_lines: FxHashSet<u32>,
+    pub open_lines: OpenLines,
 }
 
 impl Candidates {
-    /// Returns the statements that a configuration must analyse.
-    pub(super) fn open_statements(&self, view: &FileView<'_>) -> FxHashSet<StatementId> {
-        line_starts(view).filter_map(|(id, line)| (!self.plain_lines.contains(&line)).then_some(id)).collect()
-    }
-
     /// Adds the result of a configuration.
     pub(super) fn add(&mut self, view: &FileView<'_>, inference: &Inference) {
         let lines = FxHashMap::from_iter(line_starts(view));
@@ -115,11 +109,11 @@ impl Candidates {
             annotated_lines.insert(line);
             self.annotated.insert((line, translate(computation.span)));
         }
-        self.plain_lines.extend(lines.into_values().filter(|line| !annotated_lines.contains(line)));
+        self.open_lines.close_except(lines.into_values(), &annotated_lines);
     }
 
     pub(super) fn spans(&self) -> impl Iterator<Item = Span> {
-        self.annotated.iter().filter_map(|(line, span)| (!self.plain_lines.contains(line)).then_some(*span))
+        self.annotated.iter().filter_map(|(line, span)| self.open_lines.contains(*line).then_some(*span))
     }
 }
 

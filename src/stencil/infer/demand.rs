@@ -1,11 +1,7 @@
 //! Avoids deriving the specifications that `placement` would discard. Each scalar of a formula passes on the reads of
 //! all earlier ones, so most arrays of most parts get no comment.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use camfort_syntax::StatementId;
-
-use super::placement::ArraySource;
+use super::placement::{ArraySource, WeighedParts};
 use super::{CoveredArrays, InferredComputation};
 use crate::computations::{ArrayAccess, Computation};
 
@@ -31,20 +27,18 @@ pub(super) enum Need {
 /// Decides which arrays a demand concerns, while the computations of a file are inferred from the last to the first.
 pub(super) struct DemandFilter<'d> {
     demand: &'d Demand,
-    /// For each lower-case name of an array, the parts for which a later statement describes it.
-    settled_parts: BTreeMap<String, BTreeSet<StatementId>>,
+    weighed_later: WeighedParts,
 }
 
 impl<'d> DemandFilter<'d> {
     pub(super) fn new(demand: &'d Demand) -> Self {
-        DemandFilter { demand, settled_parts: BTreeMap::new() }
+        DemandFilter { demand, weighed_later: WeighedParts::default() }
     }
 
     /// Returns how much must be inferred about an array in a computation.
     pub(super) fn need(&self, computation: &Computation, access: &ArrayAccess, source: &ArraySource) -> Need {
-        let is_settled =
-            self.settled_parts.get(&source.name).is_some_and(|parts| parts.contains(&computation.statement));
-        let may_bring_scheme = source.reads_neighbour && access.reads.len() > 1 && !is_settled;
+        let may_bring_scheme =
+            access.reads.len() > 1 && self.weighed_later.is_last_reader(computation.statement, source);
         match self.demand {
             Demand::All => Need::Specifications,
             Demand::Written if computation.reads_neighbour && (source.is_named || may_bring_scheme) => {
@@ -62,8 +56,6 @@ impl<'d> DemandFilter<'d> {
 
     /// Records the arrays that a computation describes for its parts.
     pub(super) fn record(&mut self, computation: &InferredComputation) {
-        for name in computation.weighed_arrays().cloned() {
-            self.settled_parts.entry(name).or_default().extend(computation.subordinate_parts());
-        }
+        self.weighed_later.record(computation);
     }
 }

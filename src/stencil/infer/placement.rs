@@ -145,6 +145,28 @@ impl Inference {
     }
 }
 
+/// For each lower-case name of an array, the parts for which a later statement of their formula has an operator.
+#[derive(Default)]
+pub(super) struct WeighedParts(BTreeMap<String, BTreeSet<StatementId>>);
+
+impl WeighedParts {
+    /// Records the arrays whose operators in a computation make those of its parts unnecessary.
+    pub(super) fn record(&mut self, computation: &InferredComputation) {
+        if computation.subordinate_parts().next().is_none() {
+            return;
+        }
+        for source in computation.sources.iter().filter(|source| computation.has_scheme(source)) {
+            self.0.entry(source.name.clone()).or_default().extend(computation.subordinate_parts());
+        }
+    }
+
+    /// Returns whether a statement reads neighbours of an array, and no later statement of its formula has an operator
+    /// for them. Only such a statement repeats the operator that its scalars bring.
+    pub(super) fn is_last_reader(&self, statement: StatementId, source: &ArraySource) -> bool {
+        source.reads_neighbour && !self.0.get(&source.name).is_some_and(|parts| parts.contains(&statement))
+    }
+}
+
 /// Pairs of an assignment and the lower-case name of an array.
 type AssignedArrays<'c> = BTreeSet<(StatementId, &'c str)>;
 
@@ -155,8 +177,7 @@ struct Placement<'c> {
     by_statement: BTreeMap<StatementId, &'c InferredComputation>,
     /// The arrays of parts that have no specification, while a later statement of their formula has one.
     covered_later: AssignedArrays<'c>,
-    /// The arrays of parts for which a later statement of their formula has an operator.
-    weighed_later: AssignedArrays<'c>,
+    weighed_later: WeighedParts,
     /// The arrays of roots and their parts that the root reads. The index array in `k = cell(i); b(k) = 0` is not one.
     in_formulas: AssignedArrays<'c>,
 }
@@ -164,14 +185,12 @@ struct Placement<'c> {
 impl<'c> Placement<'c> {
     fn new(computations: &'c [InferredComputation], coverage: Coverage, covered_arrays: &'c CoveredArrays) -> Self {
         let mut covered_later = AssignedArrays::new();
-        let mut weighed_later = AssignedArrays::new();
+        let mut weighed_later = WeighedParts::default();
         for computation in computations.iter().filter(|computation| computation.is_assignment) {
             for name in covered_arrays.get(&computation.id()).into_iter().flatten() {
                 covered_later.extend(computation.parts.iter().map(|&part| (part, name.as_str())));
             }
-            for name in computation.weighed_arrays() {
-                weighed_later.extend(computation.subordinate_parts().map(|part| (part, name.as_str())));
-            }
+            weighed_later.record(computation);
         }
         covered_later.retain(|&(statement, name)| {
             let id = ComputationId { statement, is_assignment: true };
@@ -231,7 +250,7 @@ impl<'c> Placement<'c> {
         if !source.reads_neighbour || source.is_far && !computation.has_near_scheme(source) {
             return false;
         }
-        let is_last = || !self.weighed_later.contains(&(computation.statement, &source.name));
+        let is_last = || self.weighed_later.is_last_reader(computation.statement, source);
         source.shows_neighbour || self.coverage != Coverage::Neighbours && computation.has_scheme(source) && is_last()
     }
 
@@ -243,13 +262,8 @@ impl<'c> Placement<'c> {
 }
 
 impl InferredComputation {
-    /// Returns the lower-case names of the arrays whose operators make those of the parts unnecessary.
-    pub(super) fn weighed_arrays(&self) -> impl Iterator<Item = &String> {
-        self.sources.iter().filter(|source| self.has_scheme(source)).map(|source| &source.name)
-    }
-
     /// Returns the parts that leave their operators to this computation.
-    pub(super) fn subordinate_parts(&self) -> impl Iterator<Item = StatementId> {
+    fn subordinate_parts(&self) -> impl Iterator<Item = StatementId> {
         // A carried scalar makes a later statement a part too, but the last word is that of the root.
         self.parts.iter().copied().filter(|&part| self.is_assignment && (self.is_root || part < self.statement))
     }

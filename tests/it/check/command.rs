@@ -173,6 +173,20 @@ fn an_inactive_branch_of_an_included_file_is_reported_once() {
 }
 
 #[test]
+fn the_branches_of_a_header_are_counted_in_all_configurations() {
+    let unchecked = "#ifdef EAST\n!= stencil pointed :: a\nb(i) = a(i)\n#endif\n";
+    let pair = "!= stencil value(dim=1, at=1) :: a; pointed :: c\nb(i) = a(i+1) + c(i)";
+    for body in [
+        format!("#ifdef WIDE\n{pair}\n#endif\n#include \"step.h\""),
+        format!("{pair}\n#ifdef WIDE\nb(i) = 0\n#include \"step.h\"\n#endif"),
+    ] {
+        let text = format!("#undef EAST\nsubroutine s\nreal :: a(9), b(9), c(9)\ndo i = 1, 8\n{body}\nend do\nend\n");
+        let notes = Folder::with(&[("a.F90", &text), ("step.h", unchecked)]).run(&["check", "a.F90"]).notes;
+        assert!(notes.contains("3 specifications, 2 hold, 1 not checked"), "{body}: {notes}");
+    }
+}
+
+#[test]
 fn standard_input_is_filtered() {
     let folder = Folder::with(&[]);
     let fixed = folder.run_with_input(&["infer", "--update", "-", "--stdin-filename", "a.f90"], &specified(WRONG));

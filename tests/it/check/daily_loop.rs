@@ -81,6 +81,16 @@ fn a_slip_in_the_array_that_scalars_feed_is_reported_there() {
 }
 
 #[test]
+fn the_array_that_scalars_feed_is_found_inside_a_do_while() {
+    let text = "subroutine s(n, t, p, q, u)\nreal :: p(n,n), q(n,n), u(n,n)\ndo while (t < 9)\n\
+                do j = 2, n\ndo i = 2, n\nx = max(p(i-1,j), p(i,j))\ny = max(q(i,j-1), q(i,j))\nu(i,j) = x*y\n\
+                end do\nend do\nt = t + 1\nend do\nend\n";
+    let slip = annotated(text).replace("u(i,j)", "u(j,i)");
+    let output = Folder::with(&[("a.f90", &slip)]).run(&["check", "--format", "concise"]).output;
+    assert!(output.lines().count() == 1 && output.starts_with("./a.f90:10:"), "{output}");
+}
+
+#[test]
 fn check_passes_after_an_update() {
     let fluxes = "left = k(i-1)\nright = k(i)\nu(i) = right*(p(i+1) - p(i)) - left*(p(i) - p(i-1))";
     for (body, old, new) in [

@@ -1,10 +1,12 @@
 //! Generates the candidate repairs, each of which undoes a common mistake.
 
+use std::collections::BTreeMap;
+
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::values::ArrayKey;
 use camfort_source::Span;
-use camfort_syntax::ExpressionKind;
 use camfort_syntax::visit::walk_subexpressions;
+use camfort_syntax::{ExpressionKind, StatementId};
 
 use super::based;
 use super::bounds::{SectionText, shifted_bound};
@@ -117,12 +119,14 @@ impl CoordinateEdit {
     }
 }
 
-/// Generates the candidate changes to the subscripts of one reference.
+/// Generates the candidate changes to the subscripts of one reference. `definitions` is a cache, which the references
+/// of a computation share.
 pub(super) fn reference_changes(
     input: CheckInput<'_>,
     statement: &CheckedStatement<'_>,
     array: ArrayId,
     span: Span,
+    definitions: &mut BTreeMap<StatementId, ScalarDefinitions>,
 ) -> Vec<Change> {
     let original_reads = statement.reads(array);
     // A read that is not written at this span cannot be changed here.
@@ -132,9 +136,13 @@ pub(super) fn reference_changes(
     let Some(texts) = subscript_texts(input, &pattern.subscripts) else { return Vec::new() };
     let mut changes = Vec::new();
     let has_scalar = pattern.subscripts.iter().any(|subscript| subscript.form == WrittenForm::Computed);
-    let scalars = has_scalar.then(|| ScalarDefinitions::new(input, pattern.statement));
+    let scalars = if has_scalar {
+        Some(&*definitions.entry(pattern.statement).or_insert_with_key(|&id| ScalarDefinitions::new(input, id)))
+    } else {
+        None
+    };
     let spelling = |text: &String| {
-        let name = scalars.as_ref().and_then(|scalars| scalars.name_for(text));
+        let name = scalars.and_then(|scalars| scalars.name_for(text));
         if texts.contains(text) { text.clone() } else { name.unwrap_or(text).clone() }
     };
     let variables = statement.variables_at(pattern.statement);

@@ -65,7 +65,9 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
     let edit = |change: CoefficientChange| {
         let mut edit = formula.edit(change, source)?;
         // The slip in `-h*(x(i) - x(i+1) + w(i))` may be the order of `x`. Another sign would then make `w` wrong too.
-        edit.replacement.take_if(|_| formula.scales_other_term(change.node, has_operator));
+        if edit.replacement.is_some() && formula.scales_other_term(change.node, has_operator) {
+            edit.replacement = None;
+        }
         Some(edit)
     };
     let mut edits = Vec::from_iter(formula.repairs(error).into_iter().filter_map(edit));

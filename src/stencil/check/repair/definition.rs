@@ -108,8 +108,15 @@ fn only_definition(input: CheckInput<'_>, checked: &CheckedStatement<'_>, name: 
     value_spans.next().is_none().then_some(first)
 }
 
-/// The integer scalars that are set in the run of assignments just before a statement, each with the text of its value.
-pub(super) struct ScalarDefinitions(Vec<(String, String)>);
+/// The integer scalars that are set in the run of assignments just before a statement. They only choose the spelling of
+/// a hint. Their values are compared as written, so `1 + i` differs from `i + 1`.
+pub(super) struct ScalarDefinitions(Vec<ScalarDefinition>);
+
+/// The texts of the two sides of an assignment to a scalar.
+struct ScalarDefinition {
+    name: String,
+    value: String,
+}
 
 impl ScalarDefinitions {
     pub(super) fn new(input: CheckInput<'_>, statement: StatementId) -> Self {
@@ -129,14 +136,19 @@ impl ScalarDefinitions {
                 definitions.entry(tree.names.text(scalar.name)).or_insert(text(scalar.span).zip(text(value.span)));
             }
         }
-        ScalarDefinitions(definitions.into_values().flatten().collect())
+        ScalarDefinitions(
+            definitions.into_values().flatten().map(|(name, value)| ScalarDefinition { name, value }).collect(),
+        )
     }
 
     /// Returns the scalar that equals a shifted one: `ip` for `im+2`, after `im = i - 1` and `ip = i + 1`.
     pub(super) fn name_for(&self, subscript: &str) -> Option<&String> {
         let (scalar, shift) = split_number(subscript);
-        let (_, value) = self.0.iter().find(|(name, _)| shift != 0 && name.eq_ignore_ascii_case(scalar))?;
-        let shifted_value = shifted_bound(value, shift);
-        self.0.iter().find(|(_, value)| value.eq_ignore_ascii_case(&shifted_value)).map(|(name, _)| name)
+        if shift == 0 {
+            return None;
+        }
+        let definition = self.0.iter().find(|definition| definition.name.eq_ignore_ascii_case(scalar))?;
+        let shifted_value = shifted_bound(&definition.value, shift);
+        self.0.iter().find(|other| other.value.eq_ignore_ascii_case(&shifted_value)).map(|other| &other.name)
     }
 }

@@ -19,7 +19,7 @@ mod definition;
 mod order;
 mod world;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_math::Budget;
@@ -276,8 +276,9 @@ fn candidate_changes(
 
     // A change of one reference's subscripts can repair only one array.
     if let [array] = failing_arrays.as_slice() {
+        let mut definitions = BTreeMap::new();
         for span in world::suspect_spans(input, statement, *array, budget) {
-            let changes = change::reference_changes(input, statement, *array, span);
+            let changes = change::reference_changes(input, statement, *array, span, &mut definitions);
             if budget.spend(changes.len() * world::cost_of(statement.reads(*array))).is_err() {
                 return Vec::new();
             }

@@ -169,7 +169,7 @@ impl Writer {
 
     /// Writes a loop body. If `result` is given, the body ends by assigning that scalar to an array element.
     fn write_body(&mut self, body: &Body, result: Option<usize>) {
-        let variable = ["i", "j"].get(self.loops).filter(|_| body.is_counted);
+        let variable = if body.is_counted { ["i", "j"].get(self.loops) } else { None };
         self.loops += 1;
         match variable {
             Some(variable) => self.write_line(format_args!("do {variable} = 2, n")),
@@ -382,10 +382,12 @@ fn compare(text: &str, paper_mode: bool, tally: &Tally) -> Result<(), String> {
                 unit.values.flow.statements.indices().filter(|&position| unit.values.assignment(position).is_some())
             {
                 let root = search.contributions(position);
-                let expected = all_paths.flowing(position, search.target(position)).filter(|_| !root.is_incomplete);
-                let Some(mut expected) = expected else {
-                    tally.skipped.set(tally.skipped.get() + 1);
-                    continue;
+                let mut expected = match all_paths.flowing(position, search.target(position)) {
+                    Some(expected) if !root.is_incomplete => expected,
+                    _ => {
+                        tally.skipped.set(tally.skipped.get() + 1);
+                        continue;
+                    }
                 };
                 tally.compared.set(tally.compared.get() + 1);
                 let root_node = all_paths.nodes.statement(position);
