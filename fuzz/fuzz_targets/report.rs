@@ -22,8 +22,8 @@ fuzz_target!(|bytes: &[u8]| {
         assert!(edit::without_insertions(&edited_text, &result.insertions).as_deref() == Some(bytes));
         analyse::<Check>(&view, CheckOptions::default());
         // Make a specification wrong, to exercise the search for repair hints.
-        if let Some(position) =
-            edited_text.windows(2).rposition(|pair| pair == b"(i").filter(|_| edited_text.len() > bytes.len())
+        if edited_text.len() > bytes.len()
+            && let Some(position) = edited_text.windows(2).rposition(|pair| pair == b"(i")
         {
             let mutated_text = [&edited_text[..position], b"(j", &edited_text[position + 2..]].concat();
             analyse::<Check>(&project.view(path, mutated_text), CheckOptions::default());

@@ -206,10 +206,13 @@ impl BaselineUse {
     fn let_git_merge_lines(&self) -> anyhow::Result<Option<PathBuf>> {
         let attributes = self.file.with_file_name(".gitattributes");
         let is_in_git = paths::work_tree_root(&paths::normalised(&self.file)).is_some();
+        if !is_in_git || attributes.is_symlink() {
+            return Ok(None);
+        }
         // Any other name could be a pattern, or need quotes.
         let is_plain = |name: &&str| name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
-        let name = self.file.file_name().and_then(|name| name.to_str()).filter(is_plain);
-        let Some(name) = name.filter(|_| is_in_git && !attributes.is_symlink()) else { return Ok(None) };
+        let name = self.file.file_name().and_then(|name| name.to_str());
+        let Some(name) = name.filter(is_plain) else { return Ok(None) };
 
         let context = || format!("cannot update '{}'", attributes.display());
         let mut text = if attributes.exists() { files::read(&attributes).with_context(context)? } else { Vec::new() };

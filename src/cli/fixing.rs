@@ -1,12 +1,13 @@
 //! Selects the fixes that `check` applies to a file, and verifies that they are safe to write.
 
 use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::ensure;
 use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Location, Severity, Suggestion};
 use camfort_project::workspace::FileView;
+use camfort_source::LineColumn;
 
 /// The kinds of fixes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -120,23 +121,24 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
 
 /// Returns the code change that a finding suggests, if it is the only change that would remove the finding.
 fn automatic_repair(finding: &Finding) -> Option<&Suggestion> {
-    finding.replacement().filter(|_| !finding.has_other_repairs)
+    if finding.has_other_repairs { None } else { finding.replacement() }
 }
 
 /// Returns the code repairs for the file in `view` in source order, and whether any was left out because it overlaps an
 /// earlier one.
 fn select_repairs<'f>(view: &FileView<'_>, findings: &'f [Finding]) -> (Vec<&'f Suggestion>, bool) {
-    let (mut repairs, mut has_deferred_repairs) = (Vec::<&Suggestion>::new(), false);
+    let mut repairs: BTreeMap<(LineColumn, LineColumn), &Suggestion> = BTreeMap::new();
+    let mut has_deferred_repairs = false;
     for repair in findings.iter().filter_map(automatic_repair).filter(|repair| repair.location.path == view.path()) {
-        let new = &repair.location;
+        let Location { start, end, .. } = repair.location;
+        // The selected repairs are disjoint, so the last one that starts before `end` reaches furthest.
+        let previous = repairs.range(..(end, end)).next_back().map(|(_, previous)| previous);
+        let overlapping = previous.filter(|previous| start < previous.location.end);
         // Two insertions at one position overlap too, because both may add the same name.
-        let overlaps =
-            |old: &Location| old.start == new.start && old.end == new.end || old.start < new.end && new.start < old.end;
-        match repairs.iter().find(|candidate| overlaps(&candidate.location)) {
+        match repairs.get(&(start, end)).or(overlapping) {
             Some(&rival) => has_deferred_repairs |= rival != repair,
-            None => repairs.push(repair),
+            None => _ = repairs.insert((start, end), repair),
         }
     }
-    repairs.sort_by_key(|repair| (repair.location.start, repair.location.end));
-    (repairs, has_deferred_repairs)
+    (repairs.into_values().collect(), has_deferred_repairs)
 }

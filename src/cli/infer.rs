@@ -267,9 +267,10 @@ impl InferTask {
             root_edit = FileEdit { new: root_edit.old.clone(), changed_claims: Vec::new(), ..root_edit };
         }
         self.write_or_defer(root_edit, !view.project().includers(path).is_empty(), outcome)?;
-        for IncludedInsertions { path, bytes, insertions } in
-            result.included.iter().filter(|_| self.mode != InferMode::Filter)
-        {
+        if self.mode == InferMode::Filter {
+            return Ok(());
+        }
+        for IncludedInsertions { path, bytes, insertions } in &result.included {
             self.write_or_defer(self.edit(view, path, bytes, insertions)?, true, outcome)?;
         }
         Ok(())
@@ -452,11 +453,11 @@ impl Task for InferTask {
 
     fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
         let mut edits = std::mem::take(&mut *self.deferred_edits.lock().unwrap_or_else(PoisonError::into_inner));
-        for Revision { path, original, revised: new } in
-            self.revisions.take_all().filter(|_| self.mode != InferMode::Filter)
-        {
-            let (old, changed_claims) = (original.bytes().to_vec(), self.changed_claims(&original, &new));
-            edits.push(FileEdit { path, old, new, insertion_count: 0, changed_claims });
+        if self.mode != InferMode::Filter {
+            for Revision { path, original, revised: new } in self.revisions.take_all() {
+                let (old, changed_claims) = (original.bytes().to_vec(), self.changed_claims(&original, &new));
+                edits.push(FileEdit { path, old, new, insertion_count: 0, changed_claims });
+            }
         }
         edits.sort_by(|left, right| left.path.cmp(&right.path));
         let mut outcome = FileOutcome::default();

@@ -281,11 +281,14 @@ fn render_validations(
         let reasons =
             if result.has_plan && result.failure.is_none() { &mut unreached_reasons } else { &mut outcome.failures };
         reasons.extend(coverage.add(file, &result, is_approximate));
-        match (file.bytes.as_ref().filter(|_| !result.findings.is_empty()), &mut texts) {
-            (Some(bytes), Some(texts)) => _ = texts.add(SourceText::new(&file.path, bytes.clone())),
-            (Some(bytes), None) => texts = Some(SourceTexts::new(&file.path, bytes.clone())),
-            // The lines of a large file are not quoted.
-            (None, _) => {}
+        // The lines of a large file are not quoted.
+        if !result.findings.is_empty()
+            && let Some(bytes) = &file.bytes
+        {
+            match &mut texts {
+                Some(texts) => _ = texts.add(SourceText::new(&file.path, bytes.clone())),
+                None => texts = Some(SourceTexts::new(&file.path, bytes.clone())),
+            }
         }
         findings.extend(result.findings);
     }

@@ -140,7 +140,9 @@ impl KnownFindings {
     /// cannot be compared.
     pub(super) fn report_base(&self, projects: &[PathBuf], is_quiet: bool, terminal: &mut Terminal) {
         let Some(BaseVersion { revision, .. }) = &self.base else { return };
-        revision.note.iter().filter(|_| !is_quiet).for_each(|note| terminal.note(&format!("note: {note}")));
+        if !is_quiet && let Some(note) = &revision.note {
+            terminal.note(&format!("note: {note}"));
+        }
         let gaps = CloneGaps::new(self.current.iter().chain([revision]), projects);
         let warnings = gaps.sources_text().into_iter().chain(gaps.submodule_texts(false));
         warnings.for_each(|warning| terminal.note(&format!("warning: {warning}")));

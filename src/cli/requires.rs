@@ -153,7 +153,8 @@ pub(super) fn run(arguments: &RequiresArguments, terminal: &mut Terminal) -> any
         output_settings.syntax = Some(StreamSyntax::Json);
     }
     let entry = entry.as_ref().map(|entry| entry.to_ascii_lowercase());
-    let options = RequireOptions { schema_entry: entry.clone().filter(|_| *schema), ..settings.require_options() };
+    let schema_entry = if *schema { entry.clone() } else { None };
+    let options = RequireOptions { schema_entry, ..settings.require_options() };
     let schema = schema.then(SchemaPrinting::default);
     // Output for programs is complete, and its counts say so.
     let is_complete = schema.is_some() || matches!(settings.format, Format::Json | Format::Jsonl);

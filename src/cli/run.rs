@@ -273,7 +273,7 @@ pub(super) fn run<T: Task>(
         rest
     });
     let is_repeatable = task.is_replayable() && known_findings.digest().is_some() && discovery.unreadable.is_empty();
-    if let Some(cache) = cache.as_mut().filter(|_| is_repeatable) {
+    if is_repeatable && let Some(cache) = &mut cache {
         let rest = (!paths.isolated).then(|| &*rest);
         let streams = (is_stdout_coloured(), is_stderr_coloured());
         let generated_files = settings.source.headers.generated_files();
@@ -299,10 +299,15 @@ pub(super) fn run<T: Task>(
     let exit = run.close(options, &settings.exit, always_table)?;
     let baseline_note =
         known_findings.close(T::Analysis::NAME, &task.output_settings().output.levels, exit == Exit::Failure)?;
-    if let Some(sentence) = baseline_note.filter(|_| !options.quiet) {
+    if !options.quiet
+        && let Some(sentence) = baseline_note
+    {
         terminal.note(&sentence);
     }
-    if let Some(failure) = cache.and_then(|cache| cache.close(exit, terminal)).filter(|_| !options.quiet) {
+    let cache_failure = cache.and_then(|cache| cache.close(exit, terminal));
+    if !options.quiet
+        && let Some(failure) = cache_failure
+    {
         terminal.note(&format!("note: {failure}"));
     }
     Ok(exit)
@@ -323,7 +328,7 @@ struct RunSources<'s> {
 
 impl RunSources<'_> {
     /// Indexes the project, as it is now or as it was in a revision. Calls `on_indexed` after each file.
-    fn index_project(&self, base: Option<&BaseVersion>, driver: &Driver, on_indexed: impl FnMut()) -> Project {
+    fn index_project(&self, base: Option<&BaseVersion>, driver: &Driver, on_indexed: &mut dyn FnMut()) -> Project {
         let RunSources { discovery, other_project_files, paths, exclusions, options, needs_whole_program, cache } =
             *self;
         let removed_sources = |searched_paths: &[PathBuf]| {
@@ -344,8 +349,11 @@ impl RunSources<'_> {
         };
         let mut options =
             SourceOptions { omission: options.omission, ..base.map_or(options, |base| &base.source).clone() };
-        let cache = cache.filter(|_| base.is_none_or(|base| base.has_same_settings));
-        let cache = cache.map(|cache| if base.is_some() { cache.results_for(&mut options) } else { cache.results() });
+        let cache = match (cache, base) {
+            (Some(cache), None) => Some(cache.results()),
+            (Some(cache), Some(base)) if base.has_same_settings => Some(cache.results_for(&mut options)),
+            _ => None,
+        };
         let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), on_indexed);
         project
             .retain_included(|path| {
@@ -446,17 +454,17 @@ impl<T: Task> Run<'_, T> {
         }
         let files = &discovery.files;
         let progress = Progress::new("finding modules", show_progress);
-        let mut project = sources.index_project(None, driver, progress.counter("finding modules", files.len()));
+        let mut project = sources.index_project(None, driver, &mut progress.counter("finding modules", files.len()));
         progress.show("reading the comments");
         if let Some(files) = task.revise(driver, &project, files)? {
             let options = &SourceOptions { files, ..sources.options.clone() };
-            project = RunSources { options, cache: None, ..*sources }.index_project(None, driver, || ());
+            project = RunSources { options, cache: None, ..*sources }.index_project(None, driver, &mut || ());
         }
         let mut advance = progress.counter("reading the whole program", project.all_paths().count());
         let session = Session::with_collector(Collector::parallel(&project, driver, &mut advance), task.options());
         let base_project = known_findings.base.as_ref().map(|base| {
             progress.show("reading the old version");
-            sources.index_project(Some(base), driver, || ())
+            sources.index_project(Some(base), driver, &mut || ())
         });
         let base_session = base_project
             .as_ref()

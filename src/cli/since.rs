@@ -10,7 +10,7 @@ use std::hash::Hash;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
-use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit, item_of, unit_around, without_layout};
+use camfort_diagnostics::fingerprint::{self, enclosing_unit, has_unit, item_of, without_layout};
 use camfort_diagnostics::{Finding, Severity};
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::workspace::FileView;
@@ -167,9 +167,14 @@ impl VersionedFinding {
     /// Returns whether an old finding's statement is unchanged in its unit. If an equal statement came or went, that is
     /// unknown.
     fn keeps_its_item(&self, old_index: usize, [old, new]: [&PlainText; 2]) -> bool {
-        let Some(index) = self.item.filter(|_| !self.is_included) else { return false };
+        if self.is_included {
+            return false;
+        }
+        let Some(index) = self.item else { return false };
         let count = |text: &PlainText| text.items.iter().filter(|&item| *item == old.items[old_index]).count();
-        new.items[index] == old.items[old_index] && count(old) == count(new) && unit_around(new, index) == self.unit
+        new.items[index] == old.items[old_index]
+            && count(old) == count(new)
+            && new.unit_around(index) == self.unit.as_deref()
     }
 
     fn key(&self) -> (u128, Option<String>) {

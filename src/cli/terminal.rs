@@ -136,7 +136,8 @@ impl Terminal {
     /// Ends the recording of the output. Returns `None` if the recording is incomplete, because the output was too long
     /// or standard output was closed.
     pub(super) fn take_transcript(&mut self) -> Option<Transcript> {
-        self.transcript.take().filter(|_| !self.output_closed)
+        let transcript = self.transcript.take();
+        if self.output_closed { None } else { transcript }
     }
 
     /// Writes recorded output again.

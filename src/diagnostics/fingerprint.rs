@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::path::Path;
 
 use camfort_source::SourceTexts;
-use camfort_source::plain::{PlainItem, PlainText};
+use camfort_source::plain::PlainText;
 
 use super::{Finding, paths};
 
@@ -68,47 +68,14 @@ pub fn item_of<'t>(finding: &Finding, texts: &'t SourceTexts) -> Option<(&'t Pla
 /// Returns the lower-case name of the program unit around a finding, or `None` if its file has none there, as most
 /// included files do. It is found from the text above, so it needs no syntax tree and holds in every configuration.
 pub fn enclosing_unit(finding: &Finding, texts: &SourceTexts) -> Option<String> {
-    item_of(finding, texts).and_then(|(plain, index)| unit_around(plain, index))
-}
-
-/// Like [`enclosing_unit`], for the item with an index.
-pub fn unit_around(plain: &PlainText, item_index: usize) -> Option<String> {
-    let mut ended_count = 0;
-    for (index, item) in plain.items[..=item_index].iter().enumerate().rev() {
-        match unit_boundary(item) {
-            Some(UnitBoundary::End) if index < item_index => ended_count += 1,
-            Some(UnitBoundary::Start(name)) if ended_count == 0 => return Some(name),
-            Some(UnitBoundary::Start(_)) => ended_count -= 1,
-            Some(UnitBoundary::End) | None => {}
-        }
-    }
-    None
+    let (plain, index) = item_of(finding, texts)?;
+    plain.unit_around(index).map(str::to_owned)
 }
 
 /// Returns whether the text of a source file begins a unit with a name that [`enclosing_unit`] returned.
 pub fn has_unit(path: &Path, source: &[u8], name: &str) -> bool {
-    camfort_source::contains_word(source, name.as_bytes()) && {
-        let texts = SourceTexts::new(path, source.to_vec());
-        let mut boundaries = texts.root().plain().items.iter().filter_map(unit_boundary);
-        boundaries.any(|boundary| matches!(boundary, UnitBoundary::Start(start) if start == name))
-    }
-}
-
-enum UnitBoundary {
-    Start(String),
-    End,
-}
-
-fn unit_boundary(item: &PlainItem) -> Option<UnitBoundary> {
-    let code = item.text.split(|byte| b"#'\"".contains(byte)).next().filter(|_| !item.is_comment)?;
-    let words: Vec<&[u8]> = camfort_source::words(code).collect();
-    let name = |word: &[u8]| Some(UnitBoundary::Start(String::from_utf8_lossy(word).into_owned()));
-    match words[..] {
-        [b"end", b"subroutine" | b"function", ..] | [b"endsubroutine" | b"endfunction", ..] => Some(UnitBoundary::End),
-        [b"end", ..] => None,
-        [b"program" | b"module", word] => name(word),
-        _ => name(words.windows(2).find(|pair| matches!(pair[0], b"subroutine" | b"function"))?[1]),
-    }
+    camfort_source::contains_word(source, name.as_bytes())
+        && SourceTexts::new(path, source.to_vec()).root().plain().has_unit(name)
 }
 
 /// Computes the 128-bit FNV-1a hash. Unlike the standard library's hash, it is stable across versions.

@@ -110,10 +110,17 @@ impl IndexChanges {
         program.files.iter().zip(is_affected).filter_map(|(file, is_affected)| is_affected.then_some(file)).collect()
     }
 
-    /// Returns the change that may explain a fault in a unit of a file. `code` is the lower-case text of the faulty
-    /// variables and of their statement. A fault in an included file has no unit.
-    pub fn cause(&self, file: &str, unit: Option<&str>, code: &str) -> Option<&IndexChange> {
-        let by_name = names_in(code).flat_map(|path| path.split('%')).find_map(|name| self.global_names.get(name));
+    /// Returns the change that may explain a fault in a unit of a file. `subjects` are the faulty variables or
+    /// procedures, and `statement` is the lower-case text of their statement. A fault in an included file has no unit.
+    pub fn cause<'t>(
+        &self,
+        file: &str,
+        unit: Option<&str>,
+        subjects: impl Iterator<Item = &'t str>,
+        statement: &'t str,
+    ) -> Option<&IndexChange> {
+        let mut names = subjects.chain([statement]).flat_map(names_in).flat_map(|path| path.split('%'));
+        let by_name = names.find_map(|name| self.global_names.get(name));
         let units = self.units.get(file);
         by_name.or_else(|| match unit {
             Some(unit) => units.and_then(|units| units.get(unit)).or(self.global_names.get(unit)),

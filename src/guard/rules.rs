@@ -181,7 +181,7 @@ other array can follow, its declaration is reported.
 **Why it matters.** The procedure accesses the wrong elements. Without an explicit interface, the compiler cannot
 detect this.
 
-**Options.** `--fix --fix-code` changes the array that was left behind, or passes the old section.",
+**Options.** `--fix --fix-code` changes the array that was not updated, or passes the old section.",
     bad_example: Example::Versions {
         before: call!("(nx,ny)", "(nx,ny)", "(1,1)"),
         after: call!("(nx,ny,nz)", "(nx,ny)", "(1,1)"),

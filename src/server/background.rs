@@ -240,7 +240,9 @@ impl BackgroundAnalysis<'_> {
         });
         // The comparison uses git, which sees only saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
-        if let Some(comparison) = self.comparison.as_ref().filter(|_| is_saved()) {
+        if let Some(comparison) = &self.comparison
+            && is_saved()
+        {
             match comparison.findings(path, self.project.options()) {
                 Ok(guard_findings) => findings.extend(guard_findings),
                 Err(error) => (self.log)(format!("{error:#}")),

@@ -43,7 +43,9 @@ impl ProjectComparison<'_> {
         };
         let mut findings = Vec::new();
         for group in compare_layouts(&mut recorder.record_with_base(&versions)) {
-            findings.extend(group.heading.filter(|_| !group.is_harmless));
+            if !group.is_harmless {
+                findings.extend(group.heading);
+            }
             findings.extend(group.uses.into_iter().filter(|finding| finding.severity > Severity::Note));
         }
         findings.retain(|finding| finding.location.path == path);

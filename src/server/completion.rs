@@ -16,10 +16,11 @@ pub(super) fn completions(
 ) -> Option<Vec<CompletionItem>> {
     let line = String::from_utf8_lossy(positions.line(cursor.line));
     let before: String = line.chars().take(cursor.column as usize - 1).collect();
-    let comment = before
-        .trim_start()
-        .strip_prefix('!')
-        .or_else(|| before.strip_prefix(['c', 'C', '*']).filter(|_| outcome.is_fixed_form))?;
+    let comment = match before.trim_start().strip_prefix('!') {
+        Some(comment) => comment,
+        None if outcome.is_fixed_form => before.strip_prefix(['c', 'C', '*'])?,
+        None => return None,
+    };
     let text = comment.trim_start().strip_prefix('=')?.trim_start();
     let item =
         |label: &str, kind| CompletionItem { label: label.to_owned(), kind: Some(kind), ..CompletionItem::default() };

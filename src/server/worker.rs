@@ -118,7 +118,7 @@ impl Worker<'_> {
         let used_modules = files.iter().flat_map(|file| &file.used_modules).cloned().collect();
         let mut modules = Vec::from_iter(files.into_iter().map(|file| file.modules));
 
-        let generated = self.driver.generated_modules(paths, &modules.concat(), &used_modules, options, scan_file);
+        let generated = self.driver.generated_modules(paths, &modules.concat(), &used_modules, options, &scan_file);
         modules.extend(generated.into_iter().map(|(_, modules)| modules));
         modules
     }

@@ -255,10 +255,14 @@ fn string_length(point: &Point<'_, '_>, string: &Expression) -> Option<i64> {
             let content = text.strip_prefix(quote)?.strip_suffix(quote)?;
             // A literal that is continued in fixed form includes the blanks up to the end of the line.
             let (_, start, end) = tree.source.texts.locate(string.span);
-            i64::try_from(content.len() - content.matches(quote).count() / 2).ok().filter(|_| start.line == end.line)
+            if start.line != end.line {
+                return None;
+            }
+            i64::try_from(content.len() - content.matches(quote).count() / 2).ok()
         }
         ExpressionKind::Reference(reference) => {
-            let variable = point.variable(reference).filter(|_| reference.as_name().is_some())?;
+            reference.as_name()?;
+            let variable = point.variable(reference)?;
             let is_exact = variable.shape.is_none() && !variable.is_dummy && !variable.is_equivalenced;
             variable.type_.filter(|type_| is_exact && type_.is_character())?.length
         }

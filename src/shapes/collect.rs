@@ -114,7 +114,7 @@ impl ObligationCollector {
                 let is_defined = matches!(operator, UnaryOperator::Defined(_)) || point.context().is_derived(operand);
                 let shape = self.shape(point, operand);
                 self.defined_operation(point, operand);
-                shape.filter(|_| !is_defined)
+                if is_defined { None } else { shape }
             }
             ExpressionKind::Binary(operations) => {
                 let was_in_operation = std::mem::replace(&mut self.is_in_operation, true);
@@ -233,9 +233,10 @@ impl ObligationCollector {
         point: &Point<'_, '_>,
         arguments: Vec<(Extents, &Expression)>,
     ) -> Extents {
-        let operands = arguments
-            .into_iter()
-            .map(|(shape, argument)| (shape.filter(|_| !may_be_absent(point, argument)), argument.span));
+        let operands = arguments.into_iter().map(|(shape, argument)| match shape {
+            Some(_) if may_be_absent(point, argument) => (None, argument.span),
+            shape => (shape, argument.span),
+        });
         self.elementwise(point, operands)
     }
 

@@ -313,7 +313,9 @@ impl<'v> UnitAnalysis<'v> {
                 }
                 provenance::add_fact_remarks(symbolic_unit, statement, finding);
             }
-            if let Some(array) = statement.out_of_bounds_array().filter(|_| finding.is_some()) {
+            if finding.is_some()
+                && let Some(array) = statement.out_of_bounds_array()
+            {
                 let (finding_index, array) = (outcome.findings.len(), array.to_owned());
                 outcome.out_of_bounds.push(OutOfBoundsFinding { finding_index, statement: statement.statement, array });
             }

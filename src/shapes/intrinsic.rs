@@ -66,7 +66,7 @@ impl ObligationCollector {
             }
             ResultShape::Packed => self.pack(point, &arguments, span),
             ResultShape::Unpacked => self.unpack(point, &arguments, span),
-            ResultShape::Transferred | ResultShape::Unknown => None,
+            ResultShape::Transferred | ResultShape::Disassociated | ResultShape::Unknown => None,
         }
     }
 
@@ -182,7 +182,10 @@ impl ObligationCollector {
             }
             ExpressionKind::Reference(reference) => {
                 let (function, list) = point.context().intrinsic(reference)?;
-                let argument = list.items.first()?.expression().filter(|_| function.name == "shape")?;
+                if function.name != "shape" {
+                    return None;
+                }
+                let argument = list.items.first()?.expression()?;
                 point.shape(argument)?
             }
             ExpressionKind::Literal(_)

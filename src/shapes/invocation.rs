@@ -22,7 +22,7 @@ impl ObligationCollector {
             self.obligations.operand_extents.extend(shape.iter().flatten().cloned());
             shapes.extend(argument.expression().map(|actual| (shape, actual)));
         }
-        let symbol = point.symbol(procedure).filter(|_| procedure.parts.len() == 1);
+        let symbol = if procedure.parts.len() == 1 { point.symbol(procedure) } else { None };
         let interface = symbol.and_then(|symbol| point.unit.code.resolved.symbol(symbol).kind.interface());
         if interface.is_some_and(|interface| interface.is_elemental) {
             self.elemental_arguments(point, shapes);
@@ -97,7 +97,10 @@ fn permuted_extents_message(
     let ExpressionKind::Reference(reference) = &actual.kind else { return None };
     let is_whole_array = reference.parts.last().is_some_and(|part| part.lists.is_empty());
     let PartClass::Array { rank: 2.. } = *point.classes(reference).last()? else { return None };
-    let dimensions = point.dimensions(reference).filter(|_| is_whole_array)?;
+    let dimensions = point.dimensions(reference)?;
+    if !is_whole_array {
+        return None;
+    }
     let actual_extents = dimensions.iter().map(|dimension| dimension.signed_extent()).collect::<Option<Vec<Term>>>()?;
     let sorted = |extents: &[Term]| {
         let mut extents = extents.to_vec();

@@ -62,7 +62,9 @@ impl FileShapeSummary {
     pub fn findings(&self, view: &FileView<'_>, describe: Option<DescribeReads>) -> Vec<Finding> {
         let mut findings = self.findings.clone();
         let reads = Vec::from_iter(self.out_of_bounds.iter().map(|access| (access.statement, access.array.as_str())));
-        if let Some(describe) = describe.filter(|_| !reads.is_empty()) {
+        if let Some(describe) = describe
+            && !reads.is_empty()
+        {
             for (access, notes) in self.out_of_bounds.iter().zip(describe(view, &reads)) {
                 findings[access.finding_index].notes.extend(notes);
             }

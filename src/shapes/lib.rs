@@ -42,7 +42,7 @@ mod text;
 
 pub use analysis::{ShapeOptions, Shapes, ShapesOutcome};
 pub use kept::{DescribeReads, FileShapeSummary};
-pub use selection::{ProcedureNames, Selection};
+pub use selection::Selection;
 
 /// The identifiers of the reasons that can lower a finding of the A rules.
 pub const REASONS: &[&str] = reasons::Mitigation::IDENTIFIERS;

@@ -137,8 +137,10 @@ fn empty_argument(
     path_condition: &Condition,
 ) -> Option<Mitigation> {
     let Subject::Sizes { available, .. } = &obligation.subject else { return None };
-    let has_elements =
-        Condition::at_most(&Term::constant(1), &available.number).filter(|_| available.counts_elements)?;
+    if !available.counts_elements {
+        return None;
+    }
+    let has_elements = Condition::at_most(&Term::constant(1), &available.number)?;
     let query = unit.store.with_definitions(Condition::all([path_condition.clone(), has_elements]));
     unit.solver.is_impossible(&[query]).then_some(Mitigation::EmptyArgument)
 }
@@ -207,7 +209,10 @@ fn unused_option(
         return None;
     }
 
-    let (&Atom::SymbolicVariable(variable), 1) = value.single_term().filter(|_| value.constant_term() == 0)? else {
+    if value.constant_term() != 0 {
+        return None;
+    }
+    let (&Atom::SymbolicVariable(variable), 1) = value.single_term()? else {
         return None;
     };
     let VariableOrigin::Entry(entry) = &unit.store.variables.info(variable).origin else { return None };

@@ -115,9 +115,10 @@ impl<'v> Schedule<'v> {
         }
         let wanted_indices: Vec<usize> = (0..is_wanted.len()).filter(|&index| is_wanted[index]).collect();
         let results: Vec<OnceLock<Arc<ComponentShapes>>> = self.components.iter().map(|_| OnceLock::new()).collect();
-        match cache.filter(|_| self.statement_count(&wanted_indices) >= MIN_STATEMENTS_TO_STORE) {
-            None => self.analyse(&wanted_indices, request, &results),
-            Some(cache) => cache.update(self.view, &|stored_components: Option<StoredComponents>| {
+        if let Some(cache) = cache
+            && self.statement_count(&wanted_indices) >= MIN_STATEMENTS_TO_STORE
+        {
+            cache.update(self.view, &|stored_components: Option<StoredComponents>| {
                 let (keys, stored_results) =
                     (self.input_hashes(&wanted_indices), stored_components.unwrap_or_default().0);
                 for (&index, key) in &keys {
@@ -128,7 +129,9 @@ impl<'v> Schedule<'v> {
                 self.analyse(&wanted_indices, request, &results);
                 let keyed_result = |(&index, &key): (&usize, &Option<u128>)| key.zip(results[index].get().cloned());
                 StoredComponents(keys.iter().filter_map(keyed_result).collect())
-            }),
+            });
+        } else {
+            self.analyse(&wanted_indices, request, &results);
         }
         let has_all_callers = self.selection.is_none();
         FileShapes::new(self.calls(), results.into_iter().filter_map(OnceLock::into_inner).collect(), has_all_callers)

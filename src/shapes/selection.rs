@@ -10,7 +10,7 @@ use camfort_semantics::procedures::ProcedureLocation;
 use camfort_syntax::UnitId;
 
 /// The lower-case names of procedures without their modules and hosts, by file. A main program may have the empty name.
-pub type ProcedureNames = BTreeMap<PathBuf, BTreeSet<String>>;
+type ProcedureNames = BTreeMap<PathBuf, BTreeSet<String>>;
 
 /// Some procedures, with all those whose summaries they need.
 #[derive(Debug, Default)]
@@ -21,19 +21,36 @@ pub struct Selection {
 }
 
 impl Selection {
-    /// Selects some procedures in all configurations of their files, and their direct and indirect callees.
-    pub fn new(project: &Project, program: &ProgramModel, roots: &ProcedureNames) -> Self {
+    /// Selects the procedures of some files that are roots in any configuration, and their direct and indirect callees.
+    pub fn new(
+        project: &Project,
+        program: &ProgramModel,
+        files: &BTreeSet<&Path>,
+        is_root: impl Fn(&Path, &FileCalls<'_>, UnitId) -> bool,
+    ) -> Self {
         let mut selection = Selection::default();
-        let mut pending = roots.clone();
+        let mut pending = ProcedureNames::from_iter(files.iter().map(|path| (path.to_path_buf(), BTreeSet::new())));
         while let Some((path, mut names)) = pending.pop_first() {
+            let may_have_roots = files.contains(path.as_path());
+            let seeks_roots = may_have_roots && !selection.procedures.contains_key(&path);
             let selected = selection.procedures.entry(path.clone()).or_default();
             names.retain(|name| selected.insert(name.clone()));
-            if !names.is_empty()
-                && let Ok(view) = project.read(&path)
-            {
-                // A caller in another file sees only the primary configuration.
-                let views = if roots.contains_key(&path) { view.configurations() } else { vec![view] };
-                views.iter().for_each(|view| selection.follow_calls(view, program, &mut pending));
+            if names.is_empty() && !seeks_roots {
+                continue;
+            }
+
+            let Ok(primary) = project.read(&path) else { continue };
+            // A caller in another file sees only the primary configuration.
+            let views = if may_have_roots { primary.configurations() } else { vec![primary] };
+            let calls_by_view = Vec::from_iter(views.iter().map(|view| (view, FileCalls::new(view, &program.calls))));
+            if seeks_roots {
+                for (view, calls) in &calls_by_view {
+                    let roots = view.tree().units.indices().filter(|&unit| is_root(&path, calls, unit));
+                    selected.extend(roots.map(|unit| view.tree().unit_name_text(unit).to_owned()));
+                }
+            }
+            for (view, calls) in &calls_by_view {
+                selection.follow_calls(view, calls, &mut pending);
             }
         }
         selection
@@ -41,8 +58,7 @@ impl Selection {
 
     /// Adds to `pending` the procedures in other files that the selected ones of a view call, directly or through
     /// others in this file.
-    fn follow_calls(&mut self, view: &FileView<'_>, program: &ProgramModel, pending: &mut ProcedureNames) {
-        let calls = FileCalls::new(view, &program.calls);
+    fn follow_calls(&mut self, view: &FileView<'_>, calls: &FileCalls<'_>, pending: &mut ProcedureNames) {
         let mut units = Vec::from_iter(view.tree().units.indices().filter(|&unit| self.contains(view, unit)));
         let mut visited = BTreeSet::from_iter(units.iter().copied());
         while let Some(unit) = units.pop() {

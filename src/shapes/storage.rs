@@ -70,7 +70,10 @@ impl ObligationCollector {
 
 /// Returns the dummy array of explicit shape or assumed size that a reference begins with.
 fn dummy_array(point: &Point<'_, '_>, reference: &Reference) -> Option<SymbolId> {
-    let symbol = point.unit.code.first_symbol(point.statement, reference).filter(|_| reference.parts.len() == 1)?;
+    if reference.parts.len() != 1 {
+        return None;
+    }
+    let symbol = point.unit.code.first_symbol(point.statement, reference)?;
     let is_dummy = point.unit.code.resolved.symbol(symbol).is_dummy && point.unit.code.dummies.contains(&Some(symbol));
     (is_dummy && point.unit.code.file.declared_arrays.has_explicit_shape(symbol)).then_some(symbol)
 }

@@ -169,8 +169,8 @@ impl ObligationCollector {
                 if stride > 0 { Condition::at_most(&first, &last)? } else { Condition::at_most(&last, &first)? };
             let last_element =
                 if stride.abs() == 1 { Some(last.clone()) } else { last_section_index(&first, &last, stride) };
-            for (value, needs_check) in [(Some(first.clone()), lower.is_some()), (last_element, true)] {
-                let Some(value) = value.filter(|_| needs_check) else { continue };
+            let first_element = lower.is_some().then(|| first.clone());
+            for value in [first_element, last_element].into_iter().flatten() {
                 let in_bounds = point.unit.store.within_bounds(&value, lower_bound, upper_bound.as_ref());
                 let subject = site.subject(point, value, dimension, is_not_empty.clone());
                 let guard = is_not_empty.clone();

@@ -234,8 +234,11 @@ fn iteration_text(unit: &SymbolicUnit<'_>, instance: &Instance) -> String {
 /// Adds a note with the range of each loop in which the failing iteration occurs.
 fn add_iteration_notes(unit: &SymbolicUnit<'_>, instance: &Instance, obligation: &Obligation, finding: &mut Finding) {
     for iteration in &instance.iterations {
+        if iteration.shift != 0 {
+            continue;
+        }
         let region = &unit.store.regions[iteration.region];
-        let Some(id) = region.do_loop.filter(|_| iteration.shift == 0) else { continue };
+        let Some(id) = region.do_loop else { continue };
         let line = line_of(unit, unit.code.tree.statements[unit.code.flow.loops.loops[id].header].span);
         for (index, counter) in region.counters.iter().enumerate() {
             let is_last = iteration.is_last(index);

@@ -6,13 +6,14 @@
 //! are not recognised, and the source form is guessed.
 
 use std::ops::Range;
+use std::sync::OnceLock;
 
 use super::c_comments;
 use super::classes::{ByteClass, classify_byte, first_nonblank, trim_end};
 use super::comments::{conditional_code, is_directive};
 use super::fixed::{Card, read_card};
 use super::form::guess_form;
-use super::prescanned::{SourceForm, is_name_byte};
+use super::prescanned::{SourceForm, is_name_byte, words};
 use super::span::{LineColumn, SourceText};
 
 /// The last column of a statement in standard fixed form.
@@ -37,6 +38,8 @@ pub struct PlainText {
     pub items: Vec<PlainItem>,
     /// The positions at which an item begins or continues, in order, each with the index of the item.
     starts: Vec<(LineColumn, usize)>,
+    /// The changes of the enclosing unit, in order. They are found on first use.
+    unit_changes: OnceLock<Vec<UnitChange>>,
 }
 
 impl PlainText {
@@ -63,6 +66,68 @@ impl PlainText {
         let (start, index) = self.starts[..self.starts.partition_point(|(start, _)| *start <= position)].last()?;
         (start.line == position.line).then_some(*index)
     }
+
+    /// Returns the lower-case name of the innermost program unit around the item with an index.
+    pub fn unit_around(&self, index: usize) -> Option<&str> {
+        let changes = self.unit_changes.get_or_init(|| unit_changes(&self.items));
+        changes[..changes.partition_point(|change| change.first_item <= index)].last()?.unit.as_deref()
+    }
+
+    /// Returns whether an item begins a program unit with this lower-case name.
+    pub fn has_unit(&self, name: &str) -> bool {
+        self.items.iter().any(|item| matches!(unit_boundary(item), Some(UnitBoundary::Start(start)) if start == name))
+    }
+}
+
+/// An item at which a program unit begins or resumes.
+#[derive(Clone, Debug)]
+struct UnitChange {
+    first_item: usize,
+    /// The name of the unit, or `None` outside all units.
+    unit: Option<String>,
+}
+
+fn unit_changes(items: &[PlainItem]) -> Vec<UnitChange> {
+    let mut changes = Vec::new();
+    let mut open_units = Vec::new();
+    for (index, item) in items.iter().enumerate() {
+        match unit_boundary(item) {
+            Some(UnitBoundary::Start(name)) => {
+                open_units.push(name.clone());
+                changes.push(UnitChange { first_item: index, unit: Some(name) });
+            }
+            Some(UnitBoundary::End) => {
+                open_units.pop();
+                // An END statement still belongs to its unit.
+                changes.push(UnitChange { first_item: index + 1, unit: open_units.last().cloned() });
+            }
+            None => {}
+        }
+    }
+    changes
+}
+
+enum UnitBoundary {
+    Start(String),
+    End,
+}
+
+fn unit_boundary(item: &PlainItem) -> Option<UnitBoundary> {
+    if item.is_comment {
+        return None;
+    }
+
+    let code = item.text.split(|byte| b"#'\"".contains(byte)).next()?;
+    let mut leading_words = words(code);
+    let name = match (leading_words.next()?, leading_words.next(), leading_words.next()) {
+        (b"end", Some(b"subroutine" | b"function"), _) | (b"endsubroutine" | b"endfunction", ..) => {
+            return Some(UnitBoundary::End);
+        }
+        (b"end", ..) => return None,
+        (b"program" | b"module", Some(name), None) => name,
+        _ => words(code).skip_while(|word| !matches!(*word, b"subroutine" | b"function")).nth(1)?,
+    };
+    Some(UnitBoundary::Start(String::from_utf8_lossy(name).into_owned()))
 }
 
 /// The statement that the next line may continue.

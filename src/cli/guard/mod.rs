@@ -2,6 +2,7 @@
 
 mod acceptance;
 mod allocations;
+mod cached_family;
 mod directives;
 #[cfg(feature = "schema")]
 pub(super) mod document_schema;
@@ -281,9 +282,10 @@ impl GuardRun<'_> {
         let is_editable = |path: &Path| is_named(path) && !is_generated(path) && (diff || path.exists());
         // The repairs stay in memory until the comments have been updated for the repaired code.
         let mut edits = EditedFiles::default();
-        let edited_arrays = outcome.comparison.changed_arrays().filter(|&(_, is_inherited)| !is_inherited);
-        let edited_arrays = BTreeSet::from_iter(edited_arrays.map(|(array, _)| array.to_owned()));
+        let mut edited_arrays = BTreeSet::new();
         if fix_code {
+            let arrays = outcome.comparison.changed_arrays().filter(|&(_, is_inherited)| !is_inherited);
+            edited_arrays.extend(arrays.map(|(array, _)| array.to_owned()));
             for _ in 0..MAX_REPAIR_ROUNDS {
                 let is_changed =
                     edits.repair(&recordings.project, &outcome.groups, &output_settings.output, &is_editable)?;

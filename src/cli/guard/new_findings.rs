@@ -50,7 +50,7 @@ impl PlacedFinding {
 }
 
 /// Returns the findings of some families in all configurations of a file, including those that `lint` calls harmless.
-/// `is_wanted` selects them first, because placing one scans its whole unit.
+/// `is_wanted` selects among them.
 pub(super) fn findings(
     view: &FileView<'_>,
     families: &[&dyn Family],

@@ -21,11 +21,12 @@ use camfort_project::program::calls::{CallSite, FileCalls};
 use camfort_project::workspace::program::{Program, SourceFile};
 use camfort_project::workspace::{Driver, OtherFiles, Project, SourceOptions};
 use camfort_semantics::procedures::ProcedureLocation;
-use camfort_shapes::{ProcedureNames, Selection, ShapeOptions, Shapes};
+use camfort_shapes::{Selection, ShapeOptions, Shapes};
 use camfort_syntax::UnitId;
 
 use super::GuardRun;
 use super::allocations::MissingAllocations;
+use super::cached_family::CachedFamily;
 use super::new_findings::{self, PlacedFinding};
 
 /// The reasons with which `lint` excuses a fault as code for another build. They also apply to `u(i+2)` if a module
@@ -60,6 +61,21 @@ impl GuardRun<'_> {
     }
 }
 
+/// One version of the project, with the U rules. They ignore a [`Selection`], so their findings can be reused.
+struct AnalysedVersion<'p> {
+    project: &'p Project,
+    program: &'p Arc<ProgramModel>,
+    allocations: CachedFamily<MissingAllocations<'p>>,
+    undefined: CachedFamily<Undefined>,
+}
+
+impl<'p> AnalysedVersion<'p> {
+    fn new(project: &'p Project, program: &'p Arc<ProgramModel>) -> Self {
+        let allocations = CachedFamily::new(MissingAllocations(program));
+        AnalysedVersion { project, program, allocations, undefined: CachedFamily::new(Undefined) }
+    }
+}
+
 /// The search for the new faults that some changes explain.
 struct OverrunSearch<'s> {
     driver: &'s Driver,
@@ -86,7 +102,8 @@ impl OverrunSearch<'_> {
         let old_names = BTreeSet::from_iter(new.keys().flat_map(|file| correspondence.old_files(file)));
         let old_files = Vec::from_iter(versions.old.files.iter().filter(|file| old_names.contains(file.name.as_str())));
         let project = self.index(&versions.old, old_others);
-        let mut old = self.analyse(&project, &self.model(&project, &old_files), &old_files, None);
+        let program = self.model(&project, &old_files);
+        let mut old = self.analyse(&AnalysedVersion::new(&project, &program), &old_files, None);
         for (file, findings) in &mut old {
             for placed in findings {
                 placed.rename(correspondence, file);
@@ -120,37 +137,30 @@ impl OverrunSearch<'_> {
     fn suspect_files(&self, project: &Arc<Project>, outcome: &GuardOutcome) -> BTreeMap<&str, Vec<PlacedFinding>> {
         let mut files = self.changes.files(self.driver, self.scope, project);
         let program = self.model(project, &files);
+        let version = AnalysedVersion::new(project, &program);
         let is_suspect = |file: &str, findings: &[PlacedFinding]| {
             findings.iter().any(|finding| self.cause(file, finding, outcome).is_some())
         };
         if self.changes.is_within_procedures() {
-            let select = || Selection::new(project, &program, &self.affected_procedures(project, &program, &files));
-            let findings = self.analyse(project, &program, &files, Some(self.driver.install(select)));
+            let select = || self.affected_procedures(project, &program, &files);
+            let findings = self.analyse(&version, &files, Some(self.driver.install(select)));
             files.retain(|file| is_suspect(&file.name, &findings[file.name.as_str()]));
         }
 
-        let mut findings = self.analyse(project, &program, &files, None);
+        let mut findings = self.analyse(&version, &files, None);
         findings.retain(|file, findings| is_suspect(file, findings));
         findings
     }
 
-    /// Returns the procedures of some files in which a change may explain a finding, in any configuration.
-    fn affected_procedures(&self, project: &Project, program: &ProgramModel, files: &[&SourceFile]) -> ProcedureNames {
-        let mut procedures = ProcedureNames::new();
-        for file in files {
-            let Ok(primary) = project.read(&file.path) else { continue };
-            let names = procedures.entry(file.path.clone()).or_default();
-            for view in primary.configurations() {
-                let calls = FileCalls::new(&view, &program.calls);
-                let units = view.tree().units.indices().filter(|&unit| self.is_affected(&file.name, &calls, unit));
-                names.extend(units.map(|unit| view.tree().unit_name_text(unit).to_owned()));
-            }
-        }
-        procedures
+    /// Selects the procedures of some files in which a change may explain a finding, and their callees.
+    fn affected_procedures(&self, project: &Project, program: &ProgramModel, files: &[&SourceFile]) -> Selection {
+        let names = BTreeMap::from_iter(files.iter().map(|file| (file.path.as_path(), file.name.as_str())));
+        let paths = BTreeSet::from_iter(names.keys().copied());
+        Selection::new(project, program, &paths, |path, calls, unit| self.is_affected(names[path], calls, unit))
     }
 
-    /// Returns whether [`Self::cause`] may accept a finding in a unit. The subject of a finding may be a callee that
-    /// the statement does not name.
+    /// Returns whether a change would explain a finding on some statement of a unit. The subject of a finding may be a
+    /// callee that the statement does not name.
     fn is_affected(&self, file: &str, calls: &FileCalls<'_>, unit: UnitId) -> bool {
         let tree = calls.procedures.tree;
         let name = tree.unit_name_text(unit);
@@ -162,7 +172,7 @@ impl OverrunSearch<'_> {
                 ProcedureLocation::ThisFile(callee) => tree.unit_name_text(callee),
                 ProcedureLocation::OtherFile { name, .. } => name,
             });
-            callees.chain([text.as_str()]).any(|code| self.changes.cause(file, unit_name, code).is_some())
+            self.changes.cause(file, unit_name, callees, &text).is_some()
         })
     }
 
@@ -175,25 +185,24 @@ impl OverrunSearch<'_> {
         let paths = program.paths();
         let others = || other_files.to_vec();
         let options = SourceOptions { omission: Shapes::OMISSION, ..program.options.clone() };
-        Arc::new(self.driver.build_project(&paths, &paths, options, OtherFiles::Always(&others), None, || ()))
+        Arc::new(self.driver.build_project(&paths, &paths, options, OtherFiles::Always(&others), None, &mut || ()))
     }
 
     /// Returns the findings in some files of a project, by the names of the files.
     fn analyse<'f>(
         &self,
-        project: &Project,
-        program: &Arc<ProgramModel>,
+        version: &AnalysedVersion<'_>,
         files: &[&'f SourceFile],
         selection: Option<Selection>,
     ) -> BTreeMap<&'f str, Vec<PlacedFinding>> {
-        let mut arrays = ArrayRules::new(self.options.clone(), Arc::clone(program));
+        let mut arrays = ArrayRules::new(self.options.clone(), Arc::clone(version.program));
         if let Some(selection) = selection {
             arrays = arrays.restricted_to(selection);
         }
-        let families: [&dyn Family; 3] = [&arrays, &MissingAllocations(program), &Undefined];
+        let families: [&dyn Family; 3] = [&arrays, &version.allocations, &version.undefined];
         let findings = self.driver.map(files, |file| {
             // The comparison has already reported a file that cannot be read.
-            let Ok(view) = project.read(&file.path) else { return Vec::new() };
+            let Ok(view) = version.project.read(&file.path) else { return Vec::new() };
             let mut findings = new_findings::findings(&view, &families, &self.options.levels, is_wanted);
             for placed in findings.iter_mut().filter(|placed| is_for_other_build(&placed.finding)) {
                 placed.finding.severity = Severity::Error;
@@ -209,8 +218,8 @@ impl OverrunSearch<'_> {
         if finding.severity == Severity::Note {
             return None;
         }
-        let code = Vec::from_iter(finding.subjects.iter().chain([statement]).map(String::as_str)).join(" ");
-        let cause = self.changes.cause(file, unit.as_deref(), &code)?;
+        let cause =
+            self.changes.cause(file, unit.as_deref(), finding.subjects.iter().map(String::as_str), statement)?;
         let selects_other_build = is_for_other_build(finding) && self.changes.is_new_size(cause);
         let is_reported =
             self.reported.iter().any(|known| known.rule == finding.rule && known.location == finding.location);

@@ -242,7 +242,7 @@ impl SurveyRun {
             options,
             OtherFiles::Never,
             None,
-            progress.counter("finding modules", package.files.len()),
+            &mut progress.counter("finding modules", package.files.len()),
         );
         let session: Session<'_, Survey> = Session::new(&project, self.analysis);
         let is_in_share = |number: usize| share.is_none_or(|share| number % share.count == share.index);

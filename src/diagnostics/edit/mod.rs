@@ -111,5 +111,5 @@ fn lines(text: &[u8]) -> Vec<&[u8]> {
 /// Strips the line end from a line of a text whose lines end with `line_end`.
 fn without_line_end(line: &[u8], line_end: u8) -> &[u8] {
     let Some(text) = line.strip_suffix(&[line_end]) else { return line };
-    text.strip_suffix(b"\r").filter(|_| line_end == b'\n').unwrap_or(text)
+    if line_end == b'\n' { text.strip_suffix(b"\r").unwrap_or(text) } else { text }
 }

@@ -180,8 +180,9 @@ impl LineForm {
                 && !line[..offset].trim_ascii().is_empty()
                 && line[offset + 1..=end].trim_ascii() != b"&"
         };
-        let breaks = code.into_iter().filter_map(|(offset, depth)| Some((depth.filter(|_| is_break(offset))?, offset)));
-        breaks
+        let places = code.into_iter().filter_map(|(offset, depth)| Some((depth?, offset)));
+        places
+            .filter(|&(_, offset)| is_break(offset))
             .min_by_key(|&(depth, offset)| (offset < room / 2, depth, std::cmp::Reverse(offset)))
             .map(|(_, offset)| offset + 1)
     }

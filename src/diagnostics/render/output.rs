@@ -339,11 +339,10 @@ impl Document {
     /// Adds records of another kind than findings to the JSON formats, and returns the text that can be printed now.
     pub fn add_list<T: serde::Serialize>(&mut self, name: &'static str, records: &[T]) -> String {
         self.records.add_list(name, records);
-        records
-            .iter()
-            .filter(|_| self.format == Format::Jsonl)
-            .map(|record| Tags::Type.serialise(name, record))
-            .collect()
+        if self.format != Format::Jsonl {
+            return String::new();
+        }
+        records.iter().map(|record| Tags::Type.serialise(name, record)).collect()
     }
 
     /// Prints the text after the last file.

@@ -343,17 +343,20 @@ impl<'m> Normaliser<'_, 'm> {
         let (mut type_, mut shape, mut is_dynamic) =
             (symbol.type_, symbol.shape.as_ref(), (symbol.is_pointer, symbol.is_allocatable));
         for (position, part) in moved.parts.iter().enumerate() {
-            let component = type_
-                .filter(|_| position > 0)
-                .and_then(|parent| file.names.component(parent.derived()?, file.text(part.name.name)));
-            if let Some(component) = component {
+            if position > 0
+                && let Some(parent) = type_.and_then(|parent| parent.derived())
+                && let Some(component) = file.names.component(parent, file.text(part.name.name))
+            {
                 (type_, shape) = (component.type_, component.shape.as_ref());
                 is_dynamic = (component.attributes.pointer, component.attributes.allocatable);
             }
-            // If an array has a known new layout, its bounds are expected to differ.
-            let bounds = shape.iter().filter(|_| layouts[position].is_none()).flat_map(|shape| &shape.bounds);
             if steps.contains(&position) {
-                bounds.for_each(|bounds| bounds.hash(&mut hasher));
+                // If an array has a known new layout, its bounds are expected to differ.
+                if let Some(shape) = shape
+                    && layouts[position].is_none()
+                {
+                    shape.bounds.iter().for_each(|bounds| bounds.hash(&mut hasher));
+                }
                 if is_dynamic != (false, false) {
                     is_dynamic.hash(&mut hasher);
                 }

@@ -75,7 +75,8 @@ pub(super) fn overlapping_arguments(variant: &Variant<'_>, files: &Files) -> Opt
                         .iter()
                         .filter(|passed| passed.variable.symbol().is_dummy && passed.actual.parts.len() == 1);
                     let passed_on = Vec::from_iter(passed_on.map(|passed| (passed.variable.name(), passed.dummy)));
-                    if let Some(caller) = file.tree.unit_of[id].filter(|_| !passed_on.is_empty())
+                    if !passed_on.is_empty()
+                        && let Some(caller) = file.tree.unit_of[id]
                         && seen.insert((file.id, id))
                     {
                         pending.push((ProgramUnit { file, id: caller }, passed_on));

@@ -67,8 +67,8 @@ pub(crate) fn merge_causes(procedures: &[ChangedProcedure<'_>], files: &Files, r
     }
 }
 
-/// Returns the edited declaration behind each finding that marks no edit: behind one on a statement whose text is as
-/// before, and behind any in a procedure that has only such statements.
+/// Returns the edited declaration that causes each finding which marks no edit. Such a finding is on a statement whose
+/// text is unchanged, or anywhere in a procedure that has only such statements.
 fn redirections(
     procedures: &[ChangedProcedure<'_>],
     files: &Files,

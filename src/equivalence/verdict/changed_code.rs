@@ -66,7 +66,10 @@ pub(super) fn text_digest(unit: ProgramUnit<'_>) -> u128 {
 
     // A unit that ends in another file takes the rest of its first file.
     let start = plain.index_at(first.start).unwrap_or(0);
-    let end = plain.index_at(last.start).filter(|_| last.path == first.path).unwrap_or(plain.items.len());
+    let end = match plain.index_at(last.start) {
+        Some(end) if last.path == first.path => end,
+        _ => plain.items.len(),
+    };
     let items = plain.items.iter().take(end + 1).skip(start);
     digest(&Vec::from_iter(items.filter(|item| !item.is_comment).map(|item| &item.text)))
 }

@@ -186,10 +186,12 @@ impl LayoutChange {
 
     /// Returns whether the dimensions are in their old order, apart from new or removed ones that have one element.
     pub(crate) fn keeps_order(&self) -> bool {
-        self.is_known
-            && !self.loses_slices
-            && self.common_dimensions().is_sorted()
-            && self.added_dimensions().into_iter().all(|new| self.bounds[new].only_index.is_some())
+        self.is_known && !self.loses_slices && self.common_dimensions().is_sorted() && self.has_one_slice()
+    }
+
+    /// Returns whether each new dimension has only one element.
+    pub(crate) fn has_one_slice(&self) -> bool {
+        self.added_dimensions().into_iter().all(|new| self.bounds[new].only_index.is_some())
     }
 
     /// Returns whether the array has another number or order of elements.

@@ -159,8 +159,6 @@ pub(crate) struct ArrayReport {
     pub(crate) is_settled: bool,
     /// Whether the array has its old bounds, and takes its new layout from an array that it meets.
     pub(crate) is_inherited: bool,
-    /// Whether each new dimension has only one element.
-    pub(crate) has_one_slice: bool,
     /// Whether a list gives the elements their initial values.
     pub(crate) has_table: bool,
 }
@@ -194,7 +192,6 @@ impl ArrayReport {
             removed_uses: 0,
             is_settled: false,
             is_inherited: false,
-            has_one_slice: true,
             has_table: false,
         })
     }

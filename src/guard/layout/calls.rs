@@ -112,7 +112,7 @@ impl<'a, 's> ProceduresByName<'a, 's> {
                     .any(|change| change.constant_growth().is_none() || change.shift.as_constant().is_none());
                 let is_exact =
                     body_layout.is_identity() && !has_names && self.changes.is_implied_by_bounds(&dummy_array);
-                let bounds = required.filter(|_| is_exact);
+                let bounds = if is_exact { required } else { None };
                 let repair = bounds.map(|bounds| Ok(Replacement::of_bounds(&layout, [&declaration.bounds, &bounds])));
                 let report = ComparedUse::new(UseClass::Stale, &declaration.provenance, &unit.name, reason);
                 stale_declarations.push((declaration.array.as_str(), ComparedUse { repair, ..report }));

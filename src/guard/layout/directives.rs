@@ -33,8 +33,11 @@ pub(super) fn compare_directive(
     let [old_mentions, new_mentions] = units.map(|unit| {
         Vec::from_iter(unit.mentions.iter().filter(|other| other.name == mention.name && other.list.is_some()))
     });
+    if old_mentions.len() != new_mentions.len() {
+        return None;
+    }
     let position = new_mentions.iter().position(|other| std::ptr::eq(*other, mention))?;
-    let old_mention = old_mentions.get(position).filter(|_| old_mentions.len() == new_mentions.len())?;
+    let old_mention = old_mentions[position];
     let [old, new] = [parse_list(old_mention.list.as_deref()?)?, parse_list(mention.list.as_deref()?)?];
     let expected = layout.moved_subscripts(&old)?;
 

@@ -93,7 +93,7 @@ impl ElementMap {
         Some(ElementMap {
             dimensions,
             is_resized: change.is_resized() || change.rank() > change.old_rank,
-            keeps_indices: keeps_elements && !change.shifts_indices() && report.has_one_slice && !report.has_table,
+            keeps_indices: keeps_elements && !change.shifts_indices() && change.has_one_slice() && !report.has_table,
         })
     }
 }

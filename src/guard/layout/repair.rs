@@ -316,7 +316,7 @@ impl RepairWriter<'_, '_> {
                 replacement += separators.get(previous).copied().unwrap_or(on_one_line);
             }
             // In an included file, a macro may stand for several subscripts unnoticed.
-            let stale = subscript.stale_position.filter(|_| !old.is_empty()).map(|position| old.get(position));
+            let stale = if old.is_empty() { None } else { subscript.stale_position.map(|position| old.get(position)) };
             match (&subscript.text, stale) {
                 (_, Some(None)) | (None, None) => return Err(CONTAINS_MACRO),
                 (Some(new), _) => {

@@ -113,10 +113,12 @@ fn redefined_names([old_files, new_files]: &[Vec<SourceText>; 2]) -> BTreeSet<St
     for statement in old_files.iter().flat_map(|text| text.plain().statements()) {
         let mut rest = words(statement).skip_while(|word| !matches!(*word, b"function" | b"subroutine"));
         if let Some(keyword) = rest.next() {
-            function = rest.next().filter(|_| keyword == b"function" && !statement.starts_with(b"end"));
+            function = if keyword == b"function" && !statement.starts_with(b"end") { rest.next() } else { None };
         } else if !kept.contains(statement) {
-            let is_constant = words(statement).any(|word| word == b"parameter");
-            names.extend(assigned_names(statement).filter(|_| is_constant).chain(function));
+            if words(statement).any(|word| word == b"parameter") {
+                names.extend(assigned_names(statement));
+            }
+            names.extend(function);
         }
     }
     names.into_iter().map(|name| String::from_utf8_lossy(name).into_owned()).collect()
@@ -131,7 +133,8 @@ pub(crate) fn assigned_names(statement: &[u8]) -> impl Iterator<Item = &[u8]> {
         words(head).last().filter(|name| head.ends_with(name))
     });
     let is_macro = statement.starts_with(b"#") && words(statement).next() == Some(b"define");
-    names.chain(words(statement).nth(1).filter(|_| is_macro))
+    let macro_name = if is_macro { words(statement).nth(1) } else { None };
+    names.chain(macro_name)
 }
 
 /// Returns the names of the arrays that two versions of the changed files may allocate in different ways. Their users

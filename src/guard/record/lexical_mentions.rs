@@ -86,7 +86,7 @@ fn words(
             continue;
         }
         // The name of a clause, as in `!$acc data copy(a)`, follows no punctuation.
-        let list = list.filter(|_| kind == MentionKind::Directive && b"(,:%&".contains(&previous));
+        let list = if kind == MentionKind::Directive && b"(,:%&".contains(&previous) { list } else { None };
         let list = list.map(|list| recorder.texts.intern(String::from_utf8_lossy(texts.bytes(list)).into_owned()));
         let provenance = recorder.provenance(name);
         let prefix = if previous == b'%' { "%" } else { "" };

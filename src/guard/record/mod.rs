@@ -300,7 +300,7 @@ impl ProgramRecorder<'_> {
             program.options.clone(),
             OtherFiles::Never,
             None,
-            || (),
+            &mut || (),
         );
 
         let options = self.options;

@@ -84,9 +84,10 @@ pub(crate) fn is_negative(sum: &SymbolicSum) -> bool {
 
 /// Returns whether a sum is at least 0 if each of its atoms is at least 1, as sizes and the widths of halos are.
 pub(crate) fn is_never_negative<A>(sum: &Affine<A>) -> bool {
-    let least = sum.terms().try_fold(sum.constant_term(), |least, (_, coefficient)| {
-        least.checked_add(coefficient).filter(|_| coefficient > 0)
-    });
+    if sum.terms().any(|(_, coefficient)| coefficient <= 0) {
+        return false;
+    }
+    let least = sum.terms().try_fold(sum.constant_term(), |least, (_, coefficient)| least.checked_add(coefficient));
     least.is_some_and(|least| least >= 0)
 }
 

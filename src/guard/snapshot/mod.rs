@@ -114,6 +114,11 @@ impl UnitSnapshot {
         self.definitions.iter().any(|definition| matches!(&definition.target, Target::Local(local) if **local == *name))
     }
 
+    /// Returns whether a name is that of a dummy argument, or of an integer that the unit defines.
+    pub(crate) fn has_local(&self, name: &str) -> bool {
+        self.has_dummy(name) || self.defines(name)
+    }
+
     /// Returns whether a condition of the unit restricts an integer variable.
     pub(crate) fn tests(&self, name: &str) -> bool {
         self.definitions
@@ -543,8 +548,12 @@ impl ArrayUse {
         Some(&argument.value)
     }
 
-    /// Returns the integer arguments of the call to which the use is passed.
-    pub(crate) fn integer_arguments(&self) -> impl Iterator<Item = &SymbolicSum> {
+    /// Returns whether the calls to which two uses are passed have the same integer arguments.
+    pub(crate) fn has_same_integer_arguments(&self, other: &ArrayUse) -> bool {
+        self.integer_arguments().eq(other.integer_arguments())
+    }
+
+    fn integer_arguments(&self) -> impl Iterator<Item = &SymbolicSum> {
         let arguments = self.call_arguments.as_deref().unwrap_or_default().iter();
         arguments.filter(|argument| argument.may_be_integer).map(|argument| &argument.value)
     }

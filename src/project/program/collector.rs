@@ -146,7 +146,7 @@ impl<'p, 'c> Collector<'p, 'c> {
         compute: &dyn Fn(&mut Self) -> T,
     ) -> T {
         let project = self.project;
-        let Some(cache) = project.cache().filter(|_| self.replacement.is_none()) else { return compute(self) };
+        let (Some(cache), None) = (project.cache(), &self.replacement) else { return compute(self) };
         let cache = cache.with_variant(&(options, project.paths(), Vec::from_iter(project.all_paths())));
         let collector = RefCell::new(self);
         cache.get_or_compute_for(Path::new(""), &|| compute(&mut collector.borrow_mut()))

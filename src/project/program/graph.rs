@@ -42,10 +42,8 @@ impl FileGraph {
         let mut procedures: Vec<_> = paths.map(|path| ProcedureCallees { path, callees: Vec::new() }).collect();
         let (text, untimed_index) = (scan.text, scan.units.len());
         let calls = text.mentions.iter().map(|mention| {
-            (
-                scan.procedure_index(mention.statement).filter(|_| mention.is_called).unwrap_or(untimed_index),
-                mention.callee,
-            )
+            let caller = if mention.is_called { scan.procedure_index(mention.statement) } else { None };
+            (caller.unwrap_or(untimed_index), mention.callee)
         });
         let mut seen_calls = FxHashSet::default();
         for (caller, callee) in calls.chain(text.hidden.callees.iter().map(|&callee| (untimed_index, callee))) {

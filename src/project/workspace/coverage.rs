@@ -242,7 +242,10 @@ fn unreached_lines(view: &FileView<'_>, lines: &[LineCoverage]) -> usize {
     let (mut count, mut comment_count, mut has_code, mut continues_directive) = (0, 0, false, false);
     for (number, &coverage) in (1..).zip(lines) {
         let line = (coverage == LineCoverage::Inactive).then(|| root.line(number));
-        let role = line.filter(|_| !continues_directive).map_or(LineRole::Directive, |line| line_role(line, form));
+        let role = match line {
+            Some(line) if !continues_directive => line_role(line, form),
+            _ => LineRole::Directive,
+        };
         continues_directive = role == LineRole::Directive && line.is_some_and(|line| line.ends_with(b"\\"));
         match role {
             LineRole::Directive => (comment_count, has_code) = (0, false),

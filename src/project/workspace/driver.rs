@@ -121,7 +121,7 @@ impl Driver {
         options: SourceOptions,
         other_files: OtherFiles<'_>,
         cache: Option<&ResultCache>,
-        mut on_indexed: impl FnMut(),
+        on_indexed: &mut dyn FnMut(),
     ) -> Project {
         let _phase = tracing::info_span!("index", files = indexed_paths.len()).entered();
         let (mut modules, mut used_modules, mut inclusions) = (Vec::new(), HashSet::new(), Vec::new());
@@ -157,7 +157,7 @@ impl Driver {
             module.external_functions.retain(|function| !given_functions.contains(&function.name));
             modules.push(module);
         }
-        for (path, generated_modules) in self.generated_modules(paths, &modules, &used_modules, &options, index_file) {
+        for (path, generated_modules) in self.generated_modules(paths, &modules, &used_modules, &options, &index_file) {
             other_paths.push(path);
             modules.extend(generated_modules);
         }
@@ -175,7 +175,7 @@ impl Driver {
         modules: &[ModuleSummary],
         used_modules: &HashSet<String>,
         options: &SourceOptions,
-        scan_file: impl Fn(&PathBuf) -> FileModules + Sync,
+        scan_file: &(dyn Fn(&PathBuf) -> FileModules + Sync),
     ) -> Vec<(PathBuf, Vec<ModuleSummary>)> {
         let mut wanted_names = missing_modules(modules, used_modules);
         if wanted_names.is_empty() {

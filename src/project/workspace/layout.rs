@@ -84,7 +84,10 @@ impl ProgramLayout {
 
     /// Returns the innermost program directory around a file.
     pub(crate) fn program_directory(&self, file: &Path) -> Option<PathBuf> {
-        let directory = file.parent().filter(|_| !self.program_directories.is_empty())?;
+        if self.program_directories.is_empty() {
+            return None;
+        }
+        let directory = file.parent()?;
         let find = || {
             let real_directory = paths::canonical(&directory.join("."));
             real_directory

@@ -117,10 +117,10 @@ impl<'o> ModuleSearch<'o> {
         };
         let mut variants = Vec::new();
         // A build may replace the default of a macro, so a constant that uses it has no common value.
-        let defaults = tree.source.defaulted_macros.iter().filter(|_| self.options.max_configurations > 0);
+        let defaults = tree.source.defaulted_macros.iter();
         let unexpanded: Vec<String> = defaults.map(|name| String::from_utf8_lossy(name).into()).collect();
-        let without_defaults =
-            (!unexpanded.is_empty()).then(|| Configuration { unexpanded, ..Configuration::default() });
+        let without_defaults = (self.options.max_configurations > 0 && !unexpanded.is_empty())
+            .then(|| Configuration { unexpanded, ..Configuration::default() });
         for configuration in
             self.further_configurations(path, bytes, &tree.source, scope).into_iter().chain(without_defaults)
         {
@@ -186,8 +186,8 @@ impl<'o> ModuleSearch<'o> {
         include_candidates(includer, name, &source.include_path).chain(in_project).find_map(|path| {
             record_file(&path);
             let scan = self.included.get_or_compute(&path, || {
-                let bytes = self.options.files.read(&path).ok().filter(|_| self.options.roots.contains(&path));
-                bytes.map(|bytes| Arc::new(QuickScan::from_text(&bytes)))
+                let bytes = self.options.files.read(&path).ok()?;
+                self.options.roots.contains(&path).then(|| Arc::new(QuickScan::from_text(&bytes)))
             });
             Some((path, scan?))
         })

@@ -108,7 +108,8 @@ impl DependencyOrder {
         search_path.index_by_file.retain(|_, index| *index < number);
         let is_alone = members.len() == 1;
         if self.complete_component(members)
-            && let Some(view) = view.filter(|_| is_alone)
+            && is_alone
+            && let Some(view) = view
         {
             (exploration.on_acyclic_file)(view);
         }

@@ -194,7 +194,10 @@ impl Project {
     /// Returns the module index that a file sees in a configuration. In a non-primary configuration, each module has
     /// the declarations of all its preprocessor branches.
     pub(super) fn index_in(&self, configuration: &Configuration) -> &ModuleIndex {
-        self.merged_index.as_ref().filter(|_| !configuration.is_primary()).unwrap_or(&self.index)
+        match &self.merged_index {
+            Some(merged_index) if !configuration.is_primary() => merged_index,
+            _ => &self.index,
+        }
     }
 
     /// Returns whether the macro overrides with which another file is analysed (`configuration`) may change the code or

@@ -145,8 +145,10 @@ impl<'p> FileView<'p> {
     pub fn names_in_any_build(&self) -> Option<Resolved> {
         let (options, tree) = (self.project.options(), self.tree());
         let is_chosen = || !options.defines.is_empty() || options.build.options(self.path()).is_some();
-        let merged_index =
-            self.project.merged_index.as_ref().filter(|_| self.configuration().is_primary() && !is_chosen())?;
+        let merged_index = self.project.merged_index.as_ref()?;
+        if !self.configuration().is_primary() || is_chosen() {
+            return None;
+        }
         self.names().has_varying_import(tree, merged_index).then(|| names::resolve(tree, merged_index))
     }
 

@@ -59,7 +59,10 @@ fn split_name(text: &[u8]) -> (&[u8], String) {
 
 /// Removes a list of subscripts from the end of `text`.
 fn without_subscripts(text: &[u8]) -> &[u8] {
-    let opening = text.iter().rposition(|&byte| byte == b'(').filter(|_| text.ends_with(b")"));
+    if !text.ends_with(b")") {
+        return text;
+    }
+    let opening = text.iter().rposition(|&byte| byte == b'(');
     opening.map_or(text, |position| &text[..position])
 }
 

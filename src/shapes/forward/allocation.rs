@@ -60,8 +60,11 @@ impl SymbolicUnit<'_> {
         let id = execution.statement;
         let calls = self.code.calls(id);
         let (call, result) = if let StatementKind::Assignment { target, value } = kind {
+            let call = calls.call_for(as_reference(value)?)?;
             // A defined assignment need not copy the bounds.
-            let call = calls.call_for(as_reference(value)?).filter(|_| calls.operation_ending_with(value).is_none())?;
+            if calls.operation_ending_with(value).is_some() {
+                return None;
+            }
             (call, Some(target))
         } else {
             (calls.all.iter().find(|call| !call.site.is_function)?, None)
@@ -71,7 +74,7 @@ impl SymbolicUnit<'_> {
         let mut binding = CallSubstitution::new(callee, call.site);
         for CalleeAllocation { root, components, bounds } in &callee.allocations {
             let whole_object_key = |reference: &Reference| {
-                point.unit.code.key_of(id, reference).filter(|_| reference.arguments().next().is_none())
+                if reference.arguments().next().is_none() { point.unit.code.key_of(id, reference) } else { None }
             };
             let object = match root {
                 EntryVariable::Local => result.and_then(whole_object_key),

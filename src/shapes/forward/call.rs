@@ -291,7 +291,10 @@ pub fn explicit_arguments<'a>(point: &mut Point<'_, '_>, call: &ProcedureCall<'a
     for (argument, position) in call.site.arguments.iter().zip(callee.dummy_positions(call.site)) {
         let Some(position) = position else { continue };
         let (Some(dummy), Some(actual)) = (callee.dummies.get(position), argument.expression()) else { continue };
-        let Some(dimensions) = dummy.dimensions.as_ref().filter(|_| dummy.has_explicit_shape) else { continue };
+        if !dummy.has_explicit_shape {
+            continue;
+        }
+        let Some(dimensions) = &dummy.dimensions else { continue };
         // Without an upper bound, the dummy argument needs only the storage that exists.
         let Some(distances) = dimensions.iter().map(DimensionBounds::signed_extent).collect::<Option<Vec<Term>>>()
         else {

@@ -22,7 +22,8 @@ pub(super) fn edge_conditions(
         return vec![Condition::True; targets.len()];
     }
     let is_loop = matches!(tree.statements[flow.statements[position]].kind, StatementKind::Do { .. });
-    let conditions = flow.branch(tree, position, targets).filter(|_| !is_loop).and_then(|choice| match choice {
+    let choice = if is_loop { None } else { flow.branch(tree, position, targets) };
+    let conditions = choice.and_then(|choice| match choice {
         BranchChoice::Test { condition, outcomes } => {
             let condition = point.condition(condition);
             let edge_condition = |is_true| if is_true { condition.clone() } else { condition.not() };

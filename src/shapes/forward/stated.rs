@@ -89,7 +89,7 @@ impl<'t> SymbolicUnit<'t> {
             || matches!(variable.kind, SymbolKind::Variable) && (variable.is_dummy || self.code.is_shared(symbol));
         let component = |type_: SymbolType, &name: &Name| {
             let component = self.code.resolved.component(type_.derived()?, self.code.tree.names.text(name))?;
-            component.type_.filter(|_| component.shape.is_none())
+            if component.shape.is_none() { component.type_ } else { None }
         };
         let type_ = components.iter().try_fold(variable.type_?, component)?;
         (is_visible && variable.shape.is_none() && type_.is_integer())

@@ -179,7 +179,7 @@ impl<'t> SymbolicUnit<'t> {
         let key = self.code.key_of(id, target)?;
         let last_has_list = target.parts.last().is_some_and(|part| !part.lists.is_empty());
         let class = self.code.resolved.classify(self.code.tree, id, target).last().copied();
-        let type_ = self.code.resolved.type_of(self.code.tree, id, target).filter(|_| !last_has_list);
+        let type_ = if last_has_list { None } else { self.code.resolved.type_of(self.code.tree, id, target) };
         let is_logical = type_.is_some_and(|type_| type_.base == BaseType::Logical);
         let is_integer = type_.is_some_and(|type_| type_.is_integer());
         match class {
@@ -194,7 +194,10 @@ impl<'t> SymbolicUnit<'t> {
             Some(PartClass::Array { rank: 1.. }) if !last_has_list && self.code.is_allocatable(id, target) => {
                 let mut point = self.point(old_state, execution);
                 let (old, source_dimensions) = (point.dimensions(target), point.whole_array_dimensions(value));
-                let shape = point.shape(value).filter(|_| !point.context().is_defined_assignment(target, value));
+                let shape = match point.shape(value) {
+                    Some(_) if point.context().is_defined_assignment(target, value) => None,
+                    shape => shape,
+                };
                 let new = match shape {
                     // Assigning a scalar does not change the shape.
                     Some(extents) if extents.is_empty() => old,

@@ -170,7 +170,7 @@ impl Prescanner<'_> {
         let rest = rest.trim_ascii();
         let is_negated = name == b"ifndef" || rest.starts_with(b"!");
         let rest = rest.strip_prefix(b"!").unwrap_or(rest).trim_ascii_start();
-        let rest = rest.strip_prefix(b"defined").filter(|_| name == b"if").unwrap_or(rest).trim_ascii_start();
+        let rest = if name == b"if" { rest.strip_prefix(b"defined").unwrap_or(rest).trim_ascii_start() } else { rest };
         let operand = rest.strip_prefix(b"(").and_then(|rest| rest.strip_suffix(b")")).unwrap_or(rest).trim_ascii();
         let is_name = !operand.is_empty() && operand.iter().all(|&byte| is_word_byte(byte));
         let in_branch = if is_negated { conditional.is_first_branch } else { conditional.has_else };

@@ -170,7 +170,7 @@ impl MacroTable {
         let spent_fuel = limit - expansion.remaining_bytes;
         self.fuel = self.fuel.saturating_sub(spent_fuel);
         let ExpandedUse { expanded: ExpandedText { text: expanded_text, unclosed_call }, arguments_end } = result?;
-        if let Some(name) = unclosed_call.filter(|_| may_go_on) {
+        if may_go_on && let Some(name) = unclosed_call {
             let mut scan = ArgumentScan::default();
             let list_start = name + word_length(&expanded_text[name..]);
             if scan.read(&expanded_text[list_start..]) == ListEnd::Later

@@ -63,7 +63,9 @@ fn name_and_clauses(
         rest = remainder;
     }
     let Some(&last) = directive.leaves.last() else { return Err(DirectiveFault::UnknownName(first_word(start))) };
-    if let Some(syntax) = vocabulary::argument_syntax(last).filter(|_| rest.starts_with(b"(")) {
+    if let Some(syntax) = vocabulary::argument_syntax(last)
+        && rest.starts_with(b"(")
+    {
         rest = clause(cx, last.name(), syntax, (start, rest), directive)?;
     }
     loop {
@@ -157,14 +159,17 @@ fn arguments<'i>(cx: &ParseContext<'_>, syntax: ClauseSyntax, input: Input<'i>, 
         clause.modifiers = text(length);
         return Ok((&input[length..], ()));
     }
-    if let Some(colon) = colon.filter(|_| syntax != ClauseSyntax::VariablesFirst) {
+    if let Some(colon) = colon
+        && syntax != ClauseSyntax::VariablesFirst
+    {
         clause.modifiers = text(colon);
         rest = &input[colon + 1..];
     }
     let lists_variables = clause.lists_variables;
     let item_list = |input| comma_list(input, |input| list_item(cx, lists_variables, input));
     // OpenMP 4.5 encloses the list of a LINEAR clause in its modifier, as in `linear(ref(a, b))`.
-    let modifier = ["ref", "uval", "val"].into_iter().filter(|_| clause.name == "linear").find_map(|modifier| {
+    let enclosing_modifiers: &[&str] = if clause.name == "linear" { &["ref", "uval", "val"] } else { &[] };
+    let modifier = enclosing_modifiers.iter().find_map(|&modifier| {
         Some((modifier, skip_blank(rest.strip_prefix(modifier.as_bytes())?)))
             .filter(|(_, remainder)| remainder.starts_with(b"("))
     });

@@ -22,7 +22,9 @@ pub(super) fn attach(tree: &Tree, directives: &IndexVec<DirectiveId, ParsedDirec
     }
     // A fault anywhere in a nest of regions can change the meaning of all of them.
     for index in (0..regions.len()).rev() {
-        if let Some(parent) = regions[index].parent.filter(|_| !regions[index].is_well_formed) {
+        if !regions[index].is_well_formed
+            && let Some(parent) = regions[index].parent
+        {
             regions[parent].is_well_formed = false;
         }
     }
@@ -96,7 +98,7 @@ impl RegionBuilder<'_> {
         let opening = &self.directives[region.directive];
         let is_own_end = directive.is_end && directive.leaves == opening.leaves;
         // The END directive may still follow the BLOCK construct, also much later.
-        let block_end = self.block_end(region).filter(|_| open_region.needs_end);
+        let block_end = if open_region.needs_end { self.block_end(region) } else { None };
         let end = block_end.unwrap_or(region.statements.end);
         // The END directive of ATOMIC COMPARE follows an IF construct.
         let may_end_later = opening.has_leaf(DirectiveLeaf::Atomic) || open_region.needs_end && block_end.is_some();
@@ -162,8 +164,10 @@ impl RegionBuilder<'_> {
     fn block_end(&self, region: &DirectiveRegion) -> Option<StatementId> {
         let opening = &self.directives[region.directive];
         let is_divided = opening.has_leaf(DirectiveLeaf::Section) || opening.has_leaf(DirectiveLeaf::Sections);
-        let end = self.construct_end(region.statements.start, ConstructKind::Block);
-        end.filter(|_| opening.api == DirectiveApi::OpenMp && !is_divided)
+        if opening.api != DirectiveApi::OpenMp || is_divided {
+            return None;
+        }
+        self.construct_end(region.statements.start, ConstructKind::Block)
     }
 
     /// Returns the statement after the construct that `first` opens, if that construct has the given kind.

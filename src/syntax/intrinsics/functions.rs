@@ -160,7 +160,7 @@ pub(super) const GENERIC_FUNCTIONS: &[Intrinsic] = rows! {
     Elemental nint(a [kind]): Integer = Integer;
     Transformational norm2(x [dim]) -> Reduction;
     Elemental not(i) = Bits;
-    Transformational null([mold]): Other -> Unknown;
+    Transformational null([mold]): Other -> Disassociated;
     Transformational num_images([team]): Integer;
     Elemental or(i, j);
     Elemental out_of_range(x, mold [round]): Logical;

@@ -115,6 +115,8 @@ pub enum ResultShape {
     Transferred,
     /// As for [`ResultShape::Elemental`], except that a call with three arguments returns a vector (BESSEL_JN).
     Sequence,
+    /// No shape, because the result is a disassociated pointer (NULL).
+    Disassociated,
     /// The shape is not modelled.
     Unknown,
 }
@@ -123,6 +125,12 @@ impl Intrinsic {
     /// Returns whether the function inspects its first argument without reading its value.
     pub fn is_inquiry(&self) -> bool {
         matches!(self.class, IntrinsicClass::Inquiry | IntrinsicClass::TypeInquiry)
+    }
+
+    /// Returns whether the procedure works on each element of an array, but is impure, so that the number and the order
+    /// of the elements matter (RANDOM_NUMBER).
+    pub fn depends_on_element_order(&self) -> bool {
+        self.class == IntrinsicClass::Subroutine && self.shape == ResultShape::Elemental
     }
 
     /// Returns the position of the dummy argument with this keyword, from 0.

@@ -104,13 +104,13 @@ fn parse_other_statements(
     let (mut statements, mut deferred) = (IndexVec::with_capacity(source.statements.len()), Vec::new());
     let mut parsed_texts = FxHashSet::default();
     for (logical, names) in source.statements.iter().zip(declarations) {
-        match names.filter(|_| omission == Omission::AllCopies || !parsed_texts.insert(source.text(logical))) {
-            Some(names) => {
+        match names {
+            Some(names) if omission == Omission::AllCopies || !parsed_texts.insert(source.text(logical)) => {
                 let kind = StatementKind::Common(Vec::new());
                 let placeholder = Statement { kind, span: logical.span, label: logical.label, construct_name: None };
                 deferred.push((statements.push(placeholder), names));
             }
-            None => _ = statements.push(statement(&context, logical)),
+            _ => _ = statements.push(statement(&context, logical)),
         }
     }
     let names = context.names.into_inner();

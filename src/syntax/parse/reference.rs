@@ -60,7 +60,10 @@ fn part<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Parsed<'i, Part> {
 
 /// Skips the braces that instantiate a template procedure (F202Y), such as `{real, operator(+)}`, and returns the rest.
 fn after_instantiation<'i>(cx: &ParseContext<'_>, input: Input<'i>) -> Option<Input<'i>> {
-    let contents = input.strip_prefix(b"{").filter(|_| !cx.is_fixed_form())?;
+    let contents = input.strip_prefix(b"{")?;
+    if cx.is_fixed_form() {
+        return None;
+    }
     let length = contents.iter().position(|&byte| !is_name_byte(byte) && !b" (),.:=<>+-*/".contains(&byte))?;
     // Without arguments it is more likely a slip: `b{i+1}`.
     contents[length..].strip_prefix(b"}").filter(|rest| rest.starts_with(b"("))

@@ -37,7 +37,9 @@ impl Writer<'_> {
     pub(super) fn macro_statement(&mut self, call: &Reference) {
         let start = self.output.len();
         self.reference(call);
-        if let Some(name) = call.parts.first().filter(|_| self.substitution.is_none()) {
+        if self.substitution.is_none()
+            && let Some(name) = call.parts.first()
+        {
             let length = self.names.text(name.name.name).len();
             self.output[start..start + length].make_ascii_uppercase();
         }
@@ -207,7 +209,9 @@ impl Writer<'_> {
     /// Prints R1120 do-stmt.
     pub(super) fn do_statement(&mut self, label: Option<u32>, control: &DoControl) {
         self.put("do");
-        if let Some(label) = label.filter(|_| self.substitution.is_none()) {
+        if let Some(label) = label
+            && self.substitution.is_none()
+        {
             self.put(" ");
             self.number(label);
         }

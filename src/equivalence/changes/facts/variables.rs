@@ -76,7 +76,10 @@ impl<'p> Collector<'_, 'p> {
     /// copy does not outlive the call (15.5.2.4), and runs never make one.
     fn add_copying(&mut self, array: Entity<'p>, id: StatementId) {
         let symbol = array.symbol();
-        let Some(shape) = array.declaration().shape.filter(|_| symbol.is_dummy && symbol.is_target) else { return };
+        if !symbol.is_dummy || !symbol.is_target {
+            return;
+        }
+        let Some(shape) = array.declaration().shape else { return };
         let is_contiguous = array.declaring_statements().iter().any(|&id| {
             let (attributes, entities) = declared_entities(&self.file.tree.statements[id].kind);
             attributes.contains(&Attribute::Contiguous) && entities.iter().any(|entity| entity.name.name == symbol.name)

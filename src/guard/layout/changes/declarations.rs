@@ -108,7 +108,7 @@ impl<'s> DeclarationPair<'s> {
             let is_shared =
                 |target: &Target| matches!(target, Target::Host(shared) | Target::Global(shared) if **shared == *name);
             let mut definitions = program.units.iter().flat_map(|unit| &unit.definitions);
-            scopes.clone().any(|unit| unit.has_dummy(name) || unit.defines(name) || unit.constants.contains_key(name))
+            scopes.clone().any(|unit| unit.has_local(name) || unit.constants.contains_key(name))
                 || definitions.any(|definition| is_shared(&definition.target))
         })
     }

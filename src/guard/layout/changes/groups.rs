@@ -82,51 +82,63 @@ impl<'s> ChangedArrays<'s> {
         &mut self,
         versions: &AlignedVersions<'s>,
         link: Link<'s>,
-        [leader, end]: [End<'s>; 2],
+        ends @ [_, end]: [End<'s>; 2],
         layout: LayoutChange,
     ) -> bool {
         let array = end.array();
         let Some([old, new]) = self.bounds(array) else { return false };
         let is_deferred = self.has_deferred_shape(array) && !self.is_allocated(array);
         let Some(required) = layout.moved_bounds(old, is_deferred) else { return false };
-        let is_certain = self.has_certain_layout(leader.array());
+
         // `x(1:2,0:1)` can keep its bounds in a swap, if its indices shift.
-        let is_square =
-            required.iter().map(extent).eq(new.iter().map(extent)) && new.iter().all(|bounds| bounds.upper().is_some());
-        let (layout, required) = match old == new && is_square && layout.is_permuted() && !link.shares_bounds() {
-            true => (LayoutChange::between([old, new], layout.old_dimensions), new.to_vec()),
-            false => (layout, required),
-        };
-
-        if !required
-            .iter()
-            .map(SymbolicSubscript::with_lower_bound)
-            .eq(new.iter().map(SymbolicSubscript::with_lower_bound))
-        {
-            if old == new
-                && !layout.loses_slices
-                && self.layouts.get(array).is_none_or(|own| own.is_identity() || *own == layout)
-            {
-                let follower =
-                    Follower { layout: layout.clone(), leader: leader.array(), links: Vec::new(), is_certain };
-                let follower = self.followers.entry(array).or_insert(follower);
-                follower.links.extend((follower.layout == layout).then_some(link));
-            }
-            return false;
+        if old == new && layout.is_permuted() && !link.shares_bounds() && has_explicit_extents_of(new, &required) {
+            return self.inherit(versions, ends, LayoutChange::between([old, new], layout.old_dimensions));
         }
+        if are_same_bounds(&required, new) {
+            return self.inherit(versions, ends, layout);
+        }
+        if old == new {
+            self.add_follower(link, ends, layout);
+        }
+        false
+    }
 
+    /// Gives the array at the second end a layout that fits its bounds, unless its own layout is more likely. Returns
+    /// whether it has got the layout.
+    fn inherit(&mut self, versions: &AlignedVersions<'s>, [leader, end]: [End<'s>; 2], layout: LayoutChange) -> bool {
+        let array = end.array();
         // A section does not show all dimensions, and the subscripts of an array may tell more than its link.
-        if let Some(own) = self.layouts.get(array).filter(|own| !own.is_identity() && **own != layout) {
+        if let Some(rival) = self.rival_layout(array, &layout) {
             let uses = versions.matched_uses(&|name| name == array).remove(array).unwrap_or_default();
-            if !end.is_whole() || count_votes(own, &uses) > count_votes(&layout, &uses) {
+            if !end.is_whole() || count_votes(rival, &uses) > count_votes(&layout, &uses) {
                 return false;
             }
         }
-        if is_certain {
+
+        if self.has_certain_layout(leader.array()) {
             self.inherited.insert(array);
         }
         self.layouts.insert(array.to_owned(), layout);
         true
+    }
+
+    /// Records that the array at the second end needs new bounds for a layout, if it can take that layout.
+    fn add_follower(&mut self, link: Link<'s>, [leader, end]: [End<'s>; 2], layout: LayoutChange) {
+        if layout.loses_slices || self.rival_layout(end.array(), &layout).is_some() {
+            return;
+        }
+
+        let is_certain = self.has_certain_layout(leader.array());
+        let follower = Follower { layout: layout.clone(), leader: leader.array(), links: Vec::new(), is_certain };
+        let follower = self.followers.entry(end.array()).or_insert(follower);
+        if follower.layout == layout {
+            follower.links.push(link);
+        }
+    }
+
+    /// Returns the new layout that an array already has, if that differs from `layout`.
+    fn rival_layout(&self, array: &str, layout: &LayoutChange) -> Option<&LayoutChange> {
+        self.layouts.get(array).filter(|&rival| !rival.is_identity() && rival != layout)
     }
 
     /// Returns the change that the array at the first end of a link requires of the array at the second.
@@ -154,14 +166,15 @@ impl<'s> ChangedArrays<'s> {
                 takes_rank |= layout.added_dimensions().is_empty();
             }
             [_, End::Dummy(dummy)] => {
-                if let Some(helper) = self.helper_kind(links, versions, dummy).filter(|_| !takes_extents) {
+                if !takes_extents && let Some(helper) = self.helper_kind(links, versions, dummy) {
                     self.helpers.insert(follower.array(), helper);
                     return None;
                 }
             }
             [End::Dummy(_), End::Use(_)] => takes_extents = true,
             [End::Use(_), End::Use([_, new])] => {
-                // A halo below would shift and resize an array that numbers its elements from 1, which is no layout.
+                // A halo below would shift and resize an array that numbers its elements from 1. A layout cannot
+                // describe both changes.
                 let keeps_start = layout.bounds.iter().all(|change| is_zero(&change.growth[0]));
                 takes_extents = link.shares_bounds() || self.takes_shape(new) && keeps_start;
             }
@@ -270,7 +283,10 @@ impl<'s> ChangedArrays<'s> {
         for Link { unit, first: [old, new], .. } in links.calls(dummy) {
             let Some([bounds, _]) = self.bounds(&new.array) else { continue };
             for (position, dimension) in (0..bounds.len()).filter(|&dimension| old.spans(dimension)).enumerate() {
-                let Some(extent) = extent(&bounds[dimension]).filter(|_| is_open(old, dimension)) else { continue };
+                if !is_open(old, dimension) {
+                    continue;
+                }
+                let Some(extent) = extent(&bounds[dimension]) else { continue };
                 if !first_extents
                     .entry((&unit.name, position))
                     .or_insert_with(|| extent.clone())
@@ -282,6 +298,16 @@ impl<'s> ChangedArrays<'s> {
         }
         false
     }
+}
+
+/// Returns whether some bounds are explicit, and give the same extents as `other`.
+fn has_explicit_extents_of(bounds: &[SymbolicSubscript], other: &[SymbolicSubscript]) -> bool {
+    other.iter().map(extent).eq(bounds.iter().map(extent)) && bounds.iter().all(|bounds| bounds.upper().is_some())
+}
+
+/// Returns whether two lists of bounds are equal. `n` counts as `1:n`.
+fn are_same_bounds(left: &[SymbolicSubscript], right: &[SymbolicSubscript]) -> bool {
+    left.iter().map(SymbolicSubscript::with_lower_bound).eq(right.iter().map(SymbolicSubscript::with_lower_bound))
 }
 
 /// Returns whether a use has all elements of a dimension.
@@ -364,10 +390,6 @@ fn variables_in(sum: &SymbolicSum) -> impl Iterator<Item = &str> {
     names_in_sum(sum).map(variable_of).filter(|name| name.starts_with(char::is_alphabetic))
 }
 
-fn is_local(unit: &UnitSnapshot, name: &str) -> bool {
-    unit.has_dummy(name) || unit.defines(name)
-}
-
 /// Writes the change of an actual argument with the callee's names. Returns `None` if it has no name for a width.
 fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSnapshot) -> Option<LayoutChange> {
     for amount in amounts(&mut layout) {
@@ -378,7 +400,7 @@ fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
                 callee.dummies.iter().find(|dummy| call.first[New].actual_argument(callee, dummy) == Some(&value));
             // An internal procedure sees the variables of its host.
             let is_hidden =
-                is_local(callee, name) || is_local(call.unit, name) && host_name(&callee.name) != call.unit.name;
+                callee.has_local(name) || call.unit.has_local(name) && host_name(&callee.name) != call.unit.name;
             match dummy {
                 Some(dummy) => _ = names.insert(name.to_owned(), dummy.clone()),
                 None if is_hidden => return None,
@@ -391,15 +413,15 @@ fn in_terms_of_callee(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSna
 }
 
 /// Writes the change of a dummy array with the names that the bounds of its actual argument can use. Returns `None` if
-/// there is no such name for a width.
+/// a width cannot be written with these names.
 fn in_terms_of_caller(mut layout: LayoutChange, call: Link<'_>, callee: &UnitSnapshot) -> Option<LayoutChange> {
     let argument = call.first[New];
     for amount in amounts(&mut layout) {
-        if variables_in(amount).any(|name| is_local(callee, name) && argument.actual_argument(callee, name).is_none()) {
+        if variables_in(amount).any(|name| callee.has_local(name) && argument.actual_argument(callee, name).is_none()) {
             return None;
         }
         *amount = substituted(amount, &|name| argument.actual_argument(callee, name.as_variable()?).cloned());
-        let is_usable = |name: &str| match is_local(call.unit, name) {
+        let is_usable = |name: &str| match call.unit.has_local(name) {
             true => {
                 call.unit.declares(&argument.array)
                     && (call.unit.has_dummy(name) || call.unit.constants.contains_key(name))

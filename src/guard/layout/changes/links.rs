@@ -70,7 +70,7 @@ impl<'s> Link<'s> {
 
     /// Returns whether the link is a call whose integer arguments were edited.
     pub(super) fn has_edited_sizes(self) -> bool {
-        self.first[Old].integer_arguments().ne(self.first[New].integer_arguments())
+        !self.first[Old].has_same_integer_arguments(self.first[New])
     }
 }
 

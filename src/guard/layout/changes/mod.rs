@@ -261,10 +261,6 @@ impl<'s> ChangedArrays<'s> {
                         || !layout.is_resized() && self.is_implied_by_bounds(name)),
                 is_inherited: self.inherited.contains(name.as_str())
                     && declarations.bounds().is_some_and(|[old, new]| old == new),
-                has_one_slice: layout
-                    .added_dimensions()
-                    .into_iter()
-                    .all(|dimension| layout.bounds[dimension].only_index.is_some()),
                 has_table: false,
                 layout,
             };

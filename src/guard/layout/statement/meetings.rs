@@ -154,8 +154,7 @@ impl<'s> ComparedStatement<'_, 's> {
         // If no bounds say what a callee expects, only its integer arguments can. Editing them is the review.
         let has_no_bounds =
             declaration.is_none_or(|dummy| dummy.bounds.last().is_none_or(|last| last.upper().is_none()));
-        let is_reviewed =
-            has_no_bounds && self.is_edited(context) && old.integer_arguments().ne(new.integer_arguments());
+        let is_reviewed = has_no_bounds && self.is_edited(context) && !old.has_same_integer_arguments(new);
         if verdict.class == UseClass::NotCompared && is_reviewed { UseVerdict::up_to_date() } else { verdict }
     }
 

@@ -60,21 +60,27 @@ impl ComparedStatement<'_, '_> {
         }
 
         let layout = &self.changes.layout(&array_use.array, 0);
+        if !layout.keeps_order() || layout.shifts_indices() {
+            return None;
+        }
+
         let whole = vec![SymbolicSubscript::WHOLE; layout.old_rank];
         let old = array_use.subscripts.as_deref().unwrap_or(&whole);
-        let mut new = layout.moved_subscripts(old).filter(|_| layout.keeps_order() && !layout.shifts_indices())?;
+        let mut new = layout.moved_subscripts(old)?;
         if array_use.role == UseKind::Allocate {
             for dimension in layout.added_dimensions() {
                 new[dimension] = single_element_bounds(layout.bounds[dimension].only_index?);
             }
         }
         let mut has_old_ends = false;
-        for (dimension, subscript) in new.iter_mut().enumerate().filter(|_| !array_use.has_bounds()) {
-            let SymbolicSubscript::Section(first, last, _) = subscript else { continue };
-            for (end, index) in [first, last].into_iter().enumerate() {
-                if index.is_none() && !is_zero(&layout.bounds[dimension].growth[end]) {
-                    *index = Some(self.old_end(&array_use.array, layout, dimension, end)?);
-                    has_old_ends = true;
+        if !array_use.has_bounds() {
+            for (dimension, subscript) in new.iter_mut().enumerate() {
+                let SymbolicSubscript::Section(first, last, _) = subscript else { continue };
+                for (end, index) in [first, last].into_iter().enumerate() {
+                    if index.is_none() && !is_zero(&layout.bounds[dimension].growth[end]) {
+                        *index = Some(self.old_end(&array_use.array, layout, dimension, end)?);
+                        has_old_ends = true;
+                    }
                 }
             }
         }
@@ -102,7 +108,7 @@ impl ComparedStatement<'_, '_> {
         let bound = old.upper().map(|upper| if end == 0 { old.lower() } else { upper.clone() });
 
         let inquiry = SymbolicSum::atom(inquiry_atom(BOUND_INQUIRIES[end], THIS_ARRAY, dimension));
-        let is_intrinsic = !self.unit.defines(BOUND_INQUIRIES[end]) && !self.unit.has_dummy(BOUND_INQUIRIES[end]);
+        let is_intrinsic = !self.unit.has_local(BOUND_INQUIRIES[end]);
         let by_inquiry =
             || (is_known(gain) && is_intrinsic).then(|| plus_scaled(&inquiry, if end == 0 { 1 } else { -1 }, gain));
         let may_be_reallocated = self.changes.has_deferred_shape(array)

@@ -134,7 +134,7 @@ impl<'t> UseCollector<'_, 't> {
         let recorder = self.recorder;
         let name = self.recorder.texts.intern(function.name);
         let Some(list) = last_list(call) else { return };
-        if function.name == "random_number" {
+        if function.depends_on_element_order() {
             let arrays = list.items.iter().filter_map(Argument::expression);
             return arrays.for_each(|array| self.consume_value(UseKind::Sequence, array));
         } else if matches!(function.shape, ResultShape::Elemental | ResultShape::Sequence) {
@@ -171,7 +171,7 @@ impl<'t> UseCollector<'_, 't> {
             ResultShape::Bounds => dimension.is_some(),
             shape => matches!(shape, ResultShape::Scalar | ResultShape::VectorProduct),
         };
-        self.operands().has_unknown_shape |= !is_scalar && !is_operand && function.name != "null";
+        self.operands().has_unknown_shape |= !is_scalar && !is_operand && function.shape != ResultShape::Disassociated;
 
         let first_use = self.uses.len();
         let outer_operands = self.consumer.operands;

@@ -206,9 +206,13 @@ impl<'t> FileCalls<'t> {
     /// Returns the library procedure that a call invokes, given that no procedure of the project was found for it.
     fn library_procedure(&self, site: &CallSite<'t>) -> Option<LibraryProcedure> {
         let is_named = matches!(site.form, CallForm::Direct | CallForm::Undeclared);
-        let library_entry =
-            library_procedure(site.name).filter(|_| is_named && !self.externals().is_defined(site.name));
-        library_entry.or(site.is_confined_to_c().then_some(LibraryProcedure::ChangesAnyArgument))
+        if is_named
+            && let Some(library_entry) = library_procedure(site.name)
+            && !self.externals().is_defined(site.name)
+        {
+            return Some(library_entry);
+        }
+        site.is_confined_to_c().then_some(LibraryProcedure::ChangesAnyArgument)
     }
 
     /// Returns the procedures that a call of an external name may invoke. An ENTRY is returned as `None`, which stands

@@ -113,7 +113,7 @@ impl FlowCollector<'_, '_> {
         let (tree, resolved) = (self.procedures.tree, self.procedures.resolved);
         let is_null = is_null(tree, value);
         let value = self.symbol(id, value).map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol));
-        if let Some(pointer) = pointer.and_then(|name| resolved.symbol_at(id, name)).filter(|_| !is_null) {
+        if !is_null && let Some(pointer) = pointer.and_then(|name| resolved.symbol_at(id, name)) {
             self.record_flow(pointer, value);
         }
     }
@@ -140,7 +140,9 @@ impl FlowCollector<'_, '_> {
         for (argument, position) in site.arguments.iter().zip(site.positions()) {
             let dummy = site.interface.and_then(|interface| interface.dummies.get(position?));
             let symbol = argument.expression().and_then(|actual| self.symbol(site.statement, actual));
-            if let Some(symbol) = symbol.filter(|_| dummy.is_none_or(|dummy| dummy.attributes.pointer)) {
+            if let Some(symbol) = symbol
+                && dummy.is_none_or(|dummy| dummy.attributes.pointer)
+            {
                 self.record_flow(symbol, ProcedureValue::Unknown);
             }
             match (symbol.map_or(ProcedureValue::Unknown, |symbol| self.value_of_symbol(symbol)), position) {

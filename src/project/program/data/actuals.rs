@@ -31,8 +31,11 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the integer values and array extents that a call passes. Returns `None` if the callee's interface cannot
     /// have an assumed-shape dummy argument.
     pub(super) fn actual_sizes(&mut self, id: StatementId, call: &Reference) -> Option<ActualSizes> {
+        if call.parts.len() != 1 {
+            return None;
+        }
         let evaluator = self.sums;
-        let symbol = evaluator.scan.symbol(id, call).filter(|_| call.parts.len() == 1)?;
+        let symbol = evaluator.scan.symbol(id, call)?;
         let interface = evaluator.resolved.symbol(symbol).kind.interface()?;
         if !interface.dummies.iter().any(may_assume_shape) {
             return None;
@@ -65,11 +68,14 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
         target: &Reference,
         value: &Expression,
     ) -> Option<Vec<KnownExtents>> {
+        let operands = self.array_operands(id, value)?;
+        let context = self.sums.scan.context(id);
+        let resolved_target = context.resolve_reference(target);
+
         let mut all_extents = Vec::new();
-        for operand in self.array_operands(id, value)? {
+        for operand in operands {
             let ExpressionKind::Reference(reference) = &operand.kind else { continue };
-            let context = self.sums.scan.context(id);
-            if context.resolve_reference(reference) == context.resolve_reference(target) {
+            if context.resolve_reference(reference) == resolved_target {
                 return None;
             }
             let extents = self.extents(id, operand).filter(|extents| !extents.is_empty());
@@ -82,8 +88,11 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
     /// Returns the extents with which the local array `copy` is allocated, provided that its only other possible shape
     /// is the shape of `target`. This covers code that saves an array and restores it later.
     fn copy_extents(&mut self, id: StatementId, target: &Reference, copy: &Reference) -> Option<KnownExtents> {
-        let original = self.sums.scan.symbol(id, target).filter(|_| target.as_name().is_some())?;
-        let symbol = self.sums.scan.symbol(id, copy).filter(|_| copy.as_name().is_some())?;
+        if target.as_name().is_none() || copy.as_name().is_none() {
+            return None;
+        }
+        let original = self.sums.scan.symbol(id, target)?;
+        let symbol = self.sums.scan.symbol(id, copy)?;
         self.allocated_extents(symbol, Some(original))
     }
 
@@ -214,7 +223,10 @@ impl<'e, 't> ActualEvaluator<'e, 't> {
                 WriteKind::Assigned(value) if is_whole_array && variable.is_allocatable => {
                     let keeps_shape = |operand: &Expression| {
                         let ExpressionKind::Reference(array) = &operand.kind else { return false };
-                        let array = evaluator.scan.symbol(write.statement, array).filter(|_| array.as_name().is_some());
+                        if array.as_name().is_none() {
+                            return false;
+                        }
+                        let array = evaluator.scan.symbol(write.statement, array);
                         array.is_some_and(|array| array == symbol || Some(array) == original)
                     };
                     let operands = self.array_operands(write.statement, value);

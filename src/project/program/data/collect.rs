@@ -114,12 +114,12 @@ impl DefinitionCollector<'_, '_> {
         let Some(change) = change else { return };
         let subject = DataSubject::Exact(name);
         let is_timed = !matches!(write.kind, WriteKind::Aliased);
-        match self.procedure(id).filter(|_| is_timed) {
-            Some(procedure) => {
+        match self.procedure(id) {
+            Some(procedure) if is_timed => {
                 let (position, object) = (evaluator.positions.position(id), evaluator.object(header, reference));
                 procedure.definitions.push(DataDefinition { subject, change, position, object });
             }
-            None => self.untimed.define(subject, change),
+            _ => self.untimed.define(subject, change),
         }
     }
 

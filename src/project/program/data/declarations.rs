@@ -84,7 +84,10 @@ fn tracked_component(
     let is_integer = declaration.type_spec.is_integer();
     let is_deferred =
         declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Allocatable | Attribute::Pointer));
-    let header = *tree.constructs[type_].headers.first().filter(|_| is_integer || is_deferred)?;
+    if !is_integer && !is_deferred {
+        return None;
+    }
+    let header = *tree.constructs[type_].headers.first()?;
     let StatementKind::DerivedType { name, attributes, parameters } = &tree.statements[header].kind else {
         return None;
     };

@@ -37,8 +37,10 @@ pub(crate) fn solve(files: &[(&Path, &FileData)], effects: &ProgramEffects) -> D
         let is_private = history.declarations.iter().all(|(_, declaration)| declaration.is_private);
         // A program outside the project may set a public variable, above all one that the project never sets.
         let has_all_values = is_private || if history.value_definitions.is_empty() { is_closed } else { has_main };
-        let fact = program.bounds_fact(name, history).or_else(|| program.relation_fact(name, history));
-        let fact = fact.or_else(|| program.range_fact(history).filter(|_| has_all_values));
+        let mut fact = program.bounds_fact(name, history).or_else(|| program.relation_fact(name, history));
+        if fact.is_none() && has_all_values {
+            fact = program.range_fact(history);
+        }
         facts.facts.extend(fact.map(|fact| (name.to_owned(), fact)));
         if history.is_never_allocated() {
             facts.never_allocated.insert(name.to_owned());
@@ -201,7 +203,7 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                     };
                     *stability.entry(size).or_insert_with(|| self.is_stable_support(name, size, &sites))
                 });
-            sums.push(sum.clone().filter(|_| is_stable));
+            sums.push(if is_stable { sum.clone() } else { None });
         }
         Some((sums, origin))
     }
@@ -241,7 +243,10 @@ impl<'g, 'f> DataProgram<'g, 'f> {
                 InitialData::Unknown => return None,
             }
         }
-        let (path, declaration) = history.declarations.first().filter(|_| !history.is_constructed)?;
+        if history.is_constructed {
+            return None;
+        }
+        let (path, declaration) = history.declarations.first()?;
         let mut origin = FactOrigin::new(path, &declaration.line);
         if !history.value_definitions.is_empty() {
             let formulas;

@@ -244,8 +244,9 @@ fn dummy_effect(scan: &FileScan<'_>, symbol: SymbolId, may_lack_code: bool) -> D
     // After `y = x`, the statement `y%p = 0` changes the target of the pointer `x%p` without naming `x`.
     let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
     let is_tracked = variable.intent != Some(Intent::Out) && !is_structure && !may_lack_code;
-    let Some(writes) = scan.writes_of(symbol).filter(|_| is_tracked) else {
-        return DummyEffect { is_changed: true, ..dummy };
+    let writes = match scan.writes_of(symbol) {
+        Some(writes) if is_tracked => writes,
+        _ => return DummyEffect { is_changed: true, ..dummy },
     };
     for write in writes {
         match passed_argument(write) {
@@ -265,7 +266,10 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
     for (id, statement) in tree.statements.iter_enumerated() {
         let StatementKind::TypeDeclaration(declaration) = &statement.kind else { continue };
         let is_component = matches!(resolved.scope_kind(resolved.scope_of(id)), ScopeKind::Type(_));
-        let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)).filter(|_| !is_component) else {
+        if is_component {
+            continue;
+        }
+        let Some(module) = tree.unit_of[id].and_then(|unit| tree.module_name(unit)) else {
             continue;
         };
         let is_bound = declaration.attributes.iter().any(|attribute| matches!(attribute, Attribute::Bind(_)));
@@ -274,7 +278,10 @@ fn module_variables(scan: &FileScan<'_>) -> Vec<ModuleVariable> {
             // Unknown code may reach a structure through its pointer components.
             let is_structure = variable.type_.is_some_and(|type_| type_.derived().is_some());
             let is_tracked = matches!(variable.kind, SymbolKind::Variable) && !is_structure;
-            let Some(name) = variable_name(tree, resolved, symbol).filter(|_| is_tracked) else { continue };
+            if !is_tracked {
+                continue;
+            }
+            let Some(name) = variable_name(tree, resolved, symbol) else { continue };
             let exposure = if is_incomplete || is_bound || has_aliases(variable) {
                 VariableExposure::Aliased
             } else if scan.is_protected(module, id, variable.name) {

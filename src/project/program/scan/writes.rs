@@ -183,7 +183,7 @@ impl<'s, 't> FileWrites<'s, 't> {
     /// Records a reference if it may refer to a procedure, and the arguments that the procedure may change.
     fn record_call(&mut self, id: StatementId, reference: &'t Reference, is_call: bool) {
         let Some(last) = reference.parts.last() else { return };
-        let resolved = self.resolved().filter(|_| reference.parts.len() == 1);
+        let resolved = if reference.parts.len() == 1 { self.resolved() } else { None };
         let symbol = resolved.and_then(|resolved| Some(resolved.symbol(resolved.symbol_at(id, last.name.name)?)));
         let name = self.tree.names.text(last.name.name);
         if !is_call && last.lists.is_empty() {

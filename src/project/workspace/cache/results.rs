@@ -216,7 +216,10 @@ impl ResultCache {
         versions.truncate(MAX_VERSIONS - 1);
         let slot = (0..MAX_VERSIONS).find(|&slot| versions.iter().all(|version| version.slot != slot))?;
         let (text_digest, state_digest) = (request.text_digest, self.state_digest(dependencies));
-        let answers = serialised_digest(&probes).filter(|_| probes.iter().all(|(_, answer)| answer.is_some()))?;
+        if probes.iter().any(|(_, answer)| answer.is_none()) {
+            return None;
+        }
+        let answers = serialised_digest(&probes)?;
         let (stamp, dependencies) = (digest(&(text_digest, state_digest, answers)), dependencies.clone());
         versions.insert(0, Version { text_digest, dependencies, state_digest, probes, slot, stamp });
         self.put(request.key, &versions);

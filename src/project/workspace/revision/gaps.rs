@@ -53,9 +53,12 @@ impl CloneGaps {
     /// Returns a sentence for each changed submodule that could not be read, and for each unchanged one if
     /// `lists_unchanged` is set.
     pub fn submodule_texts(&self, lists_unchanged: bool) -> impl Iterator<Item = String> {
-        let submodules =
-            self.changed_submodules.iter().chain(self.unchanged_submodules.iter().filter(move |_| lists_unchanged));
+        let mut submodules = Vec::from_iter(&self.changed_submodules);
+        if lists_unchanged {
+            submodules.extend(&self.unchanged_submodules);
+        }
         submodules
+            .into_iter()
             .map(|path| format!("the submodule '{}' is not checked out, so it is not compared", display_path(path)))
     }
 }

@@ -378,10 +378,13 @@ impl ObligationChecker<'_> {
             let is_loop_dependent = statement.obligations[number]
                 .condition
                 .any_variable(&mut |variable| self.store.variables.info(variable).region != LoopRegionId::default());
-            let failing_instance = instances
-                .into_iter()
-                .filter(|_| is_loop_dependent)
-                .find(|instance| self.is_impossible(premises.iter().cloned().chain([instance.condition.clone()])));
+            let failing_instance = if is_loop_dependent {
+                instances
+                    .into_iter()
+                    .find(|instance| self.is_impossible(premises.iter().cloned().chain([instance.condition.clone()])))
+            } else {
+                None
+            };
             // The guard is part of the path, as it would be in an IF construct, and not of the requirement.
             conditions.pop();
             conditions.push(statement.obligations[number].condition.clone());

@@ -104,7 +104,8 @@ impl ObligationChecker<'_> {
                 continue;
             }
             // Contradictory premises imply everything.
-            let is_large = Condition::at_most(&constant(LARGE_EXTENT), &right_extent).filter(|_| equality.slack > 0);
+            let is_large =
+                if equality.slack > 0 { Condition::at_most(&constant(LARGE_EXTENT), &right_extent) } else { None };
             let with_equality = with_parts.iter().cloned().chain([equality.condition()]).chain(is_large);
             if !self.solver.is_possible(&[Condition::all(with_equality)]) {
                 continue;

@@ -107,7 +107,10 @@ impl<'t> UnitCode<'t> {
                     !procedure.use_associated && !matches!(procedure.kind, SymbolKind::Generic { .. })
                 });
             for (number, (argument, position)) in site.arguments.iter().zip(site.positions()).enumerate() {
-                let Some(reference) = argument.reference().filter(|_| !argument.is_object) else { continue };
+                if argument.is_object {
+                    continue;
+                }
+                let Some(reference) = argument.reference() else { continue };
                 let Some(key) = self.key_of(id, reference) else { continue };
                 let dummy = interface.and_then(|interface| interface.dummies.get(position?));
                 let keeps_shape = match dummy {

@@ -174,9 +174,11 @@ impl ValueStore {
             };
             let ends = (0..1 << count).filter(|&last_mask| is_available(last_mask)).map(|last_mask| {
                 let end = Iteration { region, last_value_bits: last_mask, shift: 0 };
+                if !comes_to_end {
+                    return end;
+                }
                 let shift = self.shift_to_running_iteration(end, loops).filter(|&shift| shift != 0);
-                let shift = shift.or_else(|| self.shift_past_excluded(end, path_condition)).filter(|_| comes_to_end);
-                let shift = shift.unwrap_or(0);
+                let shift = shift.or_else(|| self.shift_past_excluded(end, path_condition)).unwrap_or(0);
                 Iteration { shift, ..end }
             });
             let ends: SmallVec<[Iteration; 2]> = ends.collect();
@@ -206,7 +208,7 @@ impl ValueStore {
                 substitute(margin, &|variable| (variable == counter.variable).then(|| value.clone()))?.as_constant()?;
             margin.min(0).checked_mul(-slope)
         });
-        shifts.max_by_key(|shift| shift.unsigned_abs()).filter(|_| counter.last.is_some())
+        if counter.last.is_some() { shifts.max_by_key(|shift| shift.unsigned_abs()) } else { None }
     }
 
     /// Returns the offset from a loop's first or last iteration to the nearest one that no test on the path excludes.
@@ -218,7 +220,7 @@ impl ValueStore {
             let value = Iteration { shift, ..end }.value(&self.regions, 0);
             let mut tests = path_condition.conjuncts().iter().filter(|test| test.mentions(counter.variable));
             tests.any(|test| {
-                test.substitute(&|variable| value.clone().filter(|_| variable == counter.variable))
+                test.substitute(&|variable| if variable == counter.variable { value.clone() } else { None })
                     == Some(Condition::False)
             })
         };

@@ -160,7 +160,8 @@ impl VariableTable {
 
     /// Formats a factor, dividend or divisor, with parentheses where they are needed.
     fn operand_text(&self, term: &Term, is_divisor: bool) -> String {
-        let needs_no_parentheses = match term.single_term().filter(|_| term.constant_term() == 0) {
+        let needs_no_parentheses = match term.single_term() {
+            Some(_) if term.constant_term() != 0 => false,
             Some((Atom::Application(application), 1)) if application.operation == Operation::Product => !is_divisor,
             Some((Atom::Application(application), 1)) => application.operation != Operation::Quotient,
             Some((_, factor)) => factor == 1,

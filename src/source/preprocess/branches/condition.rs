@@ -66,7 +66,9 @@ fn parse_expression(text: &[u8], depth: u32) -> BranchCondition {
 /// Parses a condition that has no binary operator outside parentheses. Returns `None` for any other condition.
 fn parse_operand(text: &[u8], depth: u32) -> Option<BranchCondition> {
     let text = text.trim_ascii();
-    if let Some(operand) = text.strip_prefix(b"!").filter(|_| depth <= MAX_DEPTH) {
+    if depth <= MAX_DEPTH
+        && let Some(operand) = text.strip_prefix(b"!")
+    {
         return Some(BranchCondition::Not(Box::new(parse_operand(operand, depth + 1)?)));
     }
     if let Some(inner_text) = inside_parentheses(text) {

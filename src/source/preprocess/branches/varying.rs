@@ -118,7 +118,7 @@ fn expansion_parts(name: &[u8], directives: &Directives<'_>) -> (BTreeSet<String
 /// Returns the parameters and the body of a macro.
 fn split_definition(directive: &MacroDirective) -> (Vec<&[u8]>, &[u8]) {
     let value = directive.value();
-    let list_end = memchr::memchr(b')', value).filter(|_| value.starts_with(b"(")).map_or(0, |end| end + 1);
+    let list_end = if value.starts_with(b"(") { memchr::memchr(b')', value).map_or(0, |end| end + 1) } else { 0 };
     (words(&value[..list_end]).collect(), value[list_end..].trim_ascii())
 }
 

@@ -140,6 +140,7 @@ impl Lowering<'_, '_> {
             | ResultShape::Unpacked
             | ResultShape::Transferred
             | ResultShape::Sequence
+            | ResultShape::Disassociated
             | ResultShape::Unknown => Alignments::unknown(),
         };
 
