@@ -3,6 +3,7 @@
 mod documented_sessions;
 mod documents;
 mod exhaustive_matches;
+mod features;
 mod fixture_folders;
 mod guard_steps;
 #[cfg(feature = "long-tests")]
