@@ -1,11 +1,13 @@
-//! Runs of the program on the files in `tests/fixtures/inputs`.
+//! Runs of the program on the files in `tests/fixtures/inputs`. They are isolated, because the whole repository would
+//! otherwise be their project.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
+
+use super::Folder;
 
 pub fn run_in(directory: &Path, arguments: &[String]) -> String {
     let outcome =
-        Command::new(env!("CARGO_BIN_EXE_camfort-rs")).args(arguments).current_dir(directory).output().unwrap();
+        Folder::with(&[]).command(&[]).args(arguments).arg("--isolated").current_dir(directory).output().unwrap();
     String::from_utf8(outcome.stdout).unwrap()
 }
 
@@ -14,5 +16,5 @@ pub fn base() -> PathBuf {
 }
 
 pub fn command(arguments: &[&str], rest: &[String]) -> std::process::Output {
-    Command::new(env!("CARGO_BIN_EXE_camfort-rs")).args(arguments).args(rest).output().unwrap()
+    Folder::with(&[]).command(arguments).arg("--isolated").args(rest).output().unwrap()
 }

@@ -11,6 +11,7 @@ pub mod requires;
 pub mod robust;
 pub mod timeout;
 
+use std::ffi::OsStr;
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -31,7 +32,11 @@ end subroutine
 ";
 
 /// A temporary folder in which the program is run, within the limits of [`run_limited`].
-pub struct Folder(TempDir);
+pub struct Folder {
+    files: TempDir,
+    /// The program's cache, so that a test shares none with other tests or with the user.
+    cache: TempDir,
+}
 
 /// The result of a run.
 pub struct Ran {
@@ -45,9 +50,9 @@ pub struct Ran {
 
 impl Folder {
     pub fn with(files: &[(&str, &str)]) -> Self {
-        let folder = Folder(tempfile::tempdir().unwrap());
+        let folder = Folder { files: tempfile::tempdir().unwrap(), cache: tempfile::tempdir().unwrap() };
         for (name, text) in files {
-            let path = folder.0.path().join(name);
+            let path = folder.path(name);
             fs::create_dir_all(path.parent().unwrap()).unwrap();
             fs::write(path, text).unwrap();
         }
@@ -55,7 +60,8 @@ impl Folder {
     }
 
     pub fn path(&self, name: &str) -> std::path::PathBuf {
-        self.0.path().join(name)
+        assert!(Path::new(name).iter().all(|part| part != ".."), "'{name}' is outside the test's folder");
+        self.files.path().join(name)
     }
 
     pub fn text(&self, name: &str) -> String {
@@ -67,9 +73,15 @@ impl Folder {
     }
 
     pub fn command_in(&self, directory: &str, arguments: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
+        let mut command = self.external_command(env!("CARGO_BIN_EXE_camfort-rs"));
         command.args(arguments).current_dir(self.path(directory)).env("COLUMNS", "100").env("NO_COLOR", "1");
-        command.env("CAMFORT_CACHE_DIR", Path::new(env!("CARGO_TARGET_TMPDIR")).join("cache"));
+        command
+    }
+
+    /// Returns a command that runs any executable in this folder, and with its cache.
+    pub fn external_command(&self, executable: impl AsRef<OsStr>) -> Command {
+        let mut command = Command::new(executable);
+        command.current_dir(&self.files).env("CAMFORT_CACHE_DIR", self.cache.path());
         command
     }
 
@@ -89,10 +101,10 @@ impl Folder {
 /// Runs the program on a terminal and types the given answers. Returns the exit status and the terminal's output.
 #[cfg(target_os = "linux")]
 pub fn on_terminal(folder: &Folder, arguments: &str, answers: &str) -> (i32, String) {
-    let mut script = Command::new("script");
+    let mut script = folder.external_command("script");
     let program = env!("CARGO_BIN_EXE_camfort-rs");
     script.args(["--quiet", "--return", "--command", &format!("'{program}' {arguments}"), "/dev/null"]);
-    script.current_dir(folder.path(".")).env("TERM", "xterm").env_remove("NO_COLOR");
+    script.env("TERM", "xterm").env_remove("NO_COLOR");
     let outcome = run_limited(script, answers);
     (outcome.status, outcome.output)
 }
@@ -174,7 +186,7 @@ pub fn compiled_output(folder: &Folder, files: &[&str]) -> String {
     compile.args(["-O0", "-w", "-ffp-contract=off", "-ffree-line-length-none", "-o", "program"]).args(files);
     let result = compile.current_dir(folder.path(".")).output().unwrap();
     assert!(result.status.success(), "{}", String::from_utf8_lossy(&result.stderr));
-    String::from_utf8(Command::new(folder.path("program")).output().unwrap().stdout).unwrap()
+    String::from_utf8(folder.external_command(folder.path("program")).output().unwrap().stdout).unwrap()
 }
 
 /// Reports that a test is skipped because the operating system lacks a feature. It writes to the stream directly, since
@@ -183,6 +195,12 @@ pub fn report_skipped(reason: &str) {
     let thread = std::thread::current();
     let line = format!("test {} is skipped: {reason}\n", thread.name().unwrap_or_default());
     std::io::stderr().write_all(line.as_bytes()).unwrap();
+}
+
+/// Returns `small` in a plain `cargo test`, and `full` in the long tests. The name of the calling test's module must
+/// end in `_oracle`, because `.ci/long-tests` selects it by that.
+pub const fn sample_size<T: Copy>(small: T, full: T) -> T {
+    if cfg!(feature = "long-tests") { full } else { small }
 }
 
 /// Returns the numeric value of an environment variable.

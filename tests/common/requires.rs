@@ -1,9 +1,10 @@
 //! The cases in `tests/fixtures/requires`.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use serde_json::Value;
+
+use super::Folder;
 
 pub fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/requires")
@@ -17,8 +18,9 @@ pub fn cases() -> Vec<Value> {
 
 /// Runs the program on the files of a case.
 pub fn run(case: &Value, arguments: &[&str]) -> Value {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
-    command.current_dir(folder()).args(["requires", "--isolated"]).args(arguments);
+    let scratch = Folder::with(&[]);
+    let mut command = scratch.command(&["requires", "--isolated"]);
+    command.current_dir(folder()).args(arguments);
     if let Some(fatal) = case["config"]["fatal"].as_array() {
         let list: Vec<String> = fatal.iter().map(Value::to_string).collect();
         command.arg("--config").arg(format!("requires.fatal = [{}]", list.join(", ")));

@@ -1,9 +1,8 @@
 //! Runs that must end with status 0 or 1, without a panic, and with output of a reasonable size.
 
 use std::path::Path;
-use std::process::Command;
 
-use super::limited::run_limited;
+use super::Folder;
 
 /// Runs inference on a file, and returns the output.
 pub fn run(path: &Path) -> String {
@@ -12,9 +11,7 @@ pub fn run(path: &Path) -> String {
 
 /// Runs a command on a file, and returns the output.
 pub fn run_command(command: &[&str], path: &Path) -> String {
-    let mut program = Command::new(env!("CARGO_BIN_EXE_camfort-rs"));
-    program.args(command).arg(path);
-    let outcome = run_limited(program, "");
+    let outcome = Folder::with(&[]).run(&[command, &[path.to_str().unwrap()]].concat());
     let (printed, status) = (outcome.output + &outcome.notes, outcome.status);
     let excerpt: String = printed.chars().take(2_000).collect();
     assert!(!printed.contains("panicked"), "{}: {excerpt}", path.display());

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use libtest_mimic::Trial;
 
+use crate::common::Folder;
 use crate::common::fixtures::{entries, fixture};
 use crate::common::robust::{run, run_command};
 use crate::trial_for_each;
@@ -12,7 +13,12 @@ pub fn trials() -> Vec<Trial> {
     trial_for_each(entries(&fixture("safety/former_failures")), is_survived)
 }
 
-fn is_survived(path: &Path) {
+fn is_survived(fixture: &Path) {
+    // In its own place, the fixture would have the whole repository as its project.
+    let folder = Folder::with(&[]);
+    let path = &folder.path(fixture.file_name().unwrap().to_str().unwrap());
+    std::fs::copy(fixture, path).unwrap();
+
     run_command(&["inputs"], path);
     run_command(&["requires"], path);
     run_command(&["shapes", "--possible"], path);

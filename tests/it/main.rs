@@ -2,7 +2,7 @@
 //! all tests run in parallel. The tests of single fixtures are in `tests/dynamic`.
 //!
 //! A test that needs an optimised build, a public package or a schema validator is in a module called `long`, which
-//! `.ci/long-tests` runs.
+//! `.ci/long-tests` runs. It also runs the whole sample of each module whose name ends in `_oracle`.
 #![allow(unreachable_pub, reason = "a test program exports nothing")]
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -76,9 +76,11 @@ fn requirements_appear_only_where_the_program_can_fail(case: &Value, document: &
         // Code after a certain failure is unreachable.
         let returns =
             entry["requirements"].as_array().unwrap().iter().all(|requirement| requirement["text"] != ".false.");
-        for requirement in procedure["requirements"].as_array().unwrap().iter().filter(|_| returns) {
-            let location = place(&requirement["at"]);
-            assert!(expected.contains(&location.as_str()), "{}: {requirement}", entry["procedure"]);
+        if returns {
+            for requirement in procedure["requirements"].as_array().unwrap() {
+                let location = place(&requirement["at"]);
+                assert!(expected.contains(&location.as_str()), "{}: {requirement}", entry["procedure"]);
+            }
         }
     }
 }

@@ -2,7 +2,6 @@
 //! self-testing programs end normally. Each represents a kind of program from the test suites of compilers.
 
 use std::path::Path;
-use std::process::Command;
 
 use libtest_mimic::Trial;
 
@@ -21,5 +20,5 @@ fn a_program_that_runs_is_not_said_to_fail(path: &Path) {
     let report = outcome.output + &outcome.notes;
     assert!(outcome.status == 0 && !report.contains("R002"), "{}: {report}", path.display());
     let program = compiled_with_checks(&source, &folder.path("")).expect("valid Fortran");
-    assert!(Command::new(program).status().expect("a program").success(), "{}", path.display());
+    assert!(folder.external_command(program).status().expect("a program").success(), "{}", path.display());
 }

@@ -2,6 +2,8 @@
 
 mod array_or_call;
 mod build_descriptions;
+mod constants_oracle;
+mod definitions_oracle;
 mod directives;
 mod grammar;
 #[cfg(feature = "long-tests")]

@@ -10,7 +10,7 @@ fn faults(files: &[(&str, &str)]) -> Vec<String> {
     let document: Value = serde_json::from_str(&outcome.output).unwrap();
     let describe = |finding: &Value| {
         let (path, line) = (finding["path"].as_str().unwrap(), &finding["span"]["start"]["line"]);
-        let reason = finding["reasons"][0].as_str().filter(|_| finding["severity"] == "note");
+        let reason = if finding["severity"] == "note" { finding["reasons"][0].as_str() } else { None };
         let words = [finding["code"].as_str(), finding["severity"].as_str(), reason];
         format!("{}:{line} {}", path.trim_start_matches("./"), Vec::from_iter(words.into_iter().flatten()).join(" "))
     };

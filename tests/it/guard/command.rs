@@ -53,10 +53,11 @@ fn a_revision_and_a_directory_give_the_same() {
     let from_below = folder.run_in("src", &["guard", "--base", "v1", "--format", "concise"]);
     assert!(from_below.output.contains("heat.f90:4:3: G002"), "{}", from_below.output);
 
-    git(&folder, ".", &["worktree", "add", "--quiet", "../before", "v1"], "");
-    let by_directory = folder.run(&["guard", "--base", "../before", "--format", "concise", "."]);
+    let old_folder = Folder::with(&[]);
+    let before = old_folder.path("before").display().to_string();
+    git(&folder, ".", &["worktree", "add", "--quiet", &before, "v1"], "");
+    let by_directory = folder.run(&["guard", "--base", &before, "--format", "concise", "."]);
     assert_eq!(findings(&by_directory), findings(&by_revision));
-    fs::remove_dir_all(folder.path("../before")).expect("it was there");
 }
 
 #[test]

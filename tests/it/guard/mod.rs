@@ -6,10 +6,17 @@ mod changed_lines;
 mod changes;
 mod command;
 mod cuda;
+mod dimensions_oracle;
 mod fix;
+mod interpreter_oracle;
+mod layout_oracle;
 #[cfg(feature = "long-tests")]
 mod long;
 mod moves;
+mod mutants_oracle;
+mod normal_form_oracle;
+mod relayout_oracle;
 mod same_results;
+mod same_results_oracle;
 mod spelling;
 mod stencil_gate;

@@ -1,7 +1,7 @@
 //! Tests on whole corpora. The programs in `corpus/examples` must compile. On them and on every file of LAPACK,
 //! insertion must change nothing but comments, and must be idempotent.
 //!
-//! `.ci/run` fetches LAPACK.
+//! `.ci/run long` fetches LAPACK.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

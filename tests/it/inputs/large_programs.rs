@@ -5,7 +5,7 @@ use crate::common::{Folder, root};
 /// Checks `data` as `run.nml` against the sources at a path, and returns both output streams.
 fn checked(source: &str, data: &str, arguments: &[&str]) -> String {
     let folder = Folder::with(&[("main.f90", source), ("run.nml", data)]);
-    let outcome = folder.run(&[&["inputs", "--format=concise", "--check=run.nml"], arguments].concat());
+    let outcome = folder.run(&[&["inputs", "--isolated", "--format=concise", "--check=run.nml"], arguments].concat());
     let notes = outcome.notes.split_inclusive('\n').filter(|line| !line.contains("% analysed"));
     outcome.output + &notes.collect::<String>()
 }

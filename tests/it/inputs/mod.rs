@@ -1,7 +1,11 @@
 //! The tests of `inputs`.
 
+mod changed_data_oracle;
 mod command;
+mod data_random;
 mod large_programs;
-#[cfg(feature = "long-tests")]
-mod long;
+mod namelist_oracle;
 mod namelists;
+mod plan_oracle;
+mod reader_oracle;
+mod records;

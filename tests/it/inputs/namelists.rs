@@ -118,9 +118,7 @@ fn a_cached_check_follows_edits_of_the_data_and_of_the_sources() {
     for (limit, data, status) in [(5, "&g n = 1 /\n5\n", 0), (5, "&g n = 1 /\n6\n", 1), (6, "&g n = 1 /\n6\n", 0)] {
         std::fs::write(folder.path("main.f90"), main(limit)).unwrap();
         std::fs::write(folder.path("run.nml"), data).unwrap();
-        let mut command = folder.command(&["inputs", "--check=run.nml"]);
-        let outcome = command.env("CAMFORT_CACHE_DIR", folder.path(".cache")).output().unwrap();
-        assert_eq!(outcome.status.code(), Some(status), "{limit} {data}");
+        assert_eq!(folder.run(&["inputs", "--check=run.nml"]).status, status, "{limit} {data}");
     }
 }
 

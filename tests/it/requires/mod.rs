@@ -1,6 +1,5 @@
 //! The tests of `requires`.
 
 mod command;
-#[cfg(feature = "long-tests")]
-mod long;
+mod conditions_oracle;
 mod simplification;

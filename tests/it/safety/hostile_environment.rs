@@ -19,8 +19,8 @@ const PROGRAM: &str = env!("CARGO_BIN_EXE_camfort-rs");
 
 /// Runs the program from a shell that first executes `preparation`.
 fn after(folder: &Folder, preparation: &str, arguments: &str) -> Command {
-    let mut command = Command::new("sh");
-    command.arg("-c").arg(format!("{preparation}; exec \"$0\" {arguments}")).arg(PROGRAM).current_dir(folder.path("."));
+    let mut command = folder.external_command("sh");
+    command.arg("-c").arg(format!("{preparation}; exec \"$0\" {arguments}")).arg(PROGRAM);
     command
 }
 
@@ -102,9 +102,9 @@ fn interrupted(environment: &[&str], signal: &str) -> (ExitStatus, Vec<String>) 
     for file in 0..1000 {
         fs::write(folder.path(&format!("src/{file}.f90")), KERNEL).unwrap();
     }
-    let mut command = Command::new(environment[0]);
+    let mut command = folder.external_command(environment[0]);
     command.args(&environment[1..]).arg(PROGRAM).args(["survey", "--format", "rows", "--output", "rows.csv", "src"]);
-    let mut child = command.current_dir(folder.path(".")).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+    let mut child = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
     while child.try_wait().unwrap().is_none() && !names(&folder).iter().any(|name| name.ends_with(".tmp")) {
         std::thread::sleep(Duration::from_millis(1));
     }
@@ -267,9 +267,8 @@ fn a_file_of_another_user_is_refused() {
     fs::set_permissions(folder.path("a.f90"), fs::Permissions::from_mode(0o666)).unwrap();
     let owner = fs::metadata(folder.path("a.f90")).unwrap().uid();
     let unprivileged_command = |program: &str| {
-        let mut command = Command::new("setpriv");
+        let mut command = folder.external_command("setpriv");
         command.args(["--reuid", "65534", "--regid", "65534", "--clear-groups", program]);
-        command.current_dir(folder.path("."));
         command
     };
     let can_run = unprivileged_command(PROGRAM).arg("--version").output().is_ok_and(|outcome| outcome.status.success());

@@ -5,3 +5,4 @@ mod example_programs;
 mod footprints;
 #[cfg(feature = "long-tests")]
 mod long;
+mod run_time_checks_oracle;

@@ -135,7 +135,9 @@ impl Subject<'_> {
                 }
                 Coordinate::Relative(axis, _) if read.is_direct => {
                     for changed in [constant - 1, constant + 1] {
-                        add(Slip::Offset, self.over(*axis, changed).filter(|_| changed != 0));
+                        if changed != 0 {
+                            add(Slip::Offset, self.over(*axis, changed));
+                        }
                     }
                     if constant != 0 {
                         add(Slip::Offset, self.over(*axis, -constant));

@@ -1,5 +1,3 @@
-//! The long tests of the front end, which need gfortran or CMake.
+//! The long tests of the front end, which need CMake.
 
 mod cmake;
-mod constants_oracle;
-mod definitions_oracle;

@@ -65,20 +65,21 @@ fn guard_reports_every_edit_that_check_rejects() {
         .iter()
         .flat_map(|name| fortran_files(&root().join("tests/fixtures").join(name)))
     {
-        let Some(text) =
-            std::fs::read_to_string(&path).ok().filter(|_| path.extension().is_some_and(|end| end == "f90"))
-        else {
+        if path.extension().is_none_or(|extension| extension != "f90") {
             continue;
-        };
+        }
+        let Ok(text) = std::fs::read_to_string(&path) else { continue };
         let plain = without_comments(&text);
         let inferred = analyse::<Infer>(&project.view(&path, plain.as_bytes()), options());
         let annotated = camfort_diagnostics::edit::apply_insertions(plain.as_bytes(), &inferred.insertions);
         let annotated: Rc<str> = String::from_utf8(annotated).unwrap().into();
         let (mut start, mut is_annotated) = (0, false);
         for line in annotated.split_inclusive('\n') {
-            let own_edits = edits(line, &tokens).into_iter().filter(|_| is_annotated);
-            candidates
-                .extend(own_edits.map(|(range, new)| (annotated.clone(), start + range.start..start + range.end, new)));
+            if is_annotated {
+                for (range, new) in edits(line, &tokens) {
+                    candidates.push((annotated.clone(), start + range.start..start + range.end, new));
+                }
+            }
             (start, is_annotated) = (start + line.len(), line.trim_start().starts_with("!="));
         }
     }

@@ -1,12 +1,11 @@
 //! Every procedure of a public package, compared with itself by `guard --same-results`, is the same in every run.
 
-use std::process::Command;
-
-use crate::common::root;
+use crate::common::{Folder, root};
 
 /// Compares the procedures in a folder of a package with themselves, and requires valid runs of at least `least`.
 fn compare_with_itself(package: &str, folder: &str, least: usize) {
-    let mut command = Command::new(root().join("corpus/scripts/compare_with_itself.py"));
+    let scratch = Folder::with(&[]);
+    let mut command = scratch.external_command(root().join("corpus/scripts/compare_with_itself.py"));
     command.arg(env!("CARGO_BIN_EXE_camfort-rs")).arg(root().join("target/corpus").join(package).join(folder));
     let output = command.output().unwrap();
     let text = String::from_utf8_lossy(&output.stdout);

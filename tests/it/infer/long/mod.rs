@@ -1,5 +1,3 @@
-//! The long tests of `infer`: random kernels whose reads or weights are known.
+//! The long tests of `infer`: random kernels whose reads are known.
 
 mod known_reads_oracle;
-mod observed_reads_oracle;
-mod weights_oracle;

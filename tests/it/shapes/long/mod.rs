@@ -1,4 +1,3 @@
-//! The long tests of `shapes`: random programs and mutants.
+//! The long tests of `shapes`: mutants of working programs.
 
 mod mutants;
-mod run_time_checks_oracle;
