@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [core, editors, tools, packages, fuzz]
+        job: [core, long, editors, tools, packages, fuzz]
     runs-on: ubuntu-24.04
     container: rust:1.95-bookworm
     timeout-minutes: 90
