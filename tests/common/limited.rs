@@ -28,11 +28,14 @@ pub fn run_limited(mut command: Command, input: &str) -> Ran {
             child.wait().unwrap();
             panic!("the run was stopped after {time:.0?} at {memory} kB: {command:?}");
         }
-        std::thread::sleep(Duration::from_millis(2));
+        // Each look costs time too, so a long run is watched less often.
+        std::thread::sleep((time / 16).clamp(Duration::from_millis(4), Duration::from_millis(50)));
     };
     let [output, stderr] = readers.map(|reader| reader.join().unwrap().expect("the output is valid text"));
     // A panic while facts are collected changes neither the findings nor the exit status of most runs.
     assert!(!stderr.contains("internal error"), "{command:?}\n{stderr}");
+    // The check of an edit is a safety net. No test may need it.
+    assert!(!stderr.contains("please report this"), "{command:?}\n{stderr}");
     Ran { status: status.code().unwrap_or_else(|| panic!("{status}: {command:?}\n{stderr}")), output, notes: stderr }
 }
 

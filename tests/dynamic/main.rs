@@ -48,6 +48,15 @@ fn trial(name: impl Into<String>, test: impl FnOnce() + Send + 'static) -> Trial
     })
 }
 
+/// Returns the name of the test of a case, unless this build omits it. A case that ends in `! long runs` needs an
+/// optimised build, and so is a long test.
+fn trial_name(name: String, case: &str) -> Option<String> {
+    if !case.trim_end().ends_with("! long runs") {
+        return Some(name);
+    }
+    cfg!(feature = "long-tests").then(|| format!("long::{name}"))
+}
+
 /// Returns a test for each of some fixtures, of which there must be at least one.
 #[track_caller]
 fn trial_for_each(fixtures: Vec<PathBuf>, test: fn(&Path)) -> Vec<Trial> {
