@@ -7,6 +7,7 @@ use camfort_project::analysis::{Analysis, Session, analyse};
 use camfort_project::workspace::FileView;
 use camfort_project::workspace::discovery::Submodules;
 use camfort_stencil::attach::may_have_checked_comments;
+use camfort_stencil::edits::EditChecker;
 use camfort_stencil::rules::MISSING_SPECIFICATION;
 use camfort_stencil::{Check, CheckCounts, CheckOptions, CheckOutcome, StencilOptions, Verdict};
 use clap::Args;
@@ -25,7 +26,7 @@ pub(super) const CHECK_EXAMPLES: &str = "\
 Examples:
   camfort-rs check src/                         check every specification
   camfort-rs check src/ --require               also report missing specifications
-  camfort-rs check --diff --fix-code a.f90      show the repairs of the code that are certain
+  camfort-rs check --diff --fix-code a.f90      show the repairs of subscripts and signs
   camfort-rs check --since main src/            report only the findings that this branch added
   camfort-rs check --write-baseline src/        accept the present findings
   camfort-rs check --format sarif src/          write findings for a code scanning service
@@ -168,6 +169,17 @@ fn holds_as_in_paper(view: &FileView<'_>, options: &StencilOptions) -> bool {
     verdicts.count(Verdict::Holds) == verdicts.specification_count
 }
 
+/// Adds a remark to each finding that might have been fixed, were it not in an included file.
+fn explain_omitted_fixes(view: &FileView<'_>, findings: &mut [Finding]) {
+    for finding in findings {
+        let path = &finding.location.path;
+        let is_fixable = finding.rule.fix.is_some() || finding.replacement().is_some();
+        if is_fixable && path != view.path() && !view.project().contains_file(path) {
+            finding.add_remark("No automatic fix: the text is in an included file");
+        }
+    }
+}
+
 /// The findings of a file that are to be reported, and its counts.
 struct CheckedFile<C> {
     findings: Vec<Finding>,
@@ -183,6 +195,7 @@ struct CheckTask<C> {
     mode: CheckMode,
     fix_scope: FixScope,
     checker: C,
+    edit_checker: EditChecker,
     /// Whether the user has asked to see the problems in reading every file.
     lists_reading_problems: bool,
     /// Whether specifications are required.
@@ -211,7 +224,17 @@ impl<C: FindingCommand> CheckTask<C> {
         let fix_scope = if arguments.fix_code { FixScope::Code } else { FixScope::Safe };
         let lists_reading_problems = output_settings.output.gaps.is_listed || !options.select.is_empty();
         let (require, submodules) = (settings.require, Submodules::new(&arguments.paths.named_paths()));
-        Ok(CheckTask { mode, fix_scope, checker, lists_reading_problems, require, submodules, output_settings })
+        let edit_checker = EditChecker::new(&settings.stencils);
+        Ok(CheckTask {
+            mode,
+            fix_scope,
+            checker,
+            edit_checker,
+            lists_reading_problems,
+            require,
+            submodules,
+            output_settings,
+        })
     }
 
     /// Returns whether parsing the inactive branches of a file could not add a finding that the user would see.
@@ -269,13 +292,13 @@ impl<C: FindingCommand> CheckTask<C> {
                 Some((view, checked_file)) => (view, &checked_file.findings),
                 None => (view, &result.findings),
             };
-            let changes = FileFixes::new(self.fix_scope, view, findings, &check);
+            let changes = FileFixes::new(self.fix_scope, view, findings, &self.edit_checker, &check);
             if changes.lines.is_empty() {
                 break;
             }
-            let fixed_view = session.project().view(path, changes.applied_to(view)?);
+            let fixed_view = session.project().view(path, changes.applied_to(view, &self.edit_checker)?);
             let rechecked_file = self.analyse(session, &fixed_view, filter);
-            changes.verify_progress(self.fix_scope, &fixed_view, &rechecked_file.findings, &check)?;
+            changes.verify_progress(&fixed_view, &rechecked_file.findings)?;
             changed_lines += changes.lines.len();
             latest_fix = Some((fixed_view, rechecked_file));
             if !changes.has_deferred_repairs {
@@ -331,7 +354,10 @@ impl<C: FindingCommand> Task for CheckTask<C> {
         }
         let (fixed_view, rechecked_file) = left.unzip();
         let view = fixed_view.as_ref().unwrap_or(view);
-        let CheckedFile { findings, counts } = rechecked_file.unwrap_or(result);
+        let CheckedFile { mut findings, counts } = rechecked_file.unwrap_or(result);
+        if self.mode != CheckMode::Report {
+            explain_omitted_fixes(view, &mut findings);
+        }
         outcome.summary.add(&Summary::new(view, counts));
         let findings = self.checker.prepare_for_printing(view, findings);
         let report = Report::from_findings(view.path(), Some(view.all_texts()), findings);

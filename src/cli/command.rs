@@ -4,6 +4,7 @@
 use clap::{Parser, Subcommand};
 
 use super::arguments::{CompletionsArguments, DebugArguments, ExplainArguments, ManArguments};
+use super::camfort_names::SynthArguments;
 use super::check::{CHECK_EXAMPLES, CheckArguments};
 use super::guard::{GUARD_EXAMPLES, GuardArguments};
 use super::infer::{INFER_EXAMPLES, InferArguments};
@@ -116,7 +117,7 @@ pub(super) enum Command {
     #[command(hide = true)]
     StencilsInfer(InferArguments),
     #[command(hide = true)]
-    StencilsSynth(InferArguments),
+    StencilsSynth(SynthArguments),
     #[command(hide = true)]
     StencilsCheck(CheckArguments),
 }

@@ -8,6 +8,7 @@ use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Location, Severity, Suggestion};
 use camfort_project::workspace::FileView;
 use camfort_source::LineColumn;
+use camfort_stencil::edits::{Edit, EditChecker, EditKind, RefusedEdit};
 
 /// The kinds of fixes that are applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -34,8 +35,15 @@ pub(super) struct FileFixes {
 }
 
 impl FileFixes {
-    /// Collects the changes for a file's findings. `check` returns the findings for an edited text.
-    pub(super) fn new(scope: FixScope, view: &FileView<'_>, findings: &[Finding], check: &Recheck<'_>) -> FileFixes {
+    /// Collects the changes for a file's findings, except those that would make the file worse. `check` returns the
+    /// findings for an edited text.
+    pub(super) fn new(
+        scope: FixScope,
+        view: &FileView<'_>,
+        findings: &[Finding],
+        checker: &EditChecker,
+        check: &Recheck<'_>,
+    ) -> FileFixes {
         let (repairs, has_deferred_repairs) =
             select_repairs(view, if scope == FixScope::Code { findings } else { &[] });
         let proposed_lines: Vec<LineChange> = repairs
@@ -43,43 +51,35 @@ impl FileFixes {
             .filter_map(|line_repairs| edit::repaired_lines(&view.tree().source, line_repairs))
             .collect();
         let in_code = without_new_errors(view, &proposed_lines, check);
-        let safe_changes = |finding: &Finding| finding.fix.as_ref()?.safe_changes.clone();
-        let comment_changes: Vec<Vec<LineChange>> = findings.iter().filter_map(safe_changes).collect();
+
+        // A shorter region is not written into a comment that is wrong for another of its arrays.
+        let comment_fixes = Vec::from_iter(comment_fixes(findings));
+        let in_comments = accepted_by_bisection(&comment_fixes, |batch| {
+            checker.check(Edit::new(view, &with_fixes(view.bytes(), batch), EditKind::Comments)).is_ok()
+        });
         FileFixes {
             repairs_code: !in_code.is_empty(),
-            lines: edit::sorted_without_conflicts(in_code.iter().chain(comment_changes.iter().flatten())),
-            comment_fixes: comment_changes.len(),
+            lines: edit::sorted_without_conflicts(in_code.iter().chain(in_comments.into_iter().flatten())),
+            comment_fixes: comment_fixes.len(),
             has_deferred_repairs,
         }
     }
 
-    /// Returns the edited text. Unless the changes repair code, it must be the same program as the original.
-    pub(super) fn applied_to(&self, view: &FileView<'_>) -> anyhow::Result<Vec<u8>> {
+    /// Returns the edited text, unless the changes together would make the file worse.
+    pub(super) fn applied_to(&self, view: &FileView<'_>, checker: &EditChecker) -> Result<Vec<u8>, RefusedEdit> {
         let edited_text = edit::apply_changes(view.bytes(), &self.lines);
-        let is_program = match self.repairs_code {
-            true => view.with_text(edited_text.clone()).tree().statements.len() == view.tree().statements.len(),
-            false => view.is_same_program(&edited_text),
-        };
-        ensure!(
-            is_program && edit::is_change_of(&edited_text, view.bytes(), &self.lines),
-            "'{}' was not modified: the fix would change the program (please report this)",
-            view.path().display()
-        );
+        debug_assert!(edit::is_change_of(&edited_text, view.bytes(), &self.lines));
+        let kind = if self.repairs_code { EditKind::Code } else { EditKind::CheckedComments };
+        checker.check(Edit::new(view, &edited_text, kind))?;
         Ok(edited_text)
     }
 
     /// Verifies that fewer comments need a fix in the edited file. Repairs of the code are exempt, because a statement
     /// with several faults may show them one at a time.
-    pub(super) fn verify_progress(
-        &self,
-        scope: FixScope,
-        edited_view: &FileView<'_>,
-        findings: &[Finding],
-        check: &Recheck<'_>,
-    ) -> anyhow::Result<()> {
+    pub(super) fn verify_progress(&self, edited_view: &FileView<'_>, findings: &[Finding]) -> anyhow::Result<()> {
         // A fix may uncover new findings, such as a region variable that is now unused.
         ensure!(
-            self.repairs_code || FileFixes::new(scope, edited_view, findings, check).comment_fixes < self.comment_fixes,
+            self.repairs_code || comment_fixes(findings).count() < self.comment_fixes,
             "'{}' was not modified: the fix would not remove the finding (please report this)",
             edited_view.path().display()
         );
@@ -87,8 +87,18 @@ impl FileFixes {
     }
 }
 
+/// Returns a text after the changes of some fixes.
+pub(super) fn with_fixes(text: &[u8], fixes: &[&[LineChange]]) -> Vec<u8> {
+    edit::apply_changes(text, &edit::sorted_without_conflicts(fixes.iter().copied().flatten()))
+}
+
+/// Returns the safe changes of comments, for each finding that has some.
+fn comment_fixes(findings: &[Finding]) -> impl Iterator<Item = &[LineChange]> {
+    findings.iter().filter_map(|finding| finding.fix.as_ref()?.safe_changes.as_deref())
+}
+
 /// Returns the repaired lines that introduce no new error. Each repair is computed for one statement, but may affect
-/// other statements. The lines are tried together, and bisected if that fails.
+/// other statements.
 fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck<'_>) -> Vec<LineChange> {
     let errors_in = |batch: &[LineChange]| -> BTreeSet<_> {
         // A repair that continues a line moves the errors below it.
@@ -106,17 +116,22 @@ fn without_new_errors(view: &FileView<'_>, lines: &[LineChange], check: &Recheck
         errors.map(|finding| (finding.location.path, old_line(finding.location.start.line), finding.message)).collect()
     };
     let original_errors = LazyCell::new(|| errors_in(&[]));
+    accepted_by_bisection(lines, |batch| errors_in(batch).is_subset(&original_errors))
+}
 
-    let (mut accepted_lines, mut pending) = (Vec::new(), vec![lines]);
+/// Returns items that pass a costly test together. All are tried at once, and added in halves if that fails.
+pub(super) fn accepted_by_bisection<T: Clone>(items: &[T], accepts: impl Fn(&[T]) -> bool) -> Vec<T> {
+    let mut accepted: Vec<T> = Vec::new();
+    let mut pending = vec![items];
     while let Some(batch) = pending.pop() {
-        if batch.is_empty() || errors_in(batch).is_subset(&original_errors) {
-            accepted_lines.extend_from_slice(batch);
+        if batch.is_empty() || accepts(&[&accepted, batch].concat()) {
+            accepted.extend_from_slice(batch);
         } else if batch.len() > 1 {
             let (first, last) = batch.split_at(batch.len() / 2);
             pending.extend([last, first]);
         }
     }
-    accepted_lines
+    accepted
 }
 
 /// Returns the code change that a finding suggests, if it is the only change that would remove the finding.

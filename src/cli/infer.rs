@@ -1,6 +1,6 @@
 //! `camfort-rs infer PATH…`: builds an [`InferTask`] from the arguments, and runs it on each file.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::fs;
 use std::ops::{ControlFlow, RangeInclusive};
 use std::path::{Component, Path, PathBuf};
@@ -10,10 +10,11 @@ use anyhow::{Context, anyhow, bail, ensure};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineInsertion};
 use camfort_diagnostics::render::quotation::{self, printable};
-use camfort_diagnostics::{Contents, Entry, Format, Report, Severity};
+use camfort_diagnostics::{Contents, Entry, Format, Report, Severity, paths};
 use camfort_project::analysis::Session;
 use camfort_project::workspace::discovery::{DiscoveredFiles, Submodules};
 use camfort_project::workspace::{Driver, FileView, Files, Project};
+use camfort_stencil::edits::{Edit, EditChecker, EditKind};
 use camfort_stencil::infer::{
     IncludedInsertions, InferenceFilter, ListedComputation, ReportSelection, without_covered,
 };
@@ -151,6 +152,7 @@ struct InferTask {
     needs_confirmation: bool,
     upkeep: Option<Upkeep>,
     revisions: Revisions,
+    edit_checker: EditChecker,
     submodules: Submodules,
     /// The edits of included files, which are written after all including files have been analysed.
     deferred_edits: Mutex<Vec<FileEdit>>,
@@ -192,6 +194,7 @@ impl InferTask {
             output_settings.output.lowest_severity = Severity::Note;
         }
         let mut infer_options = InferOptions { filter: inference_filter(arguments)?, ..settings.infer_options() };
+        infer_options.reports_unchecked = arguments.update;
         infer_options.omits_pointwise = mode != InferMode::Report
             && arguments.array.is_none()
             && !(arguments.why || options.statistics || settings.format.includes_all_findings());
@@ -204,6 +207,7 @@ impl InferTask {
             needs_confirmation,
             upkeep: arguments.update.then_some(Upkeep::Update).or(arguments.remove.then_some(Upkeep::Remove)),
             revisions: Revisions::default(),
+            edit_checker: EditChecker::new(&settings.stencils),
             submodules: Submodules::new(&arguments.paths.named_paths()),
             deferred_edits: Mutex::default(),
             shows_percentage: options.statistics,
@@ -214,29 +218,27 @@ impl InferTask {
     ///
     /// # Errors
     ///
-    /// If the new text is not the same program, or removing the lines does not restore `bytes`.
+    /// If the edit would make the file worse.
     fn edit(
         &self,
-        view: &FileView<'_>,
+        reader: &FileView<'_>,
         path: &Path,
         bytes: &[u8],
         insertions: &[LineInsertion],
+        mut kind: EditKind,
     ) -> anyhow::Result<FileEdit> {
         let mut new = edit::apply_insertions(bytes, insertions);
+        debug_assert_eq!(edit::without_insertions(&new, insertions).as_deref(), Some(bytes));
         let original = self.revisions.take(path).map(|revision| revision.original);
         if !insertions.is_empty() {
-            let is_reversible = edit::without_insertions(&new, insertions).as_deref() == Some(bytes);
             if self.upkeep == Some(Upkeep::Update) {
-                let text = CommentedText::new(bytes.to_vec(), view.tree().source.form);
-                new = text.with_merged(insertions, &self.options.stencils);
+                let text = CommentedText::new(bytes.to_vec(), reader.tree().source.form);
+                let merged = text.with_merged(insertions, &self.options.stencils);
+                if merged != new {
+                    (new, kind) = (merged, EditKind::Comments);
+                }
             }
-            let is_same_program =
-                if path == view.path() { view.is_same_program(&new) } else { view.is_same_program_with(path, &new) };
-            ensure!(
-                is_same_program && is_reversible,
-                "'{}' was not modified: the insertion would change the program (please report this)",
-                path.display()
-            );
+            self.edit_checker.check(Edit { reader, path, text: &new, kind })?;
         }
         let old = original.as_ref().map_or(bytes, CommentedText::bytes).to_vec();
         let changed_claims = original.map_or_else(Vec::new, |original| self.changed_claims(&original, &new));
@@ -256,7 +258,7 @@ impl InferTask {
         outcome: &mut FileOutcome<InferenceCounts>,
     ) -> anyhow::Result<()> {
         let path = view.path();
-        let mut root_edit = self.edit(view, path, view.bytes(), &result.insertions)?;
+        let mut root_edit = self.edit(view, path, view.bytes(), &result.insertions, result.inference.edit_kind())?;
         if !result.blocking_rules.is_empty() {
             let codes = result.blocking_rules.join(", ");
             let advice = if self.upkeep.is_none() { "; --update rewrites them" } else { "" };
@@ -266,12 +268,14 @@ impl InferTask {
             ));
             root_edit = FileEdit { new: root_edit.old.clone(), changed_claims: Vec::new(), ..root_edit };
         }
-        self.write_or_defer(root_edit, !view.project().includers(path).is_empty(), outcome)?;
+        if view.reports_on(path) {
+            self.write_or_defer(root_edit, !view.project().includers(path).is_empty(), outcome)?;
+        }
         if self.mode == InferMode::Filter {
             return Ok(());
         }
         for IncludedInsertions { path, bytes, insertions } in &result.included {
-            self.write_or_defer(self.edit(view, path, bytes, insertions)?, true, outcome)?;
+            self.write_or_defer(self.edit(view, path, bytes, insertions, EditKind::CheckedComments)?, true, outcome)?;
         }
         Ok(())
     }
@@ -284,7 +288,7 @@ impl InferTask {
         is_included: bool,
         outcome: &mut FileOutcome<InferenceCounts>,
     ) -> anyhow::Result<()> {
-        if !is_included || self.mode != InferMode::InPlace {
+        if !is_included || !self.output_settings.writes_files {
             return self.write(edit, outcome);
         }
         self.deferred_edits.lock().unwrap_or_else(PoisonError::into_inner).push(edit);
@@ -371,8 +375,9 @@ impl Task for InferTask {
         if self.upkeep == Some(Upkeep::Remove) {
             let mut outcome =
                 FileOutcome { summary: self.summary(view, InferenceCounts::default()), ..FileOutcome::default() };
-            let result =
-                self.edit(view, view.path(), view.bytes(), &[]).and_then(|edit| self.write(edit, &mut outcome));
+            let result = self
+                .edit(view, view.path(), view.bytes(), &[], EditKind::CheckedComments)
+                .and_then(|edit| if view.reports_on(view.path()) { self.write(edit, &mut outcome) } else { Ok(()) });
             outcome.failures.extend(result.err().map(|error| format!("{error:#}")));
             return outcome;
         }
@@ -380,6 +385,12 @@ impl Task for InferTask {
         let mut findings = std::mem::take(&mut result.findings);
         let shows_all_notes = self.output_settings.output.gaps.is_listed;
         findings.retain(|finding| shows_all_notes || finding.severity > Severity::Note);
+        findings.retain(|finding| view.reports_on(&finding.location.path));
+        let texts = view.all_texts();
+        result
+            .inference
+            .computations
+            .retain(|computation| view.reports_on(&texts.text_at(computation.span.start).path));
         let computations = result.inference.computations.iter();
         let entries = computations.map(|computation| ListedComputation {
             computation,
@@ -392,7 +403,8 @@ impl Task for InferTask {
         let report = Report { path: view.path(), texts: Some(view.all_texts()), findings, listing };
         let report = self.output_settings.output.render(report);
         let summary = self.summary(view, InferenceCounts::new(&result.inference));
-        let mut outcome = FileOutcome { report, summary, ..FileOutcome::default() };
+        let mut outcome =
+            FileOutcome { report, summary, notes: rejection_notes(view, &result), ..FileOutcome::default() };
         if self.is_digest {
             outcome.diff_or_text = digest_line(view.path(), &result, &outcome.summary.counts).into_bytes();
         } else if self.mode != InferMode::Report
@@ -451,13 +463,16 @@ impl Task for InferTask {
         }
     }
 
-    fn finish(&self, _: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
+    fn finish(&self, session: &Session<'_, Self::Analysis>) -> FileOutcome<InferenceCounts> {
         let mut edits = std::mem::take(&mut *self.deferred_edits.lock().unwrap_or_else(PoisonError::into_inner));
         if self.mode != InferMode::Filter {
             for Revision { path, original, revised: new } in self.revisions.take_all() {
                 let (old, changed_claims) = (original.bytes().to_vec(), self.changed_claims(&original, &new));
                 edits.push(FileEdit { path, old, new, insertion_count: 0, changed_claims });
             }
+        }
+        if let InferMode::Copy(_) = self.mode {
+            edits.extend(unchanged_fragments(session.project(), &edits));
         }
         edits.sort_by(|left, right| left.path.cmp(&right.path));
         let mut outcome = FileOutcome::default();
@@ -498,6 +513,16 @@ pub(super) fn run(arguments: &InferArguments, terminal: &mut Terminal) -> anyhow
     let settings = run::load_settings(flags, paths, source)?;
     let task = InferTask::new(arguments, &settings)?;
     run::run(&task, settings, paths, output_options, arguments.why, terminal)
+}
+
+/// Returns a note for each inferred specification that `check` has rejected.
+fn rejection_notes(view: &FileView<'_>, result: &InferOutcome) -> Vec<String> {
+    let arrays = result.inference.computations.iter().flat_map(|computation| computation.rejected());
+    let notes = arrays.map(|array| {
+        let (path, start, _) = view.all_texts().locate(array.span);
+        format!("{}:{}: '{}': {}", path.display(), start.line, array.variable, array.reason.explanation())
+    });
+    notes.collect()
 }
 
 /// Says what an update has done to a claim.
@@ -561,6 +586,17 @@ fn copy_path(folder: &Path, path: &Path) -> PathBuf {
     let relative_path = path.strip_prefix(&working_directory).unwrap_or(path);
     let names = relative_path.components().filter(|component| matches!(component, Component::Normal(_)));
     folder.join(names.collect::<PathBuf>())
+}
+
+/// Returns an empty edit for each input file that is analysed through its hosts and has no edit, so that it is copied.
+fn unchanged_fragments(project: &Project, edits: &[FileEdit]) -> Vec<FileEdit> {
+    let edited_paths: HashSet<PathBuf> = edits.iter().map(|edit| paths::canonical(&edit.path)).collect();
+    let empty_edit = |path: &PathBuf| {
+        let old = project.options().files.read(path).ok()?;
+        Some(FileEdit { path: path.clone(), new: old.clone(), old, insertion_count: 0, changed_claims: Vec::new() })
+    };
+    let fragments = project.fragments().paths();
+    fragments.filter(|path| !edited_paths.contains(&paths::canonical(path))).filter_map(empty_edit).collect()
 }
 
 fn write_copy(path: &Path, text: &[u8]) -> anyhow::Result<()> {

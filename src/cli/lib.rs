@@ -10,6 +10,7 @@ mod arguments;
 mod baseline;
 mod build;
 mod caching;
+mod camfort_names;
 mod check;
 mod choices;
 mod clean;
@@ -38,6 +39,7 @@ mod requires;
 mod rule_selection;
 mod rules;
 mod run;
+mod run_sources;
 #[cfg(all(test, feature = "schema"))]
 mod schema_tests;
 mod server;
@@ -59,7 +61,6 @@ use command::Command;
 pub use exit::Exit;
 #[cfg(feature = "schema")]
 pub use guard::document_schema::guard_schema;
-use infer::InferArguments;
 use log_commands::StreamSyntax;
 pub use rules::RULES;
 use terminal::Terminal;
@@ -110,9 +111,8 @@ fn print_clap_response(response: &clap::Error, terminal: &mut Terminal) -> Exit 
 fn execute(command: Command, terminal: &mut Terminal) -> anyhow::Result<Exit> {
     match command {
         Command::Lint(arguments) => lint::run(&arguments, terminal),
-        Command::Infer(arguments) | Command::StencilsSynth(arguments) => infer::run(&arguments, terminal),
-        Command::StencilsInfer(arguments) => infer::run(&InferArguments { report: true, ..arguments }, terminal),
-        Command::Check(arguments) | Command::StencilsCheck(arguments) => check::run(&arguments, terminal),
+        Command::Infer(arguments) => infer::run(&arguments, terminal),
+        Command::Check(arguments) => check::run(&arguments, terminal),
         Command::Guard(arguments) => guard::run(&arguments, terminal),
         Command::Shapes(arguments) => shapes::run(&arguments, terminal),
         Command::Requires(arguments) => requires::run(&arguments, terminal),
@@ -124,5 +124,8 @@ fn execute(command: Command, terminal: &mut Terminal) -> anyhow::Result<Exit> {
         Command::Clean => clean::run(terminal),
         Command::Completions(arguments) => completions::run(&arguments, terminal),
         Command::Man(arguments) => man::run(&arguments),
+        Command::StencilsInfer(arguments) => camfort_names::stencils_infer(arguments, terminal),
+        Command::StencilsSynth(arguments) => camfort_names::stencils_synth(&arguments, terminal),
+        Command::StencilsCheck(arguments) => camfort_names::stencils_check(&arguments, terminal),
     }
 }

@@ -99,14 +99,15 @@ pub(super) struct FindingFilter<'f, A: Analysis> {
 }
 
 impl<A: Analysis> FindingFilter<'_, A> {
-    /// Removes the findings of a file that are turned off or already known. `analyse` returns the findings of a file,
-    /// and is called for the file's version in the base revision.
+    /// Removes the findings of a file that are outside the named files, turned off or already known. `analyse` returns
+    /// the findings of a file, and is called for the file's version in the base revision.
     pub(super) fn apply(
         &self,
         view: &FileView<'_>,
         findings: &mut Vec<Finding>,
         analyse: impl Fn(&Session<'_, A>, &FileView<'_>) -> Vec<Finding>,
     ) {
+        findings.retain(|finding| view.reports_on(&finding.location.path));
         self.levels.apply(findings);
         if let Some(baseline) = self.baseline {
             baseline.apply(view, findings);

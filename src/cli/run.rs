@@ -5,7 +5,6 @@
 //! counts, so little memory is needed while it waits to be printed.
 
 use std::cell::LazyCell;
-use std::collections::HashSet;
 use std::io::{self, Read};
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -20,8 +19,8 @@ use camfort_diagnostics::{
 };
 use camfort_project::analysis::{Analysis, Session};
 use camfort_project::program::Collector;
-use camfort_project::workspace::discovery::{self, DiscoveredFiles, Exclusions, SkipReason};
-use camfort_project::workspace::{Driver, FileFailure, FileView, Files, OtherFiles, Project, SourceOptions};
+use camfort_project::workspace::discovery::{self, DiscoveredFiles, SkipReason};
+use camfort_project::workspace::{Driver, FileFailure, FileView, Files, Project, SourceOptions};
 use camfort_source::{LineColumn, Span};
 
 use super::Exit;
@@ -29,8 +28,9 @@ use super::arguments::{OutputArguments, PathArguments, SourceArguments};
 use super::caching::RunCache;
 use super::flags::Flags;
 use super::log_commands::StreamSyntax;
-use super::narrowing::{BaseVersion, FindingFilter, KnownFindings};
+use super::narrowing::{FindingFilter, KnownFindings};
 use super::progress::Progress;
+use super::run_sources::{RunSources, add_new_paths};
 use super::settings::{ExitSettings, Settings};
 use super::summary::Summary;
 use super::terminal::{Terminal, is_stderr_coloured, is_stdout_coloured};
@@ -313,63 +313,6 @@ pub(super) fn run<T: Task>(
     Ok(exit)
 }
 
-/// The files of a run, and how to find and read the rest of their project.
-struct RunSources<'s> {
-    discovery: &'s DiscoveredFiles,
-    /// Returns the files of the project that were not named on the command line.
-    other_project_files: &'s dyn Fn() -> Vec<PathBuf>,
-    paths: &'s PathArguments,
-    exclusions: &'s Exclusions,
-    options: &'s SourceOptions,
-    /// Whether the analysis needs facts from files that were not named on the command line.
-    needs_whole_program: bool,
-    cache: Option<&'s RunCache>,
-}
-
-impl RunSources<'_> {
-    /// Indexes the project, as it is now or as it was in a revision. Calls `on_indexed` after each file.
-    fn index_project(&self, base: Option<&BaseVersion>, driver: &Driver, on_indexed: &mut dyn FnMut()) -> Project {
-        let RunSources { discovery, other_project_files, paths, exclusions, options, needs_whole_program, cache } =
-            *self;
-        let removed_sources = |searched_paths: &[PathBuf]| {
-            base.map(|base| base.revision.removed_sources(searched_paths, &paths.named_paths(), exclusions))
-                .unwrap_or_default()
-        };
-        let mut files = discovery.files.clone();
-        add_new_paths(&mut files, removed_sources(&paths.named_paths()), &[]);
-        let rest = || {
-            let mut other_paths = other_project_files();
-            add_new_paths(&mut other_paths, removed_sources(options.roots.projects()), &files);
-            other_paths
-        };
-        let other_files = match (paths.isolated, needs_whole_program) {
-            (true, _) => OtherFiles::Never,
-            (false, true) => OtherFiles::Always(&rest),
-            (false, false) => OtherFiles::ForMissingModules(&rest),
-        };
-        let mut options =
-            SourceOptions { omission: options.omission, ..base.map_or(options, |base| &base.source).clone() };
-        let cache = match (cache, base) {
-            (Some(cache), None) => Some(cache.results()),
-            (Some(cache), Some(base)) if base.has_same_settings => Some(cache.results_for(&mut options)),
-            _ => None,
-        };
-        let project = driver.build_project(&files, &files, options, other_files, cache.as_ref(), on_indexed);
-        project
-            .retain_included(|path| {
-                exclusions.includes(&paths.paths, path) && !exclusions.is_generated(&paths.paths, path)
-            })
-            .with_cache(cache.as_ref())
-    }
-}
-
-/// Appends the `candidates` that are neither in `paths` nor `excluded`.
-fn add_new_paths(paths: &mut Vec<PathBuf>, candidates: impl IntoIterator<Item = PathBuf>, excluded: &[PathBuf]) {
-    let known_paths: HashSet<&PathBuf> = paths.iter().chain(excluded).collect();
-    let new_paths = Vec::from_iter(candidates.into_iter().filter(|path| !known_paths.contains(path)));
-    paths.extend(new_paths);
-}
-
 /// Lists the skipped paths if `lists_all` is set. Otherwise only warns about the number of dangling symbolic links.
 pub(super) fn report_skipped(discovery: &DiscoveredFiles, lists_all: bool, terminal: &mut Terminal) {
     let dangling_count = discovery.skipped.iter().filter(|(_, reason)| *reason == SkipReason::DanglingLink).count();
@@ -452,9 +395,10 @@ impl<T: Task> Run<'_, T> {
             let severity = if task.needs_files() { "error" } else { "warning" };
             self.terminal.note(&format!("{severity}: {}", no_files_text(discovery)));
         }
-        let files = &discovery.files;
         let progress = Progress::new("finding modules", show_progress);
-        let mut project = sources.index_project(None, driver, &mut progress.counter("finding modules", files.len()));
+        let mut project =
+            sources.index_project(None, driver, &mut progress.counter("finding modules", discovery.files.len()));
+        let files = &project.paths().to_vec();
         progress.show("reading the comments");
         if let Some(files) = task.revise(driver, &project, files)? {
             let options = &SourceOptions { files, ..sources.options.clone() };

@@ -5,10 +5,10 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use anyhow::ensure;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::{Driver, FileView, Files, Project};
 use camfort_stencil::check::StaleClaim;
+use camfort_stencil::edits::{Edit, EditChecker, EditKind};
 use camfort_stencil::infer::RequestedArrays;
 use camfort_stencil::upkeep::CommentedText;
 use camfort_stencil::{Check, CheckOptions, CheckOutcome, StencilOptions};
@@ -76,20 +76,14 @@ impl Revisions {
             }
             ControlFlow::<()>::Continue(())
         });
+        let checker = EditChecker::new(options);
         let revise = |(key, Candidate { path, text, stale_claims, reader }): &(PathBuf, Candidate)| {
             let revised = match upkeep {
                 Upkeep::Update => text.without_claims(stale_claims, options),
                 Upkeep::Remove => text.without_specifications(),
             };
-            let is_same_program = |view: FileView<'_>| {
-                if path == reader { view.is_same_program(&revised) } else { view.is_same_program_with(path, &revised) }
-            };
-            let is_safe = project.read(reader).is_ok_and(is_same_program);
-            ensure!(
-                is_safe,
-                "nothing was modified: the edit of '{}' would change the program (please report this)",
-                path.display()
-            );
+            let reader = &project.read(reader)?;
+            checker.check(Edit { reader, path, text: &revised, kind: EditKind::CheckedComments })?;
             Ok((key.clone(), revised))
         };
         let candidates = Vec::from_iter(candidates);
@@ -144,7 +138,8 @@ fn find_candidates(outcome: Option<CheckOutcome>, view: &FileView<'_>) -> Vec<Ca
     }
     let stale_claims = outcome.map(|outcome| outcome.verdicts.stale_claims);
     let mut candidates = Vec::new();
-    for file in view.all_texts().all() {
+    // A host that was not named is revised too, though only in memory, because its errors would prevent insertions.
+    for file in view.all_texts().all().iter().filter(|file| file.path == view.path() || view.reports_on(&file.path)) {
         let claims = stale_claims.iter().flatten().filter(|(path, _)| *path == file.path);
         let stale_claims = BTreeSet::from_iter(claims.map(|(_, claim)| claim.clone()));
         if removes_all || !stale_claims.is_empty() {

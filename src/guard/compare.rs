@@ -26,13 +26,15 @@ use crate::layout::statement::ComparedStatement;
 use crate::layout::{ChangedArrays, all_bounds, allocations};
 use crate::message::{message, quoted};
 use crate::snapshot::affine::{SymbolicSubscript, names_in_sum};
-use crate::snapshot::{ArrayUse, Snapshot, host_name, unqualified_name};
+use crate::snapshot::{ArrayUse, Provenance, Snapshot, host_name, unqualified_name};
 
 /// The result of comparing two programs.
 #[derive(Clone, Debug, Default)]
 pub struct ProgramComparison {
     /// The arrays whose dimensions or declaration changed, or that have a use to report, sorted by name.
     pub(crate) arrays: Vec<ArrayReport>,
+    /// The new and the edited uses in the statements that no layout concerns.
+    pub(crate) other_edits: Vec<Provenance>,
     /// Whether the change may affect the layout of an array in a file that uses the changed ones.
     pub(crate) may_concern_users: bool,
     /// The lower-case names whose users must all be recorded for this comparison to be complete.
@@ -99,7 +101,7 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
     let edits = EditedValues::new(&versions, &changes, &calls);
     let scalars = FormerScalars::new(&versions, &changes);
     let removed_uses = RemovedUses::new(&versions, &changes);
-    report_uses(&versions, &changes, &calls, &edits, &scalars, &removed_uses, &mut arrays);
+    let other_edits = report_uses(&versions, &changes, &calls, &edits, &scalars, &removed_uses, &mut arrays);
 
     report_indirect_allocations(&indirect_allocations, &versions.renamings, &mut arrays);
     changes.report_followers(&mut arrays);
@@ -123,6 +125,7 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
             || edits.redefines_global(new),
         wanted_words: &changes.wanted_words(&versions) | &correspondence.wanted_words,
         arrays,
+        other_edits,
         unparsed_statements: new.units.iter().map(|unit| unit.not_understood).sum(),
         footprints: footprint::compare(&versions, &changes, &calls),
         correspondence: correspondence.clone(),
@@ -130,6 +133,7 @@ pub(crate) fn compare(old: &mut Snapshot, new: &mut Snapshot) -> ProgramComparis
 }
 
 /// Classifies the uses that a changed layout concerns, and reports the stale interface bodies and loop terms.
+/// Returns the new and the edited uses in the other statements.
 fn report_uses<'s>(
     versions: &AlignedVersions<'s>,
     changes: &ChangedArrays<'s>,
@@ -138,7 +142,8 @@ fn report_uses<'s>(
     scalars: &FormerScalars<'s>,
     removed_uses: &RemovedUses<'s>,
     arrays: &mut FxHashMap<String, ArrayReport>,
-) {
+) -> Vec<Provenance> {
+    let mut other_edits = Vec::new();
     let shapes = &ShapeComparer::new([versions.old, versions.new], edits);
     for (unit, pairs) in versions.new.units.iter().zip(&versions.statements) {
         for (array, report) in calls.stale_interfaces(unit) {
@@ -162,6 +167,7 @@ fn report_uses<'s>(
             if statement.uses.iter().any(is_concerned) || loops.is_in_shifted_loop(index) {
                 compared.classify_uses(arrays);
             } else {
+                other_edits.extend(compared.edited_uses());
                 compared.report_broken_shapes(arrays);
             }
         }
@@ -169,6 +175,7 @@ fn report_uses<'s>(
         blame_headers(loops, changes, arrays);
         scalars.report_bare_uses(loops, calls, arrays);
     }
+    other_edits
 }
 
 /// Reports the units that still use a variable in COMMON, although others have replaced it by a module variable.

@@ -22,11 +22,12 @@
 //! 5. `layout`: finds the changed arrays, and classifies and repairs their uses (G001 to G006).
 //! 6. `footprint`: compares the reads, ranges and formulas of assignments (G008 to G011).
 //! 7. `compare`: runs steps 4 to 6 on two snapshots.
-//! 8. `comments`: finds and updates the specification comments that are out of date (G007).
-//! 9. `findings`: runs steps 7 and 8, and turns the results into findings.
-//! 10. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
-//! 11. `index_changes`: selects the code in which the command looks for new overruns.
-//! 12. [`pairing`]: exports the pairs of steps 4 and 5.
+//! 8. `influence`: follows the author's other edits, and withholds the repairs that they make unsafe.
+//! 9. `comments`: finds and updates the specification comments that are out of date (G007).
+//! 10. `findings`: runs steps 7 to 9, and turns the results into findings.
+//! 11. `scope`: extends the comparison from the named paths to their project, and narrows the findings again.
+//! 12. `index_changes`: selects the code in which the command looks for new overruns.
+//! 13. [`pairing`]: exports the pairs of steps 4 and 5.
 
 mod align;
 mod base;
@@ -35,6 +36,7 @@ mod compare;
 mod findings;
 mod footprint;
 mod index_changes;
+mod influence;
 mod layout;
 mod message;
 pub mod pairing;
@@ -46,7 +48,6 @@ mod snapshot;
 mod tests;
 
 pub use base::open_base;
-pub use comments::{changes_by_file, rewritten_text};
 pub use compare::ProgramComparison;
 pub use findings::by_array::{ArrayFindings, ArrayRecord, UseRecord, closing_text};
 pub use findings::causes::{Causes, add_places};

@@ -206,8 +206,8 @@ although the code was updated.
 
 **Options.** `--fix` writes the new specification. The fix renumbers the dimensions in a region variable if that one
 change corrects every specification that uses the variable, in any file. Otherwise it rewrites the affected
-specifications without the variable. Comments in included files, or above code from a macro, are reported but not
-edited.",
+specifications without the variable. Region variables in included files, and comments above macros, are reported but
+not edited.",
     bad_example: Example::Versions {
         before: step!(
             "temp(nx,ny)",

@@ -45,11 +45,14 @@ enum ProjectRest {
 
 impl Scope {
     /// Chooses the files to compare first. `project` is the result of [`Versions::whole_project`].
-    pub fn new(driver: &Driver, named: Versions, project: Option<Versions>) -> Self {
+    pub fn new(driver: &Driver, mut named: Versions, project: Option<Versions>) -> Self {
         let file_count = |versions: &Versions| versions.old.files.len() + versions.new.files.len();
-        let rest = match project {
+        let is_whole = project.as_ref().is_some_and(|project| file_count(project) == file_count(&named));
+        let mut larger_project = if is_whole { None } else { project };
+        named.replace_fragments(driver, larger_project.as_mut());
+        let rest = match larger_project {
+            None if is_whole => ProjectRest::Empty,
             None => ProjectRest::Unknown,
-            Some(project) if file_count(&project) == file_count(&named) => ProjectRest::Empty,
             Some(project) => {
                 // An identical file is counted once in each version.
                 let has_edited_file = 2 * named.identical_files(driver).len() < file_count(&named);

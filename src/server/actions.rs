@@ -5,24 +5,74 @@ use std::path::Path;
 
 use camfort_diagnostics::edit::{LineChange, LineInsertion};
 use camfort_diagnostics::{Finding, Location};
+use camfort_project::workspace::FileView;
 use camfort_stencil::AssistOutcome;
 use camfort_stencil::assist::AssistedComputation;
+use camfort_stencil::edits::{Edit, EditChecker, EditKind};
 use gen_lsp_types::{CodeAction, CodeActionKind, Position, Range, TextEdit, WorkspaceEdit};
 
 use super::documents::OpenDocument;
-use super::lines::PositionMap;
+use super::lines::{LineIndex, PositionMap};
+
+/// The maximum number of actions for one selection. The check of each may cost an analysis of the whole document.
+const MAX_ACTIONS: usize = 32;
 
 /// A document and the results of its analysis.
 pub(super) struct ActionContext<'s> {
     pub document: &'s OpenDocument,
     pub path: &'s Path,
+    /// The document as a file of the project.
+    pub view: &'s FileView<'s>,
+    pub edit_checker: &'s EditChecker,
     pub positions: &'s PositionMap<'s>,
     pub outcome: &'s AssistOutcome,
     /// The findings that the background thread computed for this version of the document.
     pub background_findings: &'s [Finding],
 }
 
-pub(super) fn actions(context: &ActionContext<'_>, range: Range) -> Vec<CodeAction> {
+/// An action whose edits have not been checked yet.
+#[derive(PartialEq)]
+struct Proposal {
+    title: String,
+    kind: CodeActionKind,
+    is_preferred: bool,
+    edits: Vec<TextEdit>,
+    edit_kind: EditKind,
+}
+
+impl Proposal {
+    fn quick_fix(title: String, edits: Vec<TextEdit>, edit_kind: EditKind) -> Self {
+        Proposal { title, kind: CodeActionKind::QuickFix, is_preferred: false, edits, edit_kind }
+    }
+
+    /// Returns the action, unless it would make the document worse.
+    fn checked(self, context: &ActionContext<'_>) -> Option<CodeAction> {
+        let Proposal { title, kind, is_preferred, edits, edit_kind } = self;
+        if context.document.is_fortran {
+            let text = edited_text(&context.document.text, &edits);
+            context.edit_checker.check(Edit::new(context.view, text.as_bytes(), edit_kind)).ok()?;
+        }
+        let changes = HashMap::from([(context.document.uri.clone(), edits)]);
+        let edit = Some(WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() });
+        let is_preferred = is_preferred.then_some(true);
+        Some(CodeAction { title, kind: Some(kind), is_preferred, edit, ..CodeAction::default() })
+    }
+}
+
+/// Returns the actions for a selection. If some `kinds` are requested, the others are left out.
+pub(super) fn actions(context: &ActionContext<'_>, range: Range, kinds: Option<&[CodeActionKind]>) -> Vec<CodeAction> {
+    let mut selected = Vec::new();
+    for proposal in proposals(context, range) {
+        let is_prefix = |kind: &CodeActionKind| proposal.kind.to_string().starts_with(&kind.to_string());
+        let is_wanted = kinds.is_none_or(|kinds| kinds.iter().any(is_prefix));
+        if is_wanted && selected.len() < MAX_ACTIONS && !selected.contains(&proposal) {
+            selected.push(proposal);
+        }
+    }
+    selected.into_iter().filter_map(|proposal| proposal.checked(context)).collect()
+}
+
+fn proposals(context: &ActionContext<'_>, range: Range) -> Vec<Proposal> {
     let (first, last) =
         (context.positions.line_column(range.start).line, context.positions.line_column(range.end).line);
     let touches = |location: &Location| {
@@ -43,23 +93,22 @@ pub(super) fn actions(context: &ActionContext<'_>, range: Range) -> Vec<CodeActi
         let title = format!("Insert the inferred specifications of '{}'", computation.unit);
         actions.extend(insert_action(context, &title, unit_computations));
     }
-    let mut seen_actions = Vec::new();
-    actions.retain(|action| !seen_actions.contains(action) && (seen_actions.push(action.clone()), true).1);
     actions
 }
 
-fn actions_for_finding(context: &ActionContext<'_>, finding: &Finding) -> Vec<CodeAction> {
+fn actions_for_finding(context: &ActionContext<'_>, finding: &Finding) -> Vec<Proposal> {
     let mut actions = Vec::new();
     for suggestion in finding.suggestions.iter().filter(|suggestion| suggestion.location.path == context.path) {
         let object = if context.document.is_fortran { "the code " } else { "" };
         let title = format!("Change {object}to '{}'", suggestion.replacement);
         let range = context.positions.range(&suggestion.location);
-        actions.push(action(context, title, vec![TextEdit { range, new_text: suggestion.replacement.clone() }]));
+        let edits = vec![TextEdit { range, new_text: suggestion.replacement.clone() }];
+        actions.push(Proposal::quick_fix(title, edits, EditKind::Code));
     }
     if let Some(fix) = &finding.fix {
         let edits = fix.changes.iter().map(|change| line_change_edit(context.positions, change)).collect();
-        let is_preferred = fix.safe_changes.is_some().then_some(true);
-        actions.push(CodeAction { is_preferred, ..action(context, fix.description.to_owned(), edits) });
+        let proposal = Proposal::quick_fix(fix.description.to_owned(), edits, EditKind::Comments);
+        actions.push(Proposal { is_preferred: fix.safe_changes.is_some(), ..proposal });
     }
     if context.document.is_fortran && finding.rule.is_silenceable && finding.location.path == context.path {
         actions.push(allow_action(context, finding));
@@ -68,7 +117,7 @@ fn actions_for_finding(context: &ActionContext<'_>, finding: &Finding) -> Vec<Co
 }
 
 /// Returns the action that inserts an `allow` comment for a finding.
-fn allow_action(context: &ActionContext<'_>, finding: &Finding) -> CodeAction {
+fn allow_action(context: &ActionContext<'_>, finding: &Finding) -> Proposal {
     let line = finding.location.start.line;
     let blocks = &context.outcome.foldable_ranges;
     let first =
@@ -78,7 +127,7 @@ fn allow_action(context: &ActionContext<'_>, finding: &Finding) -> CodeAction {
     let comment = format!("! camfort: allow({})", finding.rule.code);
     let text = [indentation, comment.as_bytes()].concat();
     let edit = insertion_edit(context.positions, &LineInsertion { before_line: first, text });
-    action(context, format!("Allow {} here", finding.rule.code), vec![edit])
+    Proposal::quick_fix(format!("Allow {} here", finding.rule.code), vec![edit], EditKind::CheckedComments)
 }
 
 /// Returns the action that inserts the missing specifications of the given computations.
@@ -86,17 +135,28 @@ fn insert_action<'c>(
     context: &ActionContext<'_>,
     title: &str,
     computations: impl Iterator<Item = &'c AssistedComputation>,
-) -> Option<CodeAction> {
+) -> Option<Proposal> {
     let insertions = computations.flat_map(|computation| &computation.insertions);
     let edits: Vec<TextEdit> = insertions.map(|insertion| insertion_edit(context.positions, insertion)).collect();
-    let kind = Some(CodeActionKind::RefactorRewrite);
-    (!edits.is_empty()).then(|| CodeAction { kind, ..action(context, title.to_owned(), edits) })
+    if edits.is_empty() {
+        return None;
+    }
+    let proposal = Proposal::quick_fix(title.to_owned(), edits, EditKind::CheckedComments);
+    Some(Proposal { kind: CodeActionKind::RefactorRewrite, ..proposal })
 }
 
-fn action(context: &ActionContext<'_>, title: String, edits: Vec<TextEdit>) -> CodeAction {
-    let changes = HashMap::from([(context.document.uri.clone(), edits)]);
-    let edit = WorkspaceEdit { changes: Some(changes), ..WorkspaceEdit::default() };
-    CodeAction { title, kind: Some(CodeActionKind::QuickFix), edit: Some(edit), ..CodeAction::default() }
+/// Applies edits that do not overlap, as an editor does.
+fn edited_text(text: &str, edits: &[TextEdit]) -> String {
+    let lines = LineIndex::new(text);
+    let mut edits = Vec::from_iter(edits);
+    edits.sort_by_key(|edit| lines.offset(edit.range.start));
+    let mut result = String::new();
+    let mut copied = 0;
+    for TextEdit { range, new_text } in edits {
+        result.extend([text.get(copied..lines.offset(range.start)).unwrap_or_default(), new_text]);
+        copied = lines.offset(range.end);
+    }
+    result + &text[copied..]
 }
 
 pub(super) fn insertion_edit(positions: &PositionMap<'_>, insertion: &LineInsertion) -> TextEdit {

@@ -7,6 +7,7 @@ use camfort_lint_rules::axes::array_axes;
 use camfort_project::analysis::Session;
 use camfort_project::workspace::Files;
 use camfort_stencil::Assist;
+use camfort_stencil::edits::EditChecker;
 use gen_lsp_types::{
     CodeActionParams, CodeActionResponse, CompletionList, CompletionParams, DefinitionParams, DocumentSymbolResponse,
     HoverParams, InlayHintParams, PrepareRenameParams, PrepareRenameResult, RenameParams,
@@ -52,15 +53,18 @@ pub(super) fn answer(
         "textDocument/codeAction" => respond(request, |parameters: CodeActionParams| {
             let document = &analysis.document;
             let background_findings = &board.background_findings(path, document);
-            let context = ActionContext { document, path, positions: &positions, outcome, background_findings };
-            let mut actions = actions::actions(&context, parameters.range);
-            if let Some(requested_kinds) = parameters.context.only {
-                let is_wanted = |kind: &gen_lsp_types::CodeActionKind| {
-                    let kind = kind.to_string();
-                    requested_kinds.iter().map(ToString::to_string).any(|prefix| kind.starts_with(&prefix))
-                };
-                actions.retain(|action| action.kind.as_ref().is_some_and(is_wanted));
-            }
+            let view = &session.project().view(path, document.text.as_bytes());
+            let edit_checker = &session.query(|assist, _| EditChecker::new(assist.options()));
+            let context = ActionContext {
+                document,
+                path,
+                view,
+                edit_checker,
+                positions: &positions,
+                outcome,
+                background_findings,
+            };
+            let actions = actions::actions(&context, parameters.range, parameters.context.only.as_deref());
             Ok(actions.into_iter().map(CodeActionResponse::CodeAction).collect::<Vec<_>>())
         }),
         "textDocument/completion" => respond(request, |parameters: CompletionParams| {

@@ -235,9 +235,11 @@ impl BackgroundAnalysis<'_> {
         *self.board.axes.lock().unwrap_or_else(PoisonError::into_inner) =
             session.query(|lint, _| Arc::clone(lint.axes()));
         let view = self.project.view(path, document.text.as_bytes());
+        let view = view.first_host().unwrap_or(view);
         let mut findings = findings_in_all_branches(&view, &|view| {
             session.query_file(view, |lint, context| lint.program_findings(view, context))
         });
+        findings.retain(|finding| finding.location.path == path);
         // The comparison uses git, which sees only saved files.
         let is_saved = || files::read(path).is_ok_and(|bytes| bytes == document.text.as_bytes());
         if let Some(comparison) = &self.comparison

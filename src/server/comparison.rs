@@ -30,8 +30,9 @@ impl ProjectComparison<'_> {
     /// If the older version cannot be read.
     pub(super) fn findings(&self, path: &Path, options: &SourceOptions) -> anyhow::Result<Vec<Finding>> {
         let GuardSettings { exclusions, rules, levels } = self.settings;
-        let versions =
+        let mut versions =
             open_base(self.base, self.roots, self.paths.to_vec(), None, (options, &|_| options.clone()), exclusions)?;
+        versions.replace_fragments(self.driver, None);
         let guard_options = GuardOptions { rules: *rules, ..GuardOptions::default() };
         let mut recorder = ProgramRecorder {
             word_cache: &WordCache::default(),

@@ -13,7 +13,9 @@ use camfort_diagnostics::Finding;
 use camfort_inputs::{InputFile, InputOptions, validate};
 use camfort_lint_rules::{FILE_FAMILIES, context::FileContext};
 use camfort_project::analysis::{Analysis, Session};
-use camfort_project::workspace::{Driver, InputLog, ModuleSearch, Project, ResultCache, SourceOptions};
+use camfort_project::workspace::{
+    Driver, FileView, Fragments, InputLog, ModuleSearch, Project, ResultCache, SourceOptions,
+};
 use camfort_semantics::names::ModuleSummary;
 use camfort_stencil::{Assist, AssistOutcome, CheckOptions};
 use crossbeam_channel::Sender;
@@ -93,13 +95,15 @@ impl Worker<'_> {
             };
             let mut options = SourceOptions { files: source.files.clone().with_overlay(overlay), ..source };
             let input_log = InputLog::start(&mut options);
+            let fragments = Fragments::find(&self.driver, &paths, &options);
             let modules = self.index_modules(&paths, &options);
             let mut state = WorkerState { paths, modules, analyses: HashMap::new(), has_changed_sources: true };
             self.check_all();
             let cache = ResultCache::new(None, Arc::clone(&input_log));
             loop {
-                let project =
-                    Project::new(&state.paths, state.modules.concat(), options.clone()).with_cache(Some(&cache));
+                let project = Project::new(&state.paths, state.modules.concat(), options.clone())
+                    .with_fragments(fragments.clone())
+                    .with_cache(Some(&cache));
                 let background = (&lint, &inputs, &data_settings[..], guard.as_ref());
                 match self.work_on_project((&project, &input_log), &assist, background, &mut state) {
                     NextStep::NewSession | NextStep::RebuildProject => {}
@@ -261,14 +265,14 @@ impl Worker<'_> {
                 return AssistOutcome { findings, ..AssistOutcome::default() };
             }
             let view = session.project().view(path, document.text.as_bytes());
-            Assist::merge_branches(&view, &|view| {
-                session.query_file(view, |assist, context| {
-                    let (outcome, options) = (assist.analyse(view, context), assist.options());
-                    let reporter = Reporter { rules: options.rules, levels: &options.levels };
-                    let findings = reporter.findings(&FileContext::new(view), None, FILE_FAMILIES, outcome.findings);
-                    AssistOutcome { findings, ..outcome }
-                })
-            })
+            let mut outcome = analyse_source(session, &view);
+            if let Some(host) = view.first_host() {
+                // A specification that is inferred without the declarations and macros of the host may be false.
+                outcome.computations.clear();
+                outcome.findings = analyse_source(session, &host).findings;
+                outcome.findings.retain(|finding| finding.location.path == path);
+            }
+            outcome
         };
         catch_unwind(AssertUnwindSafe(analyse)).unwrap_or_else(|_| {
             let text = format!("internal error in '{}': please report it with this file", path.display());
@@ -294,6 +298,18 @@ impl Worker<'_> {
     fn send(&self, message: Message) {
         let _ = self.sender.send(message);
     }
+}
+
+/// Checks the specifications of a source file, and runs the file-local rules of `lint`.
+fn analyse_source(session: &Session<'_, Assist>, view: &FileView<'_>) -> AssistOutcome {
+    Assist::merge_branches(view, &|view| {
+        session.query_file(view, |assist, context| {
+            let (outcome, options) = (assist.analyse(view, context), assist.options());
+            let reporter = Reporter { rules: options.rules, levels: &options.levels };
+            let findings = reporter.findings(&FileContext::new(view), None, FILE_FAMILIES, outcome.findings);
+            AssistOutcome { findings, ..outcome }
+        })
+    })
 }
 
 pub(super) fn cancelled_response(id: lsp_server::RequestId) -> Response {

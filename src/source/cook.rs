@@ -151,6 +151,11 @@ impl Cooker {
             && self.cooked.get(self.statement_start..).is_some_and(|text| include_name(text).is_some())
     }
 
+    /// Returns whether the current statement begins like a FORMAT statement.
+    pub(super) fn is_format(&self) -> bool {
+        self.label.is_some() && self.cooked[self.statement_start..].starts_with(b"format(")
+    }
+
     /// Returns whether the last byte closes a character constant with this quote. If the next line continues with the
     /// same quote, the two are a doubled quote.
     pub(super) fn is_closed_by(&self, quote: u8) -> bool {

@@ -2,7 +2,7 @@
 //!
 //! A statement is finished only when the next initial line begins, because any earlier line could continue it.
 
-use super::classes::{first_nonblank, is_blank};
+use super::classes::{first_nonblank, is_blank, trim_end};
 use super::cook::{CookingEnd, LexicalContext, TextOrigin};
 use super::lookback::label_value;
 use super::prescan::Prescanner;
@@ -133,12 +133,11 @@ impl Prescanner<'_> {
     /// Processes the statement text `code`, which starts at column `text`. If a trailing backslash joins the next line
     /// to this line, the next line gets the remaining columns.
     pub(super) fn scan_fixed_text(&mut self, line: &[u8], code: &[u8], text: usize, columns: usize, offset: u32) {
-        let (code, is_spliced) = self.strip_splice(code);
-        let ending = self.feed(code.get(text..).unwrap_or_default(), offset + text as u32);
+        let (ending, is_spliced) = self.feed_to_splice(code.get(text..).unwrap_or_default(), offset + text as u32);
         if let CookingEnd::Comment(comment_start) = ending {
             self.record_trailing_comment(line, text + comment_start, offset);
         } else if is_spliced {
-            self.spliced_columns = Some(columns.saturating_sub(code.len()));
+            self.spliced_columns = Some(columns.saturating_sub(trim_end(code).len() - 1));
             return;
         }
         let padding = self.options.fixed_line_length.map_or(0, |length| length.saturating_sub(line.len() as u32));

@@ -145,8 +145,8 @@ impl FormEvidence {
         let mut evidence = FormEvidence::default();
         let mut code_lines = 0;
         let mut position = 0;
-        // Whether the last line that is not a free-form comment ended in `&`. The next line may then begin with
-        // anything.
+        // Whether the last line that is not a free-form comment ended in `&` or a backslash. The next line may then
+        // begin with anything.
         let mut is_continued = false;
         // Whether the last line ends in a character that needs something after it.
         let mut is_unfinished = false;
@@ -173,7 +173,7 @@ impl FormEvidence {
                 evidence.free_only_lines += 1;
             }
             is_unfinished = matches!(line.last(), Some(b',' | b'(' | b'+' | b'-' | b'='));
-            is_continued = ends_in_ampersand(line) || (is_continued && line[first] == b'!');
+            is_continued = ends_in_ampersand(line) || line.ends_with(b"\\") || (is_continued && line[first] == b'!');
         }
         evidence
     }

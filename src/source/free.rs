@@ -56,8 +56,8 @@ impl Prescanner<'_> {
     pub(super) fn scan_free_text(&mut self, untrimmed_line: &[u8], start: usize, offset: u32) {
         let line = trim_end(untrimmed_line);
         let text = line.get(start..).unwrap_or_default();
-        let (code, is_spliced) = self.strip_splice(text);
-        match self.feed(code, offset + start as u32) {
+        let (ending, is_spliced) = self.feed_to_splice(text, offset + start as u32);
+        match ending {
             CookingEnd::End if is_spliced => {
                 self.spliced_columns = Some(0);
                 return;

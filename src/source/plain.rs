@@ -139,6 +139,7 @@ struct OpenStatement {
     quote: Option<u8>,
     follows_blank: bool,
     ends_in_ampersand: bool,
+    ends_in_backslash: bool,
 }
 
 struct Reader<'s> {
@@ -156,6 +157,9 @@ impl Reader<'_> {
     fn read_line(&mut self, number: u32) {
         self.line = number;
         let mut line = trim_end(self.source.line(number)).to_vec();
+        if let Some(statement) = self.statement.take_if(|statement| statement.ends_in_backslash) {
+            return self.read_code(&line, 0, Some(statement));
+        }
         let sentinel = self.sentinel(&line);
         line[sentinel].fill(b' ');
         let Some(first) = first_nonblank(&line) else { return };
@@ -236,7 +240,7 @@ impl Reader<'_> {
         let mut statement = match continued {
             Some(statement) => {
                 self.add_start(0, statement.index);
-                OpenStatement { ends_in_ampersand: false, ..statement }
+                OpenStatement { ends_in_ampersand: false, ends_in_backslash: false, ..statement }
             }
             None => self.begin_statement(0),
         };
@@ -245,6 +249,12 @@ impl Reader<'_> {
             match (statement.quote, classify_byte(byte)) {
                 (quote, ByteClass::Ampersand) if quote.is_none() || offset + 1 == line.len() => {
                     statement.ends_in_ampersand = true;
+                }
+                (quote, _)
+                    if line[offset..] == *b"\\"
+                        && (self.form == SourceForm::Free || quote.is_none() && offset < LAST_COLUMN) =>
+                {
+                    statement.ends_in_backslash = true;
                 }
                 (Some(quote), _) => {
                     text.push(byte);
@@ -309,6 +319,7 @@ mod tests {
             ("a.f90", "  CALL  Put ( a, & ! it's\n\n ! note\n  'It! &;' )\r\nx = 1 ! one"),
             ("a.f90", "call pu&\n  &t(a, 'It! &\n  &&;')\n!$ x = &\n!$ & 1\n"),
             ("a.f", "      CALL\nCan't\n     1PUT(A,\n     !'It! &;')\n\tX = 1\n"),
+            ("a.f90", "call put(a, \\\n'It! &;')\nx = 1 ! \\\n"),
             ("a.f", &numbered),
         ] {
             assert_eq!(statements(path, text), ["call put(a,'It! &;')", "x=1"], "{text}");

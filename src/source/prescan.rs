@@ -291,7 +291,7 @@ impl<'o> Prescanner<'o> {
         let (line, offset) = frame.next_line(bytes);
         let Some(line) = self.after_c_comment(line, frame) else { return };
         // Text from an INCLUDE line is not preprocessed.
-        let ends_in_backslash = self.strip_splice(&line).1 && !self.preprocessor.is_fypp && !frame.by_include_line;
+        let ends_in_backslash = self.is_certain_splice(&line) && !self.preprocessor.is_fypp && !frame.by_include_line;
         if std::mem::take(&mut frame.comment_continues) && self.is_lost_in_comment(&line, offset) {
             frame.comment_continues = ends_in_backslash;
             return;
@@ -317,7 +317,8 @@ impl<'o> Prescanner<'o> {
     /// Handles the end of a file.
     fn leave_file(&mut self, frame: &ScanFrame) {
         self.close_conditionals(frame);
-        if frame.by_include_line || self.frames.is_empty() {
+        let ends_in_splice = self.spliced_columns.take().is_some();
+        if ends_in_splice || frame.by_include_line || self.frames.is_empty() {
             self.flush_pending_use();
             self.finish_fixed_statement();
         }

@@ -20,7 +20,7 @@ use super::check::{
 };
 use super::computations::{self, Computation, FileReadSummaries, Request, Selection, detailed_computations};
 use super::formula::is_element_factor;
-use super::infer::{self, Demand, DraftCache, Inference};
+use super::infer::{self, Demand, DraftCache, Inference, InferenceRequest};
 use super::library::ProgramLibrary;
 use super::rules;
 use super::spec::CommentLayout;
@@ -217,15 +217,7 @@ impl Stencils {
 
         // Inference comes first, because a comment can change how the reads of its arrays are described.
         if let Some(demand) = file.demand() {
-            let has_builds = builds::has_conditional_code(file.configured_view);
-            file.inference = infer::infer_demanded(
-                view.tree(),
-                &file.computations,
-                &demand,
-                has_builds,
-                &self.options,
-                &self.drafts,
-            );
+            file.inference = self.checked_inference(file, &demand);
         }
         let descriptions = describe_as_specified(file.check_input(&file.scopes()), false);
         apply_descriptions(&mut file.computations, descriptions, &withdraw);
@@ -241,6 +233,19 @@ impl Stencils {
             };
             self.add_detail(file, &library, &builds.variations);
         }
+    }
+
+    /// Infers the demanded specifications of a file, and keeps those that `check` accepts.
+    fn checked_inference(&self, file: &StencilFile<'_>, demand: &Demand) -> Inference {
+        let scopes = file.scopes();
+        let request = InferenceRequest {
+            demand,
+            has_builds: builds::has_conditional_code(file.configured_view),
+            options: &self.options,
+            cache: &self.drafts,
+            holds: &|statement, texts| check::would_hold(file.check_input(&scopes), statement, texts),
+        };
+        infer::infer_demanded(file.view.tree(), &file.computations, request)
     }
 
     /// Describes some statements again, with their loops unrolled and with the values of tables from other files. That
@@ -292,6 +297,7 @@ impl Stencils {
         filter: Option<&ClaimFilter<'_>>,
     ) -> CheckedFile {
         let request = CheckRequest {
+            view: &file.view,
             require,
             wants_hints: self.options.finds_hints && !file.depth.is_by_lines(),
             options: &self.options,

@@ -23,8 +23,9 @@
 //!   computes the suggested corrections. The weights of an operator are compared without a solver.
 //! - *A fix covers a whole comment.* A comment may be wrong for several of its arrays. Each of its findings carries the
 //!   same replacement for the whole comment, so any subset of the fixes can be applied.
-//! - *Insertion only adds comment lines.* All other bytes stay as they are. The edited text is parsed again, and is
-//!   written only if it has the same statements.
+//! - *Insertion only adds comment lines.* All other bytes stay as they are.
+//! - *Nothing is written unchecked.* Inference parses each text that it prints, and lets `check` judge it against the
+//!   same computations. [`edits`] then examines the whole new file.
 
 pub mod assist;
 pub mod attach;
@@ -35,6 +36,7 @@ mod counts;
 #[cfg(feature = "schema")]
 pub mod document_schema;
 mod drawing;
+pub mod edits;
 pub mod explain;
 mod file;
 pub mod formula;

@@ -1,7 +1,8 @@
 //! The edits of `infer --update` and `infer --remove`.
 //!
 //! An update has two steps. The first deletes the claims that `check` does not verify, and the second is an ordinary
-//! `infer`. The result therefore passes `check` in every configuration, and a verified comment is never deleted.
+//! `infer`. A verified comment is never deleted, nor is one that depends on missing source. Apart from the latter, the
+//! result passes `check` in every configuration.
 //!
 //! The edits work on the lines of a file, so that they reach every preprocessor branch.
 
@@ -207,6 +208,29 @@ impl CommentedText {
             changes.push(ChangedClaim { line: old.line, array: old.array.clone(), old: old.text.clone(), change });
         }
         changes
+    }
+
+    /// Returns whether this text already makes some claims of another version, above the same statements.
+    pub(crate) fn has_claims_of(&self, other: &CommentedText, claims: &BTreeSet<StaleClaim>) -> bool {
+        let known = BTreeSet::from_iter(self.single_claims().map(|(_, meaning)| meaning));
+        let is_selected = |claim: &StaleClaim| {
+            claims.contains(claim) || claims.contains(&StaleClaim { line: claim.line, array: None })
+        };
+        other.single_claims().all(|(claim, meaning)| !is_selected(&claim) || known.contains(&meaning))
+    }
+
+    /// Returns the place of each name in each specification, with the anchor, the name and the text before `::`.
+    fn single_claims(&self) -> impl Iterator<Item = (StaleClaim, (u32, String, String))> {
+        let texts =
+            self.comments.iter().flat_map(|comment| comment.specifications.iter().map(move |text| (comment, text)));
+        texts.flat_map(|(comment, text)| {
+            let (head, arrays) = head_and_arrays(text).unwrap_or_default();
+            arrays.into_iter().map(move |array| {
+                let array = array.to_ascii_lowercase();
+                let claim = StaleClaim { line: comment.lines.first_line, array: Some((text.position, array.clone())) };
+                (claim, (comment.anchor, array, head.clone()))
+            })
+        })
     }
 
     /// Returns the lower-case words in the lines of code, without their comments.

@@ -28,7 +28,9 @@ impl SpecificationOutcome {
     /// Returns every outcome, in the order in which tables list them.
     pub fn all() -> impl Iterator<Item = SpecificationOutcome> {
         let outcomes = [Self::Exact, Self::AtMost, Self::AtLeast, Self::Both];
-        outcomes.into_iter().chain(Reason::ALL.into_iter().map(SpecificationOutcome::Nothing))
+        // The survey writes no comments, and so checks none.
+        let reasons = Reason::ALL.into_iter().filter(|&reason| reason != Reason::RejectedByCheck);
+        outcomes.into_iter().chain(reasons.map(SpecificationOutcome::Nothing))
     }
 
     /// Returns the name that reports and machine-readable output use.

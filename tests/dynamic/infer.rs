@@ -98,6 +98,7 @@ fn specified(path: &Path, expected: &[u8], options: InferOptions) -> Result<(), 
     let project = Project::load(&[path.to_path_buf()], SourceOptions::default());
     let view = project.view(path, stripped_source.as_slice());
     let result = analyse::<Infer>(&view, options.clone());
+    assert!(result.inference.computations.iter().all(|computation| computation.rejected().next().is_none()));
     if view.unparsed_statements().is_empty() == path.to_string_lossy().contains("fixtures/infer/unparsed_statements") {
         return Err(format!("not understood: {:?}", view.unparsed_statements()).into());
     }

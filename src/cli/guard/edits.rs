@@ -7,11 +7,13 @@ use std::path::{Path, PathBuf};
 use camfort_diagnostics::counts::counted;
 use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Output, Severity, paths};
-use camfort_guard::{ArrayFindings, changes_by_file, rewritten_text};
+use camfort_guard::ArrayFindings;
 use camfort_project::workspace::{Driver, Project};
+use camfort_stencil::StencilOptions;
+use camfort_stencil::edits::{Edit, EditChecker, EditKind};
 
 use super::GuardArguments;
-use crate::fixing::{FileFixes, FixScope};
+use crate::fixing::{FileFixes, FixScope, accepted_by_bisection, with_fixes};
 use crate::run::OutputSettings;
 use crate::terminal::Terminal;
 
@@ -25,9 +27,32 @@ struct EditedText {
     new: Vec<u8>,
 }
 
+/// The proposed fixes of the comments in one file, in source order.
+struct CommentFixes<'f> {
+    path: &'f Path,
+    old: Vec<u8>,
+    fixes: Vec<&'f [LineChange]>,
+}
+
+impl<'f> CommentFixes<'f> {
+    /// Returns the fixes whose comments hold wherever the file is compiled. The other files are read from `project`.
+    fn accepted(&self, project: &Project, checker: &EditChecker) -> Vec<&'f [LineChange]> {
+        let path = self.path;
+        let includers = project.includers(path);
+        let as_input = (includers.is_empty() || project.contains_file(path)).then_some(path);
+        let project = project.with_texts(BTreeMap::from([(path.to_owned(), self.old.clone())]));
+        let readers = includers.iter().map(PathBuf::as_path).chain(as_input).map(|reader| project.read(reader));
+        let Ok(readers) = readers.collect::<io::Result<Vec<_>>>() else { return Vec::new() };
+        accepted_by_bisection(&self.fixes, |fixes| {
+            let text = &with_fixes(&self.old, fixes);
+            readers.iter().all(|reader| checker.check(Edit { reader, path, text, kind: EditKind::Comments }).is_ok())
+        })
+    }
+}
+
 /// The files that the fixes change.
-#[derive(Default)]
 pub(super) struct EditedFiles {
+    checker: EditChecker,
     texts: BTreeMap<PathBuf, EditedText>,
     /// The reasons why some files could not be changed. The other files are still written.
     errors: Vec<anyhow::Error>,
@@ -36,6 +61,11 @@ pub(super) struct EditedFiles {
 }
 
 impl EditedFiles {
+    pub(super) fn new(options: &StencilOptions) -> Self {
+        let checker = EditChecker::new(options);
+        EditedFiles { checker, texts: BTreeMap::new(), errors: Vec::new(), skipped_paths: BTreeSet::new() }
+    }
+
     /// Returns whether no file is changed.
     pub(super) fn is_empty(&self) -> bool {
         self.texts.is_empty()
@@ -83,38 +113,63 @@ impl EditedFiles {
             }
             let view = project.read(path)?;
             let check = |text: &[u8]| view.with_text(text.to_vec()).front_end_findings();
-            let fixes = FileFixes::new(FixScope::Code, &view, findings, &check);
+            let fixes = FileFixes::new(FixScope::Code, &view, findings, &self.checker, &check);
             if !fixes.lines.is_empty() {
-                self.add(view.path(), EditedText { old: view.bytes().to_vec(), new: fixes.applied_to(&view)? });
+                self.add(
+                    view.path(),
+                    EditedText { old: view.bytes().to_vec(), new: fixes.applied_to(&view, &self.checker)? },
+                );
                 is_changed = true;
             }
         }
         Ok(is_changed)
     }
 
-    /// Applies the fixes of the findings about specification comments, and removes these findings.
+    /// Applies the fixes of the findings about specification comments, and removes the findings that are fixed.
     pub(super) fn update_comments(
         &mut self,
         driver: &Driver,
         project: &Project,
         findings: &mut Vec<Finding>,
         is_editable: IsEditable<'_>,
-    ) {
-        let (changes, skipped_changes): (Vec<_>, Vec<_>) =
-            changes_by_file(findings).into_iter().partition(|(path, _)| is_editable(path));
-        self.skipped_paths.extend(skipped_changes.into_iter().map(|(path, _)| path));
-        findings.retain(|finding| finding.fix.is_none() || !is_editable(&finding.location.path));
-
-        let rewrite = |(path, changes): &(PathBuf, Vec<LineChange>)| {
-            let view = project.read(path)?;
-            Ok(EditedText { old: view.bytes().to_vec(), new: rewritten_text(&view, changes)? })
-        };
-        for ((path, _), text) in changes.iter().zip(driver.map(&changes, rewrite)) {
-            match text {
-                Ok(text) => self.add(path, text),
-                Err(error) => self.errors.push(error),
+    ) -> io::Result<()> {
+        let mut by_file: BTreeMap<&Path, Vec<&[LineChange]>> = BTreeMap::new();
+        for Finding { location, fix, .. } in findings.iter() {
+            match fix {
+                Some(fix) if is_editable(&location.path) => {
+                    by_file.entry(&location.path).or_default().push(&fix.changes)
+                }
+                Some(_) => _ = self.skipped_paths.insert(location.path.clone()),
+                None => {}
             }
         }
+        let mut files = Vec::new();
+        for (path, fixes) in by_file {
+            files.push(CommentFixes { path, old: project.options().files.read(path)?, fixes });
+        }
+
+        // A comment may use a region variable that the fix of another file renumbers.
+        let new_texts = files.iter().map(|file| (file.path.to_owned(), with_fixes(&file.old, &file.fixes)));
+        let edited_project = project.with_texts(new_texts.collect());
+        let accepted = driver.map(&files, |file| file.accepted(&edited_project, &self.checker));
+        let mut applied = BTreeSet::new();
+        for (CommentFixes { path, old, .. }, fixes) in files.into_iter().zip(accepted) {
+            if !fixes.is_empty() {
+                self.add(path, EditedText { new: with_fixes(&old, &fixes), old });
+                applied.extend(fixes.into_iter().map(|changes| (path.to_owned(), changes.to_vec())));
+            }
+        }
+
+        findings.retain(|Finding { location, fix, .. }| {
+            fix.as_ref().is_none_or(|fix| !applied.contains(&(location.path.clone(), fix.changes.clone())))
+        });
+        for finding in
+            findings.iter_mut().filter(|finding| finding.fix.is_some() && is_editable(&finding.location.path))
+        {
+            finding.fix = None;
+            finding.add_remark("No automatic fix: the new text would not hold in every configuration and includer");
+        }
+        Ok(())
     }
 
     /// Writes the files if the settings ask for that, and prints the changes and the errors.

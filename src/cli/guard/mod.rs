@@ -281,7 +281,7 @@ impl GuardRun<'_> {
         let is_generated = |path: &Path| exclusions.is_generated(&named_paths, path);
         let is_editable = |path: &Path| is_named(path) && !is_generated(path) && (diff || path.exists());
         // The repairs stay in memory until the comments have been updated for the repaired code.
-        let mut edits = EditedFiles::default();
+        let mut edits = EditedFiles::new(&self.settings.stencils);
         let mut edited_arrays = BTreeSet::new();
         if fix_code {
             let arrays = outcome.comparison.changed_arrays().filter(|&(_, is_inherited)| !is_inherited);
@@ -305,7 +305,7 @@ impl GuardRun<'_> {
         let is_incomplete = self.report_gaps(&recordings, &outcome.comparison, terminal) || has_unreadable_file;
         let has_pending_repairs = diff && !edits.is_empty();
         if fix || diff {
-            edits.update_comments(&self.driver, &recordings.project, &mut outcome.comments, &is_editable);
+            edits.update_comments(&self.driver, &recordings.project, &mut outcome.comments, &is_editable)?;
             edits.write(&output_settings, terminal)?;
         }
 

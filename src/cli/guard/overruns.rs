@@ -48,14 +48,9 @@ impl GuardRun<'_> {
         let mut options = self.settings.shape_options();
         options.levels.mark_selected();
         let search = OverrunSearch { driver, scope, changes, reported, options, other_files };
-        let findings = search.new_findings(outcome);
-        // A proof of a fault replaces the doubt about its use.
-        let errors = findings.iter().filter(|finding| finding.severity == Severity::Error);
-        let places = Vec::from_iter(errors.flat_map(|finding| [&finding.location].into_iter().chain(&finding.repeats)));
-        for group in &mut outcome.groups {
-            let is_proved =
-                |doubt: &Location| places.iter().any(|place| place.encloses(doubt) || doubt.encloses(place));
-            group.uses.retain(|doubt| !is_review(doubt) || !is_proved(&doubt.location));
+        let mut findings = search.new_findings(outcome);
+        for error in findings.iter_mut().filter(|finding| finding.severity == Severity::Error) {
+            outcome.groups.iter_mut().for_each(|group| absorb_reviews(error, &mut group.uses));
         }
         outcome.footprints.extend(findings);
     }
@@ -236,6 +231,16 @@ fn is_wanted(finding: &Finding) -> bool {
 /// Returns whether a finding only asks for a review of a use, so that it may be accepted.
 fn is_review(finding: &Finding) -> bool {
     finding.rule == &USE_NOT_COMPARED
+}
+
+/// Removes the reviews of the uses that an error proves wrong. The error gets the reason and the evidence of the first.
+fn absorb_reviews(error: &mut Finding, uses: &mut Vec<Finding>) {
+    let places = Vec::from_iter([&error.location].into_iter().chain(&error.repeats));
+    let is_proved = |doubt: &Location| places.iter().any(|place| place.encloses(doubt) || doubt.encloses(place));
+    let reviews = Vec::from_iter(uses.extract_if(.., |doubt| is_review(doubt) && is_proved(&doubt.location)));
+    let Some(review) = reviews.into_iter().next() else { return };
+    error.add_remark(review.message);
+    error.marks.extend(review.marks.into_iter().filter(|mark| !mark.is_primary));
 }
 
 fn is_for_other_build(finding: &Finding) -> bool {

@@ -29,7 +29,7 @@ use super::terminal::{Terminal, begin_report, report_path};
 use arguments::{MergeArguments, Share, SurveyArguments, SurveyCommand, SurveyOutput};
 use camfort_diagnostics::counts::{Additive, counted};
 use camfort_diagnostics::edit::NewFile;
-use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, OtherFiles, SourceOptions};
+use camfort_project::workspace::{Coverage, Driver, FileFailure, FileView, Fragments, OtherFiles, SourceOptions};
 use camfort_survey::render::rows::CsvRows;
 use camfort_survey::render::{Heading, LevelOfDetail, render};
 use camfort_survey::{Counts, FileSurvey, Study, Survey, SurveyOptions};
@@ -42,8 +42,12 @@ pub(super) fn run(arguments: &SurveyArguments, terminal: &mut Terminal) -> anyho
     let settings = Settings::load(&arguments.paths, flags, &arguments.source.config)?;
     settings.report_warnings(terminal);
     let exclusions = settings.exclusions(None)?;
-    let discovery = packages::find_packages(&arguments.paths, &exclusions);
+    let mut discovery = packages::find_packages(&arguments.paths, &exclusions);
     let driver = Driver::new(arguments.jobs)?;
+    for package in &mut discovery.all {
+        let options = package_options(&settings.source, package);
+        Fragments::find(&driver, &package.files, &options).replace_with_hosts(&mut package.files);
+    }
     let survey_options = SurveyOptions { paper: settings.stencils.paper };
     let row_file = create_row_file(&arguments.output)?;
     let writer = row_writer(&arguments.output, row_file.as_ref(), arguments.partial.is_some())?;
@@ -233,9 +237,7 @@ impl SurveyRun {
             let results = results.lock().unwrap_or_else(PoisonError::into_inner);
             progress.show_count("analysing files", (results.files + results.skipped) as usize, *file_count);
         };
-        // Each package is analysed by itself, so it must not include the files of another.
-        let headers = self.source.headers.with_directories(std::slice::from_ref(&package.directory));
-        let options = SourceOptions { headers, ..self.source.clone() };
+        let options = package_options(&self.source, package);
         let project = driver.build_project(
             &package.files,
             &package.files,
@@ -311,4 +313,10 @@ fn survey_file(
         None => results.study.add(&file.package, &counts),
     }
     Ok(returns_survey.then_some((file, survey)))
+}
+
+/// Returns the options for reading a package. It is analysed by itself, so it must not include the files of another.
+fn package_options(options: &SourceOptions, package: &Package) -> SourceOptions {
+    let headers = options.headers.with_directories(std::slice::from_ref(&package.directory));
+    SourceOptions { headers, ..options.clone() }
 }

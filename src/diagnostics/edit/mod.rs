@@ -1,10 +1,9 @@
 //! Edits of source files, in whole lines.
 //!
-//! Edits are kept simple enough to verify before writing. An insertion is a list of [`LineInsertion`]s.
-//! [`apply_insertions`] produces the new text, and [`without_insertions`] removes the lines again so that the caller
-//! can compare with the original. A replacement is a list of [`LineChange`]s, applied by [`apply_changes()`] and
-//! verified by [`is_change_of`]. [`write_atomically`] replaces a file in one step or not at all. [`unified_diff`] shows
-//! an edit to the user.
+//! An insertion is a list of [`LineInsertion`]s, applied by [`apply_insertions`]. A replacement is a list of
+//! [`LineChange`]s, applied by [`apply_changes()`]. [`without_insertions`] and [`is_change_of`] let assertions confirm
+//! that no other byte has changed. [`write_atomically`] replaces a file in one step or not at all. [`unified_diff`]
+//! shows an edit to the user.
 //!
 //! A *line* ends with LF or CRLF. In a text without any LF, lines end with CR. Otherwise a lone CR is an ordinary byte.
 

@@ -1,6 +1,8 @@
 //! Applies suggested replacements to lines of code, and continues the lines that become too long.
 
-use camfort_source::{LineColumn, Prescanned, SourceForm};
+use std::ops::RangeInclusive;
+
+use camfort_source::{LineColumn, Prescanned, SourceForm, SourceText};
 
 use super::LineChange;
 use crate::Suggestion;
@@ -56,6 +58,13 @@ pub fn repaired_lines(source: &Prescanned, suggestions: &[&Suggestion]) -> Optio
     let is_edited = |line: &&Vec<u8>| !old_lines.contains(&line.as_slice());
     if lines.iter().filter(is_edited).any(|line| form.may_split_constant(line)) {
         return None;
+    }
+
+    // Lines that backslashes join share the columns of one line, and cannot be continued in the usual way.
+    if let Some(length) = form.spliced_length(text, first_line..=last_line) {
+        let growth = lines.concat().len().saturating_sub(old_lines.concat().len());
+        let fits = sequence_number.is_empty() && (growth == 0 || length + growth <= form.room(first));
+        return fits.then_some(LineChange { first_line, line_count: old_lines.len() as u32, lines });
     }
 
     let mut lines = lines.into_iter().map(|line| form.continued(line)).collect::<Option<Vec<_>>>()?.concat();
@@ -136,6 +145,20 @@ impl LineForm {
         let ends_inside = matches!(self.code(line).last(), Some((_, None)));
         let has_lone_quote = b"'\"".iter().any(|quote| line.iter().filter(|&byte| byte == quote).count() % 2 == 1);
         self.is_fixed && ends_inside || has_lone_quote && line.trim_ascii_end().len() > self.room(line)
+    }
+
+    /// Returns the length of some lines together with the lines that backslashes join to them, or `None` if no
+    /// backslash does so.
+    fn spliced_length(&self, text: &SourceText, lines: RangeInclusive<u32>) -> Option<usize> {
+        let is_spliced = |number: &u32| {
+            let line = text.line(*number);
+            self.code(line).last().is_some_and(|&(offset, _)| line[offset] == b'\\')
+        };
+        let first = (1..*lines.start()).rev().take_while(is_spliced).last().unwrap_or(*lines.start());
+        let last = lines.end() + (*lines.end()..text.line_count()).take_while(is_spliced).count() as u32;
+        let splice_count = (first..last).filter(is_spliced).count();
+        let length: usize = (first..=last).map(|number| text.line(number).len()).sum();
+        (splice_count > 0).then_some(length - splice_count)
     }
 
     /// Splits off the text beyond the limit, unless that belongs to a comment.

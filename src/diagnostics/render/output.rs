@@ -201,7 +201,8 @@ impl Output {
         let mut selection: Vec<usize> =
             (0..findings.len()).filter(|&number| findings[number].severity >= self.lowest_severity).collect();
         let is_shown_once = |finding: &Finding| {
-            self.format == Format::Full || finding.severity == Severity::Note && !self.format.includes_all_findings()
+            let is_repetitive = finding.severity == Severity::Note || self.gaps.consequences.contains(&finding.rule);
+            self.format == Format::Full || is_repetitive && !self.format.includes_all_findings()
         };
         let with_cause = selection.iter().filter(|&&number| is_shown_once(&findings[number])).filter_map(|&number| {
             cause(&findings[number]).map(|cause| (number, cause, findings[number].message.clone()))

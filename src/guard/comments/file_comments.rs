@@ -8,18 +8,22 @@ use std::path::PathBuf;
 use camfort_diagnostics::Location;
 use camfort_math::Budget;
 use camfort_math::region::{DecodedIndex, Direction, Interval, MAX_RANK, UnionNormalForm};
+use camfort_semantics::flow::assignment_of;
 use camfort_solve::Solver;
 use camfort_source::Span;
-use camfort_syntax::{StatementId, UnitId, UnitKind};
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{ConstructKind, StatementId, UnitId, UnitKind};
 use rustc_hash::FxHashSet;
 
 use super::out_of_date::UseOutcomes;
+use crate::record::branches::extend_with_new;
+use crate::record::units::{FileRecorder, statement_head};
 use camfort_stencil::attach::{
     AttachedSpecification, CommentLines, DeclaredRegion, RegionScopes, RegionSource, whole_span,
 };
 use camfort_stencil::check::{self, CheckInput};
 use camfort_stencil::computations::{ArrayAccess, Computation, Offsets, to_paper_model};
-use camfort_stencil::infer::{Reason, is_included_or_expanded};
+use camfort_stencil::infer::{Reason, is_expanded};
 use camfort_stencil::spec::{self, MAX_EXPANSION_STEPS, Region, RegionDeclaration, Specification, SpecificationText};
 
 /// The specification comments of a file and of its included files.
@@ -35,6 +39,8 @@ pub(crate) struct FileComments {
 #[derive(Clone, Debug)]
 pub(crate) struct SpecificationComment {
     pub specification: Specification,
+    /// The unit and a short description of the statement, by which the comment is found in the other version.
+    pub subject: (Option<String>, String),
     pub location: CommentLocation,
     pub mentioned_variables: FxHashSet<RegionVariableId>,
     /// The specified region, evaluated for an array of the maximum rank, or `None` if it is invalid.
@@ -60,8 +66,7 @@ pub(crate) struct CommentLocation {
     pub location: Location,
     /// The lines of the comment, if it does not share them with other text.
     pub lines: Option<CommentLines>,
-    /// Whether both the comment and its statement are in the source file itself, and not in an included file or a
-    /// macro.
+    /// Whether the comment is in the source file itself, and is not above a macro.
     pub is_editable: bool,
 }
 
@@ -84,6 +89,8 @@ pub(crate) struct CommentClaim {
     pub read: Option<ArrayReads>,
     /// Whether the reads of the array match the specification.
     pub holds: bool,
+    /// Whether the old version shows that only a new layout can have broken the claim.
+    pub is_broken_by_layout: bool,
     /// The text of the specification for the new layout, if it is an operator that holds only then.
     pub moved_operator: Option<String>,
 }
@@ -97,6 +104,8 @@ pub(crate) struct ArrayReads {
     pub root_location: Location,
     /// For each read, the locations of its statement and of the reference.
     pub reads: Vec<(Location, Location)>,
+    /// The same for each array element that is computed from the assigned scalar, and may give the scalar its frame.
+    pub consumers: Vec<(Location, Location)>,
     /// The offsets of each read, ignoring their directions.
     pub offsets: Vec<Offsets>,
     /// For each dimension of the array, the dimension of the assignment's left side whose loop variable the reads use.
@@ -130,9 +139,14 @@ impl FileComments {
             is_editable: is_editable && scopes.tree.source.texts.is_in_root(whole_span(text)),
         };
         let budget = &mut Budget::new(MAX_EXPANSION_STEPS);
+        let file = FileRecorder::new(scopes.tree, scopes.resolved);
         let comments = specifications.map(|(number, attachment)| SpecificationComment {
             specification: attachment.specification.clone(),
-            location: comment_location(&attachment.text, !is_included_or_expanded(scopes.tree, attachment.statement)),
+            subject: (
+                attachment.unit.map(|unit| scopes.tree.unit_path(unit)),
+                statement_head(&scopes.tree.statements[attachment.statement].kind, &file),
+            ),
+            location: comment_location(&attachment.text, !is_expanded(scopes.tree, attachment.statement)),
             mentioned_variables: mentioned_variables(
                 scopes,
                 &attachment.specification.region,
@@ -155,6 +169,15 @@ impl FileComments {
             ),
         });
         FileComments { path: scopes.tree.source.texts.root().path.clone(), comments, regions: regions.collect() }
+    }
+
+    /// Adds the comments of another configuration of the file, and the region variables that only it declares.
+    pub(crate) fn with_configuration(mut self, other: FileComments) -> Self {
+        self.comments.extend(other.comments);
+        extend_with_new(&mut self.regions, other.regions, |region| {
+            (region.id.clone(), region.location.location.clone())
+        });
+        self
     }
 }
 
@@ -187,7 +210,7 @@ fn comment_claims(
                 moved_operator = Some(moved.specification.to_string());
             }
         }
-        comment_claims.push(CommentClaim { read, holds: claim.holds, moved_operator });
+        comment_claims.push(CommentClaim { read, holds: claim.holds, is_broken_by_layout: false, moved_operator });
     }
     comment_claims
 }
@@ -222,7 +245,39 @@ fn array_reads(
     let root_location = input.statement_location(computation.statement);
     let name = spelling.to_ascii_lowercase();
     let followed_dimensions = Some(Vec::new());
-    ArrayReads { name, root_location, reads, offsets, followed_dimensions, read_once: true }
+    let consumers = consumers(input, computation.statement).unwrap_or_default();
+    ArrayReads { name, root_location, reads, consumers, offsets, followed_dimensions, read_once: true }
+}
+
+/// Returns the statement and the left side of each assignment to an array that a scalar may feed within its loops.
+/// Returns `None` unless `definition` assigns a scalar in a loop.
+fn consumers(input: CheckInput<'_>, definition: StatementId) -> Option<Vec<(Location, Location)>> {
+    let tree = input.scopes.tree;
+    let (scalar, ..) = assignment_of(&tree.statements[definition].kind)?;
+    if scalar.parts.iter().any(|part| !part.lists.is_empty()) {
+        return None;
+    }
+    let nest = tree.constructs_around(definition).filter(|construct| construct.kind == ConstructKind::Do).last()?;
+
+    let mut scalars = FxHashSet::from_iter([scalar.parts.last()?.name.name]);
+    let mut consumers = Vec::new();
+    // The statements before the definition get its value in the next iteration.
+    let numbers = (definition.index()..=nest.last.index()).chain(nest.headers.first()?.index()..definition.index());
+    for id in numbers.map(StatementId::new) {
+        let kind = &tree.statements[id].kind;
+        let Some((target, ..)) = assignment_of(kind) else { continue };
+        let mut is_fed = false;
+        walk_references(&tree.names, kind, &mut |reference, access| {
+            is_fed |=
+                access != Access::Assigned && reference.parts.iter().any(|part| scalars.contains(&part.name.name));
+        });
+        if is_fed && target.parts.iter().all(|part| part.lists.is_empty()) {
+            scalars.insert(target.parts.last()?.name.name);
+        } else if is_fed {
+            consumers.push((input.statement_location(id), Location::from_span(&tree.source.texts, target.span())));
+        }
+    }
+    Some(consumers)
 }
 
 fn followed_dimensions(access: &ArrayAccess) -> Option<Vec<Direction>> {

@@ -4,56 +4,56 @@
 //!
 //! The declaration of a region variable is rewritten if all arrays that depend on it changed in the same way
 //! ([`region_updates`]) and all specifications hold afterwards. An operator moves with its dimensions. Any other
-//! specification whose uses are up to date is replaced by the inferred specification, as `check` would do. Comments on
-//! code from an included file or a macro are reported but not edited.
+//! specification whose uses are up to date is replaced by the inferred specification, as `check` would do. A comment
+//! above a macro or an include line is reported but not edited, and so is a region variable in an included file.
 
+mod base_claims;
 pub(crate) mod file_comments;
 pub(crate) mod out_of_date;
 pub(crate) mod region_variables;
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use camfort_diagnostics::edit::{self, LineChange};
 use camfort_diagnostics::{Finding, Fix, Location, Note};
 use camfort_project::analysis::Session;
-use camfort_project::workspace::program::Program;
+use camfort_project::workspace::program::{Program, Versions};
 use camfort_project::workspace::words::FileWords;
-use camfort_project::workspace::{Driver, FileView, OtherFiles, Project, SourceOptions};
-use camfort_source::LineColumn;
-use camfort_stencil::{Check, CheckOptions, rules};
+use camfort_project::workspace::{Driver, FileView, ModuleSearch, OtherFiles, SourceOptions};
+use camfort_source::{LineColumn, contains_word};
+use camfort_stencil::{Check, CheckOptions, rules, spec};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use self::file_comments::{CommentLocation, FileComments};
 use self::out_of_date::UseOutcomes;
 use self::region_variables::{CommentUpdate, RegionUpdate, region_updates};
 use crate::compare::ProgramComparison;
+use crate::record::RecordedVersions;
 use crate::rules::SPECIFICATION_OUT_OF_DATE;
-use crate::snapshot::{Snapshot, UnitSnapshot};
 
 /// The context for checking the comments of a program.
 pub(crate) struct CommentChecker<'c> {
     /// The driver that analyses files in parallel.
     pub driver: &'c Driver,
-    /// The current version of the program.
-    pub program: &'c Program,
+    pub recordings: &'c RecordedVersions,
+    pub versions: &'c Versions,
     pub options: CheckOptions,
 }
 
 impl CommentChecker<'_> {
     /// Returns a G007 finding for each specification comment that is out of date although the code below the comment
-    /// was updated. `project` contains the recorded files.
-    pub(crate) fn out_of_date_findings(
-        &self,
-        project: &Project,
-        new_snapshot: &Snapshot,
-        comparison: &ProgramComparison,
-    ) -> Vec<Finding> {
-        let session = Session::new(project, self.options.clone());
+    /// was updated.
+    pub(crate) fn out_of_date_findings(&self, comparison: &ProgramComparison) -> Vec<Finding> {
+        if !comparison.has_changed_layout() {
+            return Vec::new();
+        }
+
+        let paths = self.commented_paths();
+        let session = Session::new(&self.recordings.project, self.options.clone());
         let outcomes = UseOutcomes::new(comparison);
-        let mut files =
-            self.collect_comments(&session, &self.files_with_listed_uses(new_snapshot, comparison), Some(&outcomes));
-        let listed_count = files.len();
+        let mut files = self.collect_comments(&session, &paths, Some(&outcomes));
+        self.mark_broken_claims(&mut files, comparison, &outcomes);
+        let recorded_count = files.len();
         self.add_files_sharing_regions(&mut files, &outcomes);
 
         let updates = self.driver.install(|| region_updates(&files, &outcomes));
@@ -67,7 +67,7 @@ impl CommentChecker<'_> {
             let is_updated = |comment: usize| updated_comments.contains(&(number, comment));
             replacement_findings(&session, file, &outcomes, &is_updated)
         };
-        let numbered_files: Vec<(usize, &FileComments)> = files[..listed_count].iter().enumerate().collect();
+        let numbered_files: Vec<(usize, &FileComments)> = files[..recorded_count].iter().enumerate().collect();
         findings.extend(self.driver.map(&numbered_files, file_findings).into_iter().flatten());
 
         // Report a comment once even if several files include it.
@@ -77,30 +77,37 @@ impl CommentChecker<'_> {
         findings
     }
 
-    /// Returns the files that contain an array use listed in the comparison.
-    fn files_with_listed_uses(&self, new_snapshot: &Snapshot, comparison: &ProgramComparison) -> Vec<PathBuf> {
-        let uses = comparison.arrays.iter().flat_map(|array| &array.uses);
-        let paths: FxHashSet<&PathBuf> = uses.map(|array_use| &*array_use.statement_location.path).collect();
-        let is_listed =
-            |unit: &&UnitSnapshot| unit.statements.iter().any(|statement| paths.contains(&*statement.provenance.path));
-        let names: FxHashSet<&str> =
-            new_snapshot.units.iter().filter(is_listed).map(|unit| unit.file.as_str()).collect();
-        let files = self.program.files.iter().filter(|file| names.contains(file.name.as_str()));
-        files.map(|file| file.path.clone()).collect()
+    /// Returns the recorded files that may have or include a specification comment, without parsing them. A file
+    /// without a use of a changed array may still call a function that reads one.
+    fn commented_paths(&self) -> Vec<PathBuf> {
+        let Program { files, options, .. } = &self.versions.new;
+        let search = ModuleSearch::new(options);
+        let read = |path: &Path| options.files.read(path).unwrap_or_default();
+        let recorded_files = Vec::from_iter(files.iter().filter(|file| self.recordings.contains(file)));
+        let paths = self.driver.map(&recorded_files, |file| {
+            let text = read(&file.path);
+            let is_commented = has_keyword(&text)
+                || search.included_files(&file.path, &text).iter().any(|path| has_keyword(&read(path)));
+            is_commented.then(|| file.path.clone())
+        });
+        paths.into_iter().flatten().collect()
     }
 
-    /// Collects the comments of the given files, skipping unreadable files.
+    /// Collects the comments of the given files in all their configurations, skipping unreadable files.
     fn collect_comments(
         &self,
         session: &Session<'_, Check>,
         paths: &[PathBuf],
         outcomes: Option<&UseOutcomes<'_>>,
     ) -> Vec<FileComments> {
+        let view_comments = |view: &FileView<'_>| {
+            session.query_file(view, |check, context| {
+                check.with_check_input(view, context, |input, solver| FileComments::new(input, solver, outcomes))
+            })
+        };
         let file_comments = |path: &PathBuf| {
-            let view = session.project().read(path).ok()?;
-            Some(session.query(|check, context| {
-                check.with_check_input(&view, context, |input, solver| FileComments::new(input, solver, outcomes))
-            }))
+            let views = session.project().read(path).ok()?.configurations();
+            views.iter().map(view_comments).reduce(FileComments::with_configuration)
         };
         self.driver.map(paths, file_comments).into_iter().flatten().collect()
     }
@@ -119,8 +126,8 @@ impl CommentChecker<'_> {
         }
 
         // The modules of unaffected files are not indexed yet.
-        let Program { options, .. } = self.program;
-        let paths = self.program.paths();
+        let Program { options, .. } = &self.versions.new;
+        let paths = self.versions.new.paths();
         let project = self.driver.build_project(&paths, &paths, options.clone(), OtherFiles::Never, None, &mut || ());
         let session = Session::new(&project, self.options.clone());
         let read_words = |path: &PathBuf| {
@@ -171,7 +178,7 @@ impl CommentChecker<'_> {
                 changes.entry(&lines.path).or_default().push(lines.replacement(&text.text));
             }
         }
-        let Program { options, .. } = self.program;
+        let Program { options, .. } = &self.versions.new;
         let new_texts: FxHashMap<PathBuf, Vec<u8>> = changes
             .into_iter()
             .filter_map(|(path, changes)| {
@@ -181,7 +188,7 @@ impl CommentChecker<'_> {
             .collect();
         let overlay = options.files.clone().with_overlay(move |path| new_texts.get(path).cloned());
         let options = SourceOptions { files: overlay, ..options.clone() };
-        let paths = self.program.paths();
+        let paths = self.versions.new.paths();
         let project = self.driver.build_project(&paths, &paths, options, OtherFiles::Never, None, &mut || ());
         let session = Session::new(&project, self.options.clone());
 
@@ -201,8 +208,13 @@ impl CommentChecker<'_> {
     }
 }
 
+/// Returns whether a text has a word with which a specification comment can begin.
+fn has_keyword(text: &[u8]) -> bool {
+    spec::KEYWORDS.iter().any(|keyword| contains_word(text, keyword.as_bytes()))
+}
+
 const NOT_EDITABLE: &str =
-    "No automatic fix: the comment is in an included file, or above code from an included file or a macro";
+    "No automatic fix: the comment is above a macro or an include line, or has a region variable in an included file";
 
 /// Returns the findings for the comments that must be updated together with a region variable. If any of these comments
 /// cannot be edited, no finding gets a fix.
@@ -263,7 +275,9 @@ fn replacement_findings(
                 && let Some(read) = &claim.read
             {
                 let key = (read.root_location.path.as_path(), read.root_location.start, read.name.as_str());
-                old.entry(key).or_default().extend(claim.moved_operator.clone());
+                // A comment occurs once for each configuration.
+                let operators = old.entry(key).or_default();
+                operators.extend(claim.moved_operator.clone().filter(|operator| !operators.contains(operator)));
             }
         }
     }
@@ -273,8 +287,13 @@ fn replacement_findings(
 
     let Ok(view) = session.project().read(&file.path) else { return Vec::new() };
     let replacements = |root: &Location, name: &str| old.get(&(root.path.as_path(), root.start, name)).cloned();
-    let result = session.query(|check, context| check.check(&view, context, Some(&replacements)));
-    result.findings.iter().filter(|finding| is_code_mismatch(finding)).map(out_of_date_finding).collect()
+    let mut findings = Vec::new();
+    for view in &view.configurations() {
+        findings.extend(
+            session.query_file(view, |check, context| check.check(view, context, Some(&replacements))).findings,
+        );
+    }
+    findings.iter().filter(|finding| is_code_mismatch(finding)).map(out_of_date_finding).collect()
 }
 
 /// Returns whether a finding reports a mismatch between the code and its specification comment.
@@ -310,30 +329,4 @@ fn out_of_date_finding(finding: &Finding) -> Finding {
     }
     result.notes.extend(specifications.into_iter().map(|text| Note::Inferred(text.to_owned())));
     result
-}
-
-/// Returns the text of a file after changes to its comments.
-///
-/// # Errors
-///
-/// If the changes would affect more than comments.
-pub fn rewritten_text(view: &FileView<'_>, changes: &[LineChange]) -> anyhow::Result<Vec<u8>> {
-    let path = view.path();
-    let old_text = view.bytes();
-    let new_text = edit::apply_changes(old_text, changes);
-    if !edit::is_change_of(&new_text, old_text, changes) || !view.is_same_program(&new_text) {
-        anyhow::bail!("'{}' was not modified: the fix would change the program (please report this)", path.display());
-    }
-    Ok(new_text)
-}
-
-/// Collects the fixes of the findings, by file.
-pub fn changes_by_file(findings: &[Finding]) -> Vec<(PathBuf, Vec<LineChange>)> {
-    let mut by_file: BTreeMap<&PathBuf, Vec<&LineChange>> = BTreeMap::new();
-    for finding in findings {
-        let changes = finding.fix.iter().flat_map(|fix| &fix.changes);
-        by_file.entry(&finding.location.path).or_default().extend(changes);
-    }
-    let changed_files = by_file.into_iter().filter(|(_, changes)| !changes.is_empty());
-    changed_files.map(|(path, changes)| (path.clone(), edit::sorted_without_conflicts(changes.into_iter()))).collect()
 }

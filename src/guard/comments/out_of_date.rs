@@ -10,12 +10,13 @@ use camfort_math::Budget;
 use camfort_math::operator::{CheckedArithmetic, Operator, OperatorSum, Rational, Term};
 use camfort_math::region::{Component, Direction, IntegerSet, Interval, Scheme, UnionNormalForm};
 use camfort_source::LineColumn;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::file_comments::{ArrayReads, CommentClaim, SpecificationComment};
 use crate::align::dimensions::LayoutChange;
 use crate::compare::ProgramComparison;
 use crate::layout::array_report::UseClass;
+use crate::snapshot::unqualified_name;
 use camfort_stencil::infer::{Approximation, subscript_scheme};
 
 /// The maximum number of computation steps for comparing two stencil regions.
@@ -33,6 +34,10 @@ pub(crate) struct UseOutcomes<'c> {
     statements: FxHashMap<SourcePosition, StatementOutcome>,
     /// The change of dimensions for the array in each reference, keyed by the reference's position.
     references: FxHashMap<SourcePosition, &'c LayoutChange>,
+    /// The changed arrays whose uses are all up to date, by their unqualified names.
+    finished_arrays: FxHashMap<&'c str, &'c LayoutChange>,
+    /// The references that were edited although no layout concerns their statements.
+    other_edits: FxHashSet<SourcePosition>,
 }
 
 /// The result of comparing the array uses of one statement with their old versions.
@@ -55,8 +60,13 @@ pub(crate) struct ReadChange {
 impl<'c> UseOutcomes<'c> {
     /// Indexes the array uses of a comparison by their source positions.
     pub(crate) fn new(comparison: &'c ProgramComparison) -> Self {
-        let mut outcomes = UseOutcomes { statements: FxHashMap::default(), references: FxHashMap::default() };
+        let other_edits = comparison.other_edits.iter().map(|edit| position(&edit.location())).collect();
+        let (statements, references, finished_arrays) = Default::default();
+        let mut outcomes = UseOutcomes { statements, references, finished_arrays, other_edits };
         for array in comparison.arrays.iter().filter(|array| array.layout.moves_indices() || !array.is_changed()) {
+            if array.is_changed() && array.uses.iter().all(|array_use| array_use.class == UseClass::UpToDate) {
+                outcomes.finished_arrays.insert(unqualified_name(&array.array), &array.layout);
+            }
             let has_shift = array.layout.shifts_indices();
             for array_use in &array.uses {
                 let outcome = outcomes
@@ -71,13 +81,26 @@ impl<'c> UseOutcomes<'c> {
         outcomes
     }
 
+    /// Returns whether the references that determine the offsets of some reads differ only as the layouts require.
+    pub(crate) fn are_up_to_date(&self, read: &ArrayReads) -> bool {
+        let is_up_to_date =
+            |statement| self.statements.get(&position(statement)).is_none_or(|outcome| outcome.is_up_to_date);
+        let is_edited = |reference| self.other_edits.contains(&position(reference));
+        let mut references = read.reads.iter().chain(&read.consumers);
+        is_up_to_date(&read.root_location)
+            && !is_edited(&read.root_location)
+            && references.all(|(statement, reference)| is_up_to_date(statement) && !is_edited(reference))
+    }
+
     /// Returns the effect of the program's change on the reads of one array in a stencil computation. Returns `None`
     /// if the change affects no statement of the computation, or if some use was not updated correctly.
     pub(crate) fn read_change(&self, read: &ArrayReads) -> Option<ReadChange> {
         let statements = read.reads.iter().map(|(statement, _)| statement).chain([&read.root_location]);
         let outcome: Vec<StatementOutcome> =
             statements.filter_map(|statement| self.statements.get(&position(statement)).copied()).collect();
-        if outcome.is_empty() || !outcome.iter().all(|outcome| outcome.is_up_to_date) {
+        // A frame has no constants, so a shift of a consumer does not change the offsets.
+        let has_new_frame = read.consumers.iter().any(|(_, target)| self.references.contains_key(&position(target)));
+        if outcome.is_empty() && !has_new_frame || !self.are_up_to_date(read) {
             return None;
         }
         let layout = read.reads.iter().find_map(|(_, reference)| self.references.get(&position(reference)));
@@ -88,21 +111,39 @@ impl<'c> UseOutcomes<'c> {
         })
     }
 
+    /// Like [`Self::read_change`], but also finds an array that is read through a function, or a namesake of it.
+    fn possible_change(&self, read: &ArrayReads) -> Option<ReadChange> {
+        if let Some(change) = self.read_change(read) {
+            return Some(change);
+        }
+        let layout = *self.finished_arrays.get(unqualified_name(&read.name))?;
+        self.are_up_to_date(read).then(|| ReadChange { layout: layout.clone(), has_shift: false })
+    }
+
     /// Returns whether a specification comment is out of date for the array in `claim`.
     pub(crate) fn is_out_of_date(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         if claim.holds {
             return false;
         }
+        if claim.is_broken_by_layout {
+            return true;
+        }
+        let Some(read) = &claim.read else { return false };
+        self.read_change(read).is_some() && self.explains_failure(comment, claim)
+    }
+
+    /// Returns whether a claim would hold if it were moved to the new layout of its array.
+    pub(crate) fn explains_failure(&self, comment: &SpecificationComment, claim: &CommentClaim) -> bool {
         let Some(read) = &claim.read else { return false };
         match comment.specification.operator() {
             Some(_) => claim.moved_operator.is_some(),
-            None => self.read_change(read).is_some_and(|change| matched_before_change(comment, read, change)),
+            None => self.possible_change(read).is_some_and(|change| matched_before_change(comment, read, change)),
         }
     }
 
     /// Returns an operator for the new layout of the array that it describes, unless it needs a dimension that is gone.
     pub(crate) fn moved_operator(&self, sum: &OperatorSum, read: &ArrayReads) -> Option<OperatorSum> {
-        let ReadChange { layout, has_shift } = self.read_change(read)?;
+        let ReadChange { layout, has_shift } = self.possible_change(read)?;
         let direction = |index: usize| read.followed_dimensions.as_ref()?.get(index).copied();
         let mut sum = sum.clone();
         for operator in sum.terms.iter_mut().flat_map(|term| &mut term.operators) {

@@ -16,6 +16,7 @@ use self::by_array::{ArrayFindings, changed_footprints, findings_by_array};
 use self::causes::Causes;
 use crate::comments::CommentChecker;
 use crate::compare::{ProgramComparison, compare};
+use crate::influence::withhold_shifts;
 use crate::layout::repair;
 use crate::record::spelling::Speller;
 use crate::record::{Guard, RecordedVersions};
@@ -47,9 +48,10 @@ pub fn compare_versions(
     versions: &Versions,
     options: CheckOptions,
 ) -> GuardOutcome {
-    let comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
-    let checker = CommentChecker { driver, program: &versions.new, options };
-    let mut comments = checker.out_of_date_findings(&recordings.project, &recordings.new.snapshot, &comparison);
+    let mut comparison = driver.install(|| compare(&mut recordings.old.snapshot, &mut recordings.new.snapshot));
+    withhold_shifts(driver, recordings, versions, &mut comparison.arrays);
+    let checker = CommentChecker { driver, recordings, versions, options };
+    let mut comments = checker.out_of_date_findings(&comparison);
 
     let speller = Speller { new: &recordings.new.spellings, old: &recordings.old.spellings };
     let mut groups = findings_by_array(&comparison, speller);

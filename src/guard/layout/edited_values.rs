@@ -5,7 +5,7 @@
 //! definitions or conditions changed, or if a definition reads an edited variable or the bounds of a changed array.
 //! Variables that may share their storage define each other. The analysis ignores the order of statements, and it
 //! identifies module variables and components by their names alone. It may therefore find too many variables, which
-//! only leaves a use for review.
+//! only leaves a use for review. A repair that shifts a subscript must pass [`crate::influence`] too.
 
 use camfort_project::workspace::Side::{self, New, Old};
 use camfort_syntax::UnitKind;

@@ -39,7 +39,7 @@ pub(super) fn add_configuration(units: &mut Vec<UnitSnapshot>, additional_units:
 }
 
 /// Appends the additions whose keys no item has yet.
-pub(super) fn extend_with_new<T, K: Hash + Eq>(items: &mut Vec<T>, additions: Vec<T>, key: impl Fn(&T) -> K) {
+pub(crate) fn extend_with_new<T, K: Hash + Eq>(items: &mut Vec<T>, additions: Vec<T>, key: impl Fn(&T) -> K) {
     let known_keys: FxHashSet<K> = items.iter().map(&key).collect();
     items.extend(additions.into_iter().filter(|item| !known_keys.contains(&key(item))));
 }

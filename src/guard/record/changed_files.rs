@@ -15,11 +15,12 @@ use super::ProgramRecorder;
 use super::affected::{Relevance, relevance_of_files};
 
 /// Returns the amount of analysis that each unchanged file needs, keyed by its name. Also returns the words of both
-/// versions of the other files, which count as defining the `wanted_words` too.
+/// versions of the other files, which count as defining the `wanted_words` too, and the words of the files that need
+/// not be recorded.
 pub(super) fn file_relevance(
     recorder: &ProgramRecorder<'_>,
     versions: &Versions,
-) -> (FxHashMap<String, Relevance>, FileWords) {
+) -> (FxHashMap<String, Relevance>, FileWords, FileWords) {
     let ProgramRecorder { driver, options, reach, wanted_words, word_cache: cache, .. } = *recorder;
 
     let programs = [&versions.old, &versions.new];
@@ -64,7 +65,11 @@ pub(super) fn file_relevance(
     // These statements do not show the edits in an included file, so any word may then be part of an edit.
     let edited_words = if includes.is_empty() { &edited_words } else { &changed_words };
     let relevances = relevance_of_files([&changed_words, edited_words], &words, reach);
-    (names.into_iter().zip(relevances).collect(), changed_words)
+    let mut unrecorded_words = FileWords::default();
+    for (file_words, _) in words.iter().zip(&relevances).filter(|(_, relevance)| **relevance < Relevance::Mentioned) {
+        unrecorded_words.add(file_words);
+    }
+    (names.into_iter().zip(relevances).collect(), changed_words, unrecorded_words)
 }
 
 /// Returns the name and the words of each file in which at most the comments changed, or parts of its included files

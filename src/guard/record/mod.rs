@@ -7,12 +7,12 @@ pub(crate) mod branches;
 pub(crate) mod changed_files;
 pub(crate) mod collect;
 mod definitions;
-mod footprints;
+pub(crate) mod footprints;
 pub(crate) mod lexical_mentions;
 pub(crate) mod outline;
 pub(crate) mod spelling;
 mod uncompiled;
-mod units;
+pub(crate) mod units;
 pub(crate) mod written;
 
 use std::collections::BTreeSet;
@@ -25,7 +25,7 @@ use camfort_diagnostics::rules::{SOURCE_FORM_GUESSED, SYNTAX};
 use camfort_diagnostics::{Finding, Location, Registry, Rule, Severity, Suppressions, paths};
 use camfort_project::analysis::{Analysis, Context, Session};
 use camfort_project::workspace::program::{Program, SourceFile, Versions};
-use camfort_project::workspace::words::WordCache;
+use camfort_project::workspace::words::{FileWords, WordCache};
 use camfort_project::workspace::{
     Coverage, Driver, FileView, OtherFiles, Project, Side, SummaryLookup, analyse_branches, is_long_line,
 };
@@ -208,7 +208,7 @@ impl RecordedProgram {
     }
 
     /// Returns a view of another version of a file in the configurations of this version.
-    fn counterpart<'p>(&self, file: &SourceFile, view: &FileView<'p>) -> FileView<'p> {
+    pub(crate) fn counterpart<'p>(&self, file: &SourceFile, view: &FileView<'p>) -> FileView<'p> {
         let Some(configurations) = self.configurations.get(&file.name) else { return view.clone() };
         in_configurations(view, configurations, &self.snapshot.source.uncompiled_lines)
     }
@@ -245,15 +245,24 @@ pub struct RecordedVersions {
     pub new: RecordedProgram,
     /// The files of the new version.
     pub project: Project,
+    /// The files of the old version.
+    pub(crate) old_project: Project,
     /// Whether the statements of any file changed, or a file was added or removed.
     pub has_changed_file: bool,
     /// Whether the statements of any file are as before.
     pub has_unchanged_file: bool,
     /// The number of files that the change does not affect.
     pub unaffected_files: usize,
+    /// The words of these files.
+    pub(crate) unrecorded_words: FileWords,
 }
 
 impl RecordedVersions {
+    /// Returns whether either version of a file was recorded.
+    pub(crate) fn contains(&self, file: &SourceFile) -> bool {
+        [&self.old, &self.new].iter().any(|version| version.configurations.contains_key(&file.name))
+    }
+
     /// Returns a `Speller`, which restores the letter case of names from both program versions.
     pub(crate) fn speller(&self) -> Speller<'_> {
         Speller { new: &self.new.spellings, old: &self.old.spellings }
@@ -344,7 +353,7 @@ impl ProgramRecorder<'_> {
     /// Records both versions of the files that the change affects. Each file is visited at most three times.
     pub fn record_with_base(&mut self, versions: &Versions) -> RecordedVersions {
         let Versions { old: old_program, new: new_program } = versions;
-        let (relevance_of, changed_words) = file_relevance(self, versions);
+        let (relevance_of, changed_words, unrecorded_words) = file_relevance(self, versions);
         let relevance = |file: &SourceFile| relevance_of.get(&file.name).copied().unwrap_or(Relevance::Changed);
 
         let adapt =
@@ -380,7 +389,7 @@ impl ProgramRecorder<'_> {
                 adapt(file, view, library, units);
                 units.iter_mut().for_each(|unit| share_statements(unit, &units_now));
             };
-        let (mut recorded_before, _) = self.record_files(
+        let (mut recorded_before, old_project) = self.record_files(
             old_program,
             Some(&recorded_now),
             &relevance,
@@ -398,9 +407,11 @@ impl ProgramRecorder<'_> {
             old: recorded_before,
             new: recorded_now,
             project,
+            old_project,
             has_changed_file,
             has_unchanged_file: !relevance_of.is_empty(),
             unaffected_files: unaffected_count,
+            unrecorded_words,
         }
     }
 }

@@ -73,13 +73,13 @@ pub(super) fn dummies(tree: &Tree, unit: UnitId) -> Vec<String> {
 }
 
 /// The context for recording the statements of a file.
-pub(super) struct FileRecorder<'t> {
+pub(crate) struct FileRecorder<'t> {
     pub tree: &'t Tree,
     pub resolved: &'t Resolved,
     /// The paths of the file and of its included files, in the order of their texts.
     paths: Vec<Arc<PathBuf>>,
     /// The preprocessor branches of each of these files, which are found on first use.
-    pub branches: Vec<OnceCell<Branches>>,
+    pub(super) branches: Vec<OnceCell<Branches>>,
     /// The interned strings of all array uses in the file.
     pub texts: Interner<str>,
     /// The interned subscripts and array bounds.
@@ -89,7 +89,7 @@ pub(super) struct FileRecorder<'t> {
 }
 
 impl<'t> FileRecorder<'t> {
-    pub(super) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
+    pub(crate) fn new(tree: &'t Tree, resolved: &'t Resolved) -> Self {
         let texts = Interner::default();
         let subscripts = Interner::default();
         let bounds = Interner::default();
@@ -99,7 +99,7 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Returns the name of the derived type whose definition contains a statement.
-    pub(super) fn defined_type(&self, id: StatementId) -> Option<&'t str> {
+    pub(crate) fn defined_type(&self, id: StatementId) -> Option<&'t str> {
         let ScopeKind::Type(construct) = self.resolved.scope_kind(self.resolved.scope_of(id)) else { return None };
         let header = &self.tree.statements[*self.tree.constructs[construct].headers.first()?].kind;
         let (StatementKind::DerivedType { name, .. } | StatementKind::Structure { name: Some(name), .. }) = header
@@ -109,17 +109,17 @@ impl<'t> FileRecorder<'t> {
         Some(self.text(name.name))
     }
 
-    pub(super) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
+    pub(crate) fn context(&self, statement: StatementId) -> ExpressionContext<'t> {
         ExpressionContext { tree: self.tree, resolved: self.resolved, statement }
     }
 
-    pub(super) fn provenance(&self, span: Span) -> Provenance {
+    pub(crate) fn provenance(&self, span: Span) -> Provenance {
         let (_, start, end) = self.tree.source.texts.locate(span);
         let path_index = self.tree.source.texts.index_at(span.start);
         Provenance { path: Arc::clone(&self.paths[path_index]), start, end }
     }
 
-    pub(super) fn text(&self, name: Name) -> &'t str {
+    pub(crate) fn text(&self, name: Name) -> &'t str {
         self.tree.names.text(name)
     }
 
@@ -129,12 +129,12 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Returns the entity that a name denotes in a statement.
-    pub(super) fn symbol(&self, id: StatementId, name: Name) -> Option<&'t Symbol> {
+    pub(crate) fn symbol(&self, id: StatementId, name: Name) -> Option<&'t Symbol> {
         Some(self.resolved.symbol(self.resolved.symbol_at(id, name)?))
     }
 
     /// Returns the qualified name of the array that a symbol denotes.
-    pub(super) fn array_name(&self, id: SymbolId) -> String {
+    pub(crate) fn array_name(&self, id: SymbolId) -> String {
         let symbol = self.resolved.symbol(id);
         let name = self.text(symbol.name);
         if symbol.declaration_span.is_none()
@@ -209,7 +209,7 @@ impl<'t> FileRecorder<'t> {
         shapes.into_iter().filter_map(|(entity, shape)| self.declaration(id, entity, shape)).collect()
     }
 
-    fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
+    pub(crate) fn declaration(&self, id: StatementId, entity: &Entity, shape: &ArraySpec) -> Option<ArrayDeclaration> {
         let name = entity.name.name;
         let evaluate =
             |dimension| SymbolicSubscript::from_dimension(dimension, &|bound| sum_of(bound, self.context(id)));
@@ -330,7 +330,7 @@ impl<'t> FileRecorder<'t> {
     }
 
     /// Returns the normalised text of a statement without the spans in `masked_spans`.
-    pub(super) fn unmasked_text(&self, id: StatementId, mut masked_spans: Vec<Span>) -> Vec<u8> {
+    pub(crate) fn unmasked_text(&self, id: StatementId, mut masked_spans: Vec<Span>) -> Vec<u8> {
         let source = &self.tree.source;
         let Some(statement) = source.statements.get(id.index()) else { return Vec::new() };
         masked_spans.sort_unstable();
@@ -383,7 +383,7 @@ fn declaration_kind(symbol: &Symbol, shape: &ArraySpec) -> DeclarationKind {
 
 /// Returns a short description of a statement, such as `b=`, `call step` or `do`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "heads only help to match statements")]
-pub(super) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> String {
+pub(crate) fn statement_head(kind: &StatementKind, file: &FileRecorder<'_>) -> String {
     let path = |reference: &Reference| file.path(&reference.parts);
     match kind {
         StatementKind::Assignment { target, .. } => format!("{}=", path(target)),

@@ -99,6 +99,19 @@ impl OperatorSum {
         OperatorSum { terms: self.terms.iter().map(|term| Term::new(term.factor, term.operators.clone())).collect() }
     }
 
+    /// Adds up the terms that differ only in their numbers. Returns `None` if all terms cancel, or on overflow.
+    pub fn with_like_terms_combined(&self) -> Option<Self> {
+        let mut terms: Vec<Term> = Vec::new();
+        for term in &self.terms {
+            match terms.iter_mut().find(|other| other.operators == term.operators && other.names == term.names) {
+                Some(like_term) => like_term.factor = like_term.factor.plus(term.factor)?,
+                None => terms.push(term.clone()),
+            }
+        }
+        terms.retain(|term| term.factor != Rational::ZERO);
+        (!terms.is_empty()).then_some(OperatorSum { terms })
+    }
+
     /// Returns the loop variable that the operators in a dimension (from 1) follow, if there is such an operator.
     pub fn direction(&self, dimension: usize) -> Option<Direction> {
         self.operators().find(|operator| operator.dimension == dimension).map(|operator| operator.direction)

@@ -7,6 +7,7 @@
 //!
 //! - *configuration*: one setting of the preprocessor's macros. A view shows one; [`FileView::configurations`] returns
 //!   the others, and [`analyse_branches`] merges their findings;
+//! - *fragment*: a source file that is analysed only through the files that include it, its *hosts* ([`Fragments`]);
 //! - *overlay*: a text that replaces the contents of a file, such as an unsaved editor buffer or standard input;
 //! - *program*: a set of files with the names under which they are compared with another version, in a directory or a
 //!   git revision ([`program`]).
@@ -23,6 +24,7 @@ mod driver;
 mod expansion;
 pub mod files;
 mod forms;
+mod fragments;
 mod front_end;
 mod git;
 mod header_search;
@@ -59,6 +61,7 @@ pub use driver::{Driver, FileFailure, OtherFiles};
 pub use expansion::ExpansionCommand;
 pub use files::Files;
 pub use forms::{FixedLineLength, GlobOverrides, PerFileSettings};
+pub use fragments::{FragmentSearch, Fragments};
 pub use header_search::HeaderSearch;
 pub(crate) use layout::ProgramLayout;
 pub use line_length::is_long_line;

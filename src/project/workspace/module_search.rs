@@ -100,8 +100,22 @@ impl<'o> ModuleSearch<'o> {
     /// Returns the files that a file includes directly or indirectly, according to a quick scan of its text.
     pub fn included_files(&self, path: &Path, bytes: &[u8]) -> HashSet<PathBuf> {
         let mut files = HashSet::new();
-        self.record_uses(&self.source(path), path, &QuickScan::from_text(bytes), &mut HashSet::new(), &mut files);
+        self.record_uses(
+            &self.source(path),
+            path,
+            &QuickScan::from_include_lines(bytes),
+            &mut HashSet::new(),
+            &mut files,
+        );
         files
+    }
+
+    /// Returns the modules that a file uses, according to a quick scan of its text and included files.
+    pub(super) fn used_modules(&self, path: &Path) -> HashSet<String> {
+        let scan = QuickScan::from_text(&self.options.files.read(path).unwrap_or_default());
+        let mut modules = HashSet::new();
+        self.record_uses(&self.source(path), path, &scan, &mut modules, &mut HashSet::new());
+        modules
     }
 
     /// Returns a file's module summaries in the primary configuration, followed by the summaries merged over all

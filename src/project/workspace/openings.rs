@@ -47,6 +47,20 @@ impl QuickScan {
         scan
     }
 
+    /// Scans only the lines with the word INCLUDE, which suffices for `included_names`.
+    pub(super) fn from_include_lines(text: &[u8]) -> QuickScan {
+        let lower_case = text.to_ascii_lowercase();
+        let mut lines = Vec::new();
+        let mut end = 0;
+        while let Some(distance) = memmem::find(&lower_case[end..], INCLUDE) {
+            let word = end + distance;
+            let start = memchr::memrchr(b'\n', &text[..word]).unwrap_or(0);
+            end = memchr::memchr(b'\n', &text[word..]).map_or(text.len(), |length| word + length);
+            lines.extend_from_slice(&text[start..end]);
+        }
+        QuickScan::from_text(&lines)
+    }
+
     /// Records the kinds of statement that may begin at the start of `text`, possibly after a label.
     fn record_statement(&mut self, text: &[u8]) {
         let text = cuda_conditional_code(text.trim_ascii_start()).unwrap_or(text);

@@ -13,7 +13,7 @@ use super::Driver;
 use super::discovery::{self, Exclusions};
 use super::line_length::Tails;
 use super::revision::{MAX_INCLUDE_BYTES, Revision};
-use super::{SourceOptions, files};
+use super::{FragmentSearch, SourceOptions, files};
 
 /// A file of a program.
 #[derive(Clone, Debug)]
@@ -28,6 +28,8 @@ pub struct SourceFile {
 #[derive(Clone, Debug)]
 pub struct Program {
     pub files: Vec<SourceFile>,
+    /// The source files that are compared only through the `files` that include them.
+    fragments: Vec<SourceFile>,
     pub options: SourceOptions,
     /// The git revision from which the program is read, if any.
     pub revision: Option<Revision>,
@@ -38,7 +40,13 @@ pub struct Program {
 impl Program {
     /// Creates a program whose files are named relative to a directory.
     fn relative_to_directory(files: Vec<PathBuf>, options: &SourceOptions, directory: &Path) -> Self {
-        let mut program = Program { files: Vec::new(), options: options.clone(), revision: None, roots: Vec::new() };
+        let mut program = Program {
+            files: Vec::new(),
+            fragments: Vec::new(),
+            options: options.clone(),
+            revision: None,
+            roots: Vec::new(),
+        };
         program.add_files(files, directory);
         program
     }
@@ -48,6 +56,18 @@ impl Program {
         let real_directory = directory.canonicalize().unwrap_or_else(|_| directory.to_path_buf());
         let name = |path: &Path| paths::text(paths::canonical(path).strip_prefix(&real_directory).unwrap_or(path));
         self.files.extend(files.into_iter().map(|path| SourceFile { name: name(&path), path }));
+    }
+
+    /// Replaces the [fragments](super::Fragments) with their hosts, here and in the `project` that this is a part of.
+    fn replace_fragments(&mut self, driver: &Driver, project: Option<&mut Program>) {
+        let all_files = project.as_deref().unwrap_or(self).files.clone();
+        let all_paths = Vec::from_iter(all_files.iter().map(|file| file.path.clone()));
+        let search = FragmentSearch::new(driver, &all_paths, &self.options);
+        for program in [Some(self), project].into_iter().flatten() {
+            let fragments = search.fragments_among(&program.paths());
+            program.fragments = program.files.extract_if(.., |file| fragments.contains(&file.path)).collect();
+            program.files.extend(all_files.iter().filter(|file| fragments.is_added_host(&file.path)).cloned());
+        }
     }
 
     pub fn paths(&self) -> Vec<PathBuf> {
@@ -66,10 +86,13 @@ impl Program {
         majorities.map(|majority| majority as i64).sum::<i64>() > 0
     }
 
-    /// Returns a word from the name of each non-Fortran file that differs between this program and `other`. A source
-    /// file that includes such a file counts as changed too.
+    /// Returns a word from the name of each fragment or non-Fortran file that differs between this program and `other`.
+    /// A source file that includes such a file counts as changed too.
     pub fn changed_includes(&self, other: &Program) -> Vec<String> {
-        let files = self.changed_files(other, &|path| !discovery::is_fortran(path));
+        let fragments = self.fragments.iter().chain(&other.fragments);
+        let names: HashSet<_> = fragments.map(|file| file.path.file_name()).collect();
+        let files =
+            self.changed_files(other, &|path| !discovery::is_fortran(path) || names.contains(&path.file_name()));
         let words: BTreeSet<String> = files.iter().filter_map(|[_, path]| include_word(path)).collect();
         words.into_iter().collect()
     }
@@ -91,7 +114,18 @@ impl Program {
                 pairs.insert(roots.map(|root| root.join(&path)));
             }
         }
-        pairs.retain(|[path, other_path]| files::read(path).ok() != files::read(other_path).ok());
+        let is_changed = |[path, other_path]: &[PathBuf; 2]| files::read(path).ok() != files::read(other_path).ok();
+        pairs.retain(is_changed);
+
+        // The search misses a fragment that is large, or that is named instead of its directory.
+        let found_paths: HashSet<PathBuf> = pairs.iter().map(|[path, _]| paths::canonical(path)).collect();
+        let other_paths: HashMap<_, _> = other.fragments.iter().map(|file| (&file.name, &file.path)).collect();
+        for SourceFile { path, name } in &self.fragments {
+            if is_wanted(path) && !found_paths.contains(&paths::canonical(path)) {
+                let pair = other_paths.get(name).map(|&other_path| [path.clone(), other_path.clone()]);
+                pairs.extend(pair.filter(is_changed));
+            }
+        }
         pairs
     }
 }
@@ -119,6 +153,13 @@ pub struct Versions {
 }
 
 impl Versions {
+    /// Replaces the [fragments](super::Fragments) with their hosts, here and in the whole `project` if that is larger.
+    pub fn replace_fragments(&mut self, driver: &Driver, project: Option<&mut Versions>) {
+        let (old_project, new_project) = project.map(|Versions { old, new }| (old, new)).unzip();
+        self.old.replace_fragments(driver, old_project);
+        self.new.replace_fragments(driver, new_project);
+    }
+
     /// Returns the files of the new version that have the same bytes in the old one.
     pub fn identical_files(&self, driver: &Driver) -> Vec<&SourceFile> {
         let old_paths: HashMap<&String, &PathBuf> =
@@ -152,7 +193,8 @@ impl Versions {
             new.extend(current.removed_sources(projects, named_paths, exclusions));
         }
         [(&self.old, old), (&self.new, new)].map(|(program, mut files)| {
-            let named_files: HashSet<PathBuf> = program.files.iter().map(|file| paths::canonical(&file.path)).collect();
+            let named_files: HashSet<PathBuf> =
+                program.files.iter().chain(&program.fragments).map(|file| paths::canonical(&file.path)).collect();
             files.retain(|path| !named_files.contains(&paths::canonical(path)));
             files
         })
@@ -245,7 +287,7 @@ pub fn versions_from_directory(
             *directory = base_directory;
         }
     }
-    let program = |files, options, roots| Program { files, options, revision: None, roots };
+    let program = |files, options, roots| Program { files, fragments: Vec::new(), options, revision: None, roots };
     Ok(Versions { old: program(programs.0, base_options, roots.0), new: program(programs.1, options.clone(), roots.1) })
 }
 
@@ -277,5 +319,11 @@ fn revision_program(
     let name = |path: &Path| paths::text(path.strip_prefix(&revision.root).unwrap_or(path));
     let sources = revision.sources(named_paths, exclusions);
     let files = sources.into_iter().map(|path| SourceFile { name: name(&path), path }).collect();
-    Program { files, options: revision.source_options(options), revision: Some(revision), roots: Vec::new() }
+    Program {
+        files,
+        fragments: Vec::new(),
+        options: revision.source_options(options),
+        revision: Some(revision),
+        roots: Vec::new(),
+    }
 }

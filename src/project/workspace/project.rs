@@ -1,6 +1,6 @@
 //! The files that are analysed together, with their modules.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::Hasher;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use super::build_description::BuildDescription;
 use super::cache::ResultCache;
 use super::discovery::RealPaths;
+use super::fragments::Fragments;
 use super::layout::ProgramLayout;
 use super::module_search::ModuleSearch;
 use super::options::SourceOptions;
@@ -42,6 +43,7 @@ pub struct Project {
     paths: Vec<PathBuf>,
     /// Further files of the same program. They contribute facts, but a run does not report on them.
     other_paths: Vec<PathBuf>,
+    fragments: Fragments,
     cache: Option<ResultCache>,
     /// The project's file paths with symbolic links resolved, computed on first use.
     real_paths: OnceLock<HashSet<PathBuf>>,
@@ -94,6 +96,7 @@ impl Project {
             options,
             paths: paths.to_vec(),
             other_paths: Vec::new(),
+            fragments: Fragments::default(),
             cache: None,
             real_paths: OnceLock::new(),
             resolver: Mutex::default(),
@@ -114,6 +117,16 @@ impl Project {
     #[must_use]
     pub(super) fn with_other_paths(self, other_paths: Vec<PathBuf>) -> Project {
         Project { other_paths, ..self }
+    }
+
+    /// Records the files that are analysed only through their hosts.
+    #[must_use]
+    pub fn with_fragments(self, fragments: Fragments) -> Project {
+        Project { fragments, ..self }
+    }
+
+    pub fn fragments(&self) -> &Fragments {
+        &self.fragments
     }
 
     /// Lets the analyses of this project reuse results. This must be the last step in building the project.
@@ -263,12 +276,19 @@ impl Project {
         fingerprint(&prescan_like(first, configuration, path, bytes, &options))
     }
 
-    /// Returns a copy of the project in which one file has a different text.
-    pub(super) fn with_text(&self, path: &Path, text: &[u8]) -> Project {
-        let (path, text) = (path.to_path_buf(), text.to_vec());
-        let overlay = move |requested_path: &Path| (requested_path == path).then(|| text.clone());
-        let files = self.options.files.clone().with_overlay(overlay);
-        Project::new(&[], Vec::new(), SourceOptions { files, ..self.options.clone() })
+    /// Returns a copy of the project in which some files have other texts. The modules are not indexed again, so names
+    /// resolve correctly only if no declaration has changed.
+    pub fn with_texts(&self, texts: BTreeMap<PathBuf, Vec<u8>>) -> Project {
+        let files = self.options.files.clone().with_overlay(move |path| texts.get(path).cloned());
+        Project {
+            targets: Arc::clone(&self.targets),
+            index: self.index.clone(),
+            merged_index: self.merged_index.clone(),
+            varying_files: self.varying_files.clone(),
+            other_paths: self.other_paths.clone(),
+            inclusions: self.inclusions.clone(),
+            ..Project::new(&self.paths, Vec::new(), SourceOptions { files, ..self.options.clone() })
+        }
     }
 }
 

@@ -362,18 +362,6 @@ impl<'p> FileView<'p> {
         front_end::findings(self.tree(), self.names(), self.project)
     }
 
-    /// Returns whether `edited_text`, a copy of the file with changed comments, has the same statements in every
-    /// configuration when it is read in the same source form. The value of `__LINE__` may differ.
-    pub fn is_same_program(&self, edited_text: &[u8]) -> bool {
-        self.has_same_statements(self.project, edited_text)
-    }
-
-    /// Like `is_same_program`, but `edited_text` replaces the contents of the file at `included_path`, which this file
-    /// includes.
-    pub fn is_same_program_with(&self, included_path: &Path, edited_text: &[u8]) -> bool {
-        self.has_same_statements(&self.project.with_text(included_path, edited_text), self.bytes())
-    }
-
     /// Returns whether another version of the file has the same statements in each configuration of this version. The
     /// values of `__LINE__` and `__FILE__` may differ.
     pub fn is_same_program_as(&self, other: &FileView<'_>) -> bool {
@@ -390,14 +378,16 @@ impl<'p> FileView<'p> {
                 || is_same(self.in_openmp_build().configuration()))
     }
 
-    fn has_same_statements(&self, edited_project: &Project, edited_text: &[u8]) -> bool {
+    /// Returns whether a copy of the file with changed comments has the same statements in every configuration, when it
+    /// is read in the same source form. The value of `__LINE__` may differ.
+    pub fn has_same_statements(&self, edited: &FileView<'_>) -> bool {
         self.configurations().iter().all(|view| {
             let source = &view.tree().source;
             let hash = |project: &Project, bytes: &[u8], line| {
                 project.fingerprint(source, view.configuration(), self.path(), bytes, line)
             };
-            hash(edited_project, edited_text, None) == fingerprint(source)
-                || hash(edited_project, edited_text, Some(0)) == hash(self.project, self.bytes(), Some(0))
+            hash(edited.project, edited.bytes(), None) == fingerprint(source)
+                || hash(edited.project, edited.bytes(), Some(0)) == hash(self.project, self.bytes(), Some(0))
         })
     }
 }

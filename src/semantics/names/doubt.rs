@@ -15,6 +15,8 @@ pub struct UnknownReason {
     pub subject: String,
     /// The missing modules that may declare the item. The list is empty if there is no known candidate.
     pub modules: Vec<String>,
+    /// The modules that were found, but that may lack the part of their source which declares the item.
+    pub incomplete_modules: Vec<String>,
 }
 
 impl Resolved {
@@ -22,7 +24,8 @@ impl Resolved {
     pub fn unknown_reason(&self, tree: &Tree, statement: StatementId, reference: &Reference) -> Option<UnknownReason> {
         let (first, rest) = reference.parts.split_first()?;
         let name = first.name.name;
-        let symbol = self.symbol(self.symbol_at(statement, name)?);
+        let id = self.symbol_at(statement, name)?;
+        let symbol = self.symbol(id);
         if let SymbolKind::AssociateName { statement, index, .. } = symbol.kind {
             let selector = tree.statements[statement].kind.selectors().nth(index as usize)?;
             let ExpressionKind::Reference(selector_reference) = &selector.kind else { return None };
@@ -31,12 +34,22 @@ impl Resolved {
         let spelling = |part: &Part| tree.spelling(statement, part.name);
         let mut path = format!("'{}'", spelling(first));
         if is_undeclared(symbol) {
-            return Some(UnknownReason { subject: path, modules: self.missing_modules(tree, symbol.scope, name) });
+            return Some(self.possible_sources(tree, symbol.scope, Some(name), path));
         }
-        let doubt_of_type = |path: &str, type_name: &str| {
-            let type_name = tree.names.get(type_name);
-            let modules = type_name.map(|name| self.missing_modules(tree, symbol.scope, name));
-            Some(UnknownReason { subject: format!("the type of {path}"), modules: modules.unwrap_or_default() })
+        // The module that declares a variable or a component may have the type from a source that this file lacks.
+        let doubt_of_type = |path: &str, type_name: &str, owner: PlaceholderKey| {
+            let subject = format!("the type of {path}");
+            let mut reason = self.possible_sources(tree, symbol.scope, tree.names.get(type_name), subject);
+            let module = match owner {
+                PlaceholderKey::Component(holder, _) | PlaceholderKey::Extension(holder) => {
+                    self.derived_type(holder).and_then(|table| table.module.as_deref())
+                }
+                PlaceholderKey::Named(_) | PlaceholderKey::Variable(_) => {
+                    self.origin(tree, id).map(|origin| origin.module)
+                }
+            };
+            reason.incomplete_modules.extend(module.map(str::to_owned));
+            Some(reason)
         };
         let (mut type_, mut owner) = (symbol.type_, PlaceholderKey::Variable(name));
         for part in rest {
@@ -44,21 +57,22 @@ impl Resolved {
             let declared_type = type_.and_then(|type_| type_.derived());
             let placeholder = || self.placeholder_types.find(owner);
             let Some(structure) = declared_type.or_else(placeholder) else {
-                return if type_.is_none() { doubt_of_type(&path, "") } else { None };
+                return if type_.is_none() { doubt_of_type(&path, "", owner) } else { None };
             };
             if let Some(table) = self.placeholder_types.table(structure) {
-                return doubt_of_type(&path, &table.name);
+                return doubt_of_type(&path, &table.name, owner);
             }
             match self.member(structure, text) {
                 Member::Component(component, holder) => {
                     if let Some(table) = self.placeholder_types.table(holder) {
-                        return doubt_of_type(&path, &table.name);
+                        return doubt_of_type(&path, &table.name, PlaceholderKey::Extension(structure));
                     }
                     type_ = component.type_;
                     owner = PlaceholderKey::Component(holder, part.name.name);
                 }
                 Member::Doubtful(holder) => {
-                    return doubt_of_type(&path, self.derived_type(holder).map_or("", |table| &table.name));
+                    let type_name = self.derived_type(holder).map_or("", |table| &table.name);
+                    return doubt_of_type(&path, type_name, PlaceholderKey::Extension(holder));
                 }
                 Member::Binding(..) | Member::Absent => return None,
             }
@@ -67,10 +81,11 @@ impl Resolved {
         None
     }
 
-    /// Returns the missing modules from which a name may come. If a USE statement lists the name, returns only that
-    /// statement's module.
-    fn missing_modules(&self, tree: &Tree, scope: ScopeId, name: Name) -> Vec<String> {
-        let mut modules: Vec<String> = Vec::new();
+    /// Returns a reason with the modules from which a name may come. If a USE statement lists the name, no other module
+    /// counts as missing.
+    fn possible_sources(&self, tree: &Tree, scope: ScopeId, name: Option<Name>, subject: String) -> UnknownReason {
+        let mut reason = UnknownReason { subject, modules: Vec::new(), incomplete_modules: Vec::new() };
+        let Some(name) = name else { return reason };
         for id in self.scopes_around(scope) {
             let Some(current_scope) = self.scopes.all.get(id) else { break };
             for (import, target) in current_scope.uses.iter().zip(self.use_targets.get(id).into_iter().flatten()) {
@@ -80,18 +95,22 @@ impl Resolved {
                     UseTarget::External(library) => {
                         library.may_declare_anything().then(|| tree.names.text(import.module))
                     }
-                    UseTarget::Module(module) => self.index.missing_source_of(*module, tree.names.text(*remote)),
+                    UseTarget::Module(module) => {
+                        let remote = tree.names.text(*remote);
+                        reason.incomplete_modules.extend(self.index.incomplete_sources_of(*module, remote));
+                        self.index.missing_source_of(*module, remote)
+                    }
                 };
                 let Some(missing_module) = missing_module.map(str::to_owned) else { continue };
                 if import.remote_by_local.contains_key(&name) {
-                    return vec![missing_module];
+                    return UnknownReason { modules: vec![missing_module], ..reason };
                 }
-                if !modules.contains(&missing_module) {
-                    modules.push(missing_module);
+                if !reason.modules.contains(&missing_module) {
+                    reason.modules.push(missing_module);
                 }
             }
         }
-        modules
+        reason
     }
 }
 

@@ -4,8 +4,8 @@ use std::borrow::Cow;
 
 use super::identifier::is_word_byte;
 use crate::c_comments;
-use crate::classes::first_nonblank;
-use crate::cook::LexicalContext;
+use crate::classes::{first_nonblank, trim_end};
+use crate::cook::{CookingEnd, LexicalContext};
 use crate::prescan::{Prescanner, ScanFrame};
 use crate::prescanned::SourceForm;
 use crate::span::Span;
@@ -74,12 +74,32 @@ impl Prescanner<'_> {
         is_lost
     }
 
-    /// Removes a trailing backslash from a line of code and returns whether there was a backslash. The next line then
-    /// continues this line directly, whatever its columns.
-    pub(crate) fn strip_splice<'l>(&self, text: &'l [u8]) -> (&'l [u8], bool) {
-        match text.strip_suffix(b"\\") {
-            Some(code) if self.preprocessor.is_preprocessed => (code, true),
-            _ => (text, false),
+    /// Processes the statement text of a line. Also returns whether a final backslash joins the next line to it. That
+    /// line then continues this one directly, whatever its columns.
+    ///
+    /// A build may preprocess any file, so a backslash that cannot be Fortran joins lines whatever the file's name.
+    pub(crate) fn feed_to_splice(&mut self, text: &[u8], offset: u32) -> (CookingEnd, bool) {
+        let Some(code) = trim_end(text).strip_suffix(b"\\") else { return (self.feed(text, offset), false) };
+        let ending = self.feed(code, offset);
+        if ending != CookingEnd::End {
+            return (ending, false);
         }
+
+        let may_be_fortran = match self.cooker.context {
+            // In fixed form, a line may end in the edit descriptor of `FORMAT (A,\)`.
+            LexicalContext::Code => self.form == SourceForm::Fixed && self.cooker.is_format(),
+            // In free form, only an ampersand continues a character constant.
+            LexicalContext::Quoted(_) => self.form == SourceForm::Fixed,
+            LexicalContext::Hollerith(_) => true,
+        };
+        if !may_be_fortran || self.is_certain_splice(text) {
+            return (ending, true);
+        }
+        (self.feed(&text[code.len()..], offset + code.len() as u32), false)
+    }
+
+    /// Returns whether a text ends in a backslash and optional blanks, in a file that is known to be preprocessed.
+    pub(crate) fn is_certain_splice(&self, text: &[u8]) -> bool {
+        self.preprocessor.is_preprocessed && trim_end(text).ends_with(b"\\")
     }
 }

@@ -16,6 +16,7 @@ mod tests;
 pub(crate) use inactive::comment_sign_offset;
 pub use inactive::{comment_lines_in_includers, inactive_specifications, may_have_checked_comments};
 pub use lines::CommentLines;
+pub(crate) use position::unit_at;
 pub use position::{denote_finding, finding, name_span, span_of, whole_span};
 pub use regions::{DeclaredRegion, ModuleRegions, RegionScopes, RegionSource, RegionsByFile};
 pub(crate) use stranded::stranded_message;
@@ -27,27 +28,25 @@ use camfort_math::Budget;
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::Resolved;
 use camfort_source::Span;
-use camfort_syntax::{ConstructKind, Statement, StatementId, StatementKind, Tree, UnitId};
+use camfort_syntax::{ConstructKind, Statement, StatementId, Tree, UnitId};
 
 use super::computations::{has_specifiable_operands, statements_on_line};
 use super::rules;
 use super::spec::{
-    MAX_EXPANSION_STEPS, OldSpelling, ParsedSpecification, Region, Specification, SpecificationLine, SpecificationText,
-    SpelledName, is_declaration, misspelt_keyword, parse, parse_without_operators, specification_texts,
+    CommentText, MAX_EXPANSION_STEPS, OldSpelling, ParsedSpecification, Region, Specification, SpecificationLine,
+    SpecificationText, SpelledName, is_declaration, misspelt_keyword, parse, parse_without_operators,
+    specification_texts,
 };
-use position::{comment_texts, statement_below, unit_at};
+use position::{comment_texts, statement_below};
 use regions::RegionDeclarations;
 
 /// The message for a specification above a line that it cannot describe.
 pub(crate) const NO_COMPUTATION: &str = "The next statement contains no array computation";
 
-const NOT_PARSED: &str = "The specification cannot be checked, because the next statement could not be parsed";
-
 /// The reason why a specification cannot be attached to the next statement.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum AttachmentError {
     NoStatement,
-    NotParsed,
     NoComputation,
 }
 
@@ -55,7 +54,6 @@ impl AttachmentError {
     fn message(self) -> &'static str {
         match self {
             AttachmentError::NoStatement => "No statement follows this specification",
-            AttachmentError::NotParsed => NOT_PARSED,
             AttachmentError::NoComputation => NO_COMPUTATION,
         }
     }
@@ -79,6 +77,16 @@ pub struct AttachedSpecification {
     pub old_spellings: Vec<OldSpelling>,
 }
 
+/// A specification that is malformed, or above no computation.
+#[derive(Clone, Debug)]
+pub struct UnusableSpecification {
+    pub text: SpecificationText,
+    /// The index of its finding in [`Specifications::findings`].
+    pub finding_index: usize,
+    /// The statement below it, unless it is malformed or at the end of the file.
+    pub next: Option<StatementId>,
+}
+
 /// The stencil specifications and region declarations in the comments of a file.
 #[derive(Clone, Debug, Default)]
 pub struct Specifications {
@@ -88,8 +96,7 @@ pub struct Specifications {
     pub regions: RegionDeclarations,
     /// The findings about malformed and unattached comments.
     pub findings: Vec<Finding>,
-    /// The specifications that are malformed or above no computation, each with the index of its finding.
-    pub unusable: Vec<(usize, SpecificationText)>,
+    pub unusable: Vec<UnusableSpecification>,
     /// The number of `stencil` and `access` specifications that are malformed or unattached.
     pub invalid_count: usize,
 }
@@ -161,7 +168,8 @@ fn read_comment(
             result.findings.push(*finding);
             // Only its author can correct a declaration, or tell prose from a specification.
             if !is_declaration(&text.text) && text.is_specification() {
-                result.unusable.push((result.findings.len() - 1, text));
+                let finding_index = result.findings.len() - 1;
+                result.unusable.push(UnusableSpecification { text, finding_index, next: None });
             }
             return;
         }
@@ -191,15 +199,31 @@ fn read_comment(
             Err(reason) => {
                 let message = stranded_message(tree, resolved, next, &specification)
                     .unwrap_or_else(|| reason.message().to_owned());
-                let mut finding = finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message);
-                if reason == AttachmentError::NotParsed {
-                    finding.set_help("correct the statement first, or `infer --update` will delete this comment");
-                }
-                result.findings.push(finding);
-                result.unusable.push((result.findings.len() - 1, text));
+                let finding_index = result.findings.len();
+                result.findings.push(finding(tree, &rules::UNATTACHED_SPECIFICATION, whole_span(&text), message));
+                let next = (reason == AttachmentError::NoComputation).then_some(next);
+                result.unusable.push(UnusableSpecification { text, finding_index, next });
             }
         },
     }
+}
+
+/// Reads the text of one specification as if it were in the last comment above a statement. Its positions mean nothing.
+pub(crate) fn attach_text(
+    scopes: &RegionScopes<'_>,
+    statement: StatementId,
+    text: &str,
+) -> Option<AttachedSpecification> {
+    let line = format!("= {text}");
+    let comment =
+        CommentText { text: line.as_bytes(), start: 0, has_own_line: true, statements_before: statement.raw() };
+    let text = specification_texts(&[comment]).pop()?;
+    let unit = unit_at(scopes.tree, statement);
+    let order = usize::MAX;
+    let ParsedSpecification { line, old_spellings } = parse_in_scope(scopes, &text, unit, order).ok()?;
+    let SpecificationLine::Specification(specification) = line else { return None };
+    let construct_end = attachment_target(scopes.tree, statement).ok()?;
+    Some(AttachedSpecification { specification, text, statement, construct_end, unit, order, old_spellings })
 }
 
 /// Parses a comment in `unit` that follows `order` others, or returns the finding for a malformed one.
@@ -234,9 +258,8 @@ fn parse_in_scope(
 /// Checks that a specification can be attached to the line that a statement begins. Returns the last statement of the
 /// DO, FORALL or WHERE construct that it opens, if any.
 fn attachment_target(tree: &Tree, next: StatementId) -> Result<Option<StatementId>, AttachmentError> {
-    let Some(statement) = tree.statements.get(next) else { return Err(AttachmentError::NoStatement) };
-    if let StatementKind::Unparsed(_) = statement.kind {
-        return Err(AttachmentError::NotParsed);
+    if tree.statements.get(next).is_none() {
+        return Err(AttachmentError::NoStatement);
     }
     let may_read =
         |statement: &Statement| assignment_of(&statement.kind).is_some() || has_specifiable_operands(&statement.kind);

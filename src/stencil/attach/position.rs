@@ -46,7 +46,7 @@ pub(super) fn statement_below(comments: &[CommentText<'_>], text: &Specification
 }
 
 /// Returns the program unit that contains a comment directly above the statement `next`.
-pub(super) fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
+pub(crate) fn unit_at(tree: &Tree, next: StatementId) -> Option<UnitId> {
     let unit = tree.unit_of.get(next).copied().flatten()?;
     let program_unit = &tree.units[unit];
     if program_unit.opening == Some(next) { program_unit.parent } else { Some(unit) }

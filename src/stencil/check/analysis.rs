@@ -11,7 +11,7 @@ use camfort_syntax::nesting::Omission;
 
 use super::input::{CheckInput, CheckedFile, ClaimFilter};
 use super::missing::MissingSpecifications;
-use super::verdict::{SpecificationVerdicts, Verdict};
+use super::verdict::{SpecificationVerdicts, StaleClaim, Verdict};
 use crate::attach::specified_spans;
 use crate::builds::{Combinations, has_conditional_code, is_auxiliary};
 use crate::computations::FileReadSummaries;
@@ -156,6 +156,11 @@ impl Check {
         others.into_iter().for_each(|outcome| merged.verdicts.add_configuration(view, outcome.verdicts));
         if !self.stencils.options.paper {
             merged.add_combinations(view, analyse);
+        }
+        // A comment that one configuration skips is stale only if all do, which the merged findings show.
+        for finding in merged.findings.iter().filter(|finding| finding.rule == &rules::INACTIVE_SPECIFICATION) {
+            let comment = StaleClaim { line: finding.location.start.line, array: None };
+            merged.verdicts.stale_claims.insert((finding.location.path.clone(), comment));
         }
         merged
     }

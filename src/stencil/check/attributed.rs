@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use camfort_diagnostics::Finding;
 use camfort_syntax::StatementId;
 
+use super::gaps::Evidence;
 use super::verdict::StaleClaim;
 use crate::spec::Region;
 
@@ -58,6 +59,7 @@ pub(super) struct AttributedFinding {
     pub stale_claims: Vec<(PathBuf, StaleClaim)>,
     /// The index of a finding that the same edit of the code explains. The findings of one edit all have the same.
     pub cause: Option<usize>,
+    pub evidence: Evidence,
     /// Whether the finding only says that an operator is not checked.
     pub is_unchecked_operator: bool,
 }
@@ -78,6 +80,7 @@ impl AttributedFinding {
             edits: CommentEdits::new(),
             stale_claims: Vec::new(),
             cause: None,
+            evidence: Evidence::default(),
             is_unchecked_operator: false,
         }
     }

@@ -10,6 +10,8 @@ use camfort_solve::{Answer, Solver};
 use super::attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use super::claim::{Claim, DenotedClaim};
 use super::conformance::Violation;
+use super::gaps::Evidence;
+use super::proposed::would_hold;
 use super::repair::{CheckedGroup, CheckedStatement};
 use super::{
     CheckInput, CheckRequest, ClaimFilter, StaleClaim, Verdict, claim, clash, comments, conformance, finding, fix,
@@ -103,6 +105,13 @@ impl<'s, 'c> Checker<'s, 'c> {
         self.record_group(first.computation, group);
     }
 
+    /// Excludes the claims on an array from the search for repair hints.
+    pub(super) fn forget_checked(&mut self, Claim { computation, array, .. }: Claim<'_>) {
+        if let Some(statement) = self.checked_statements.get_mut(&(computation.id(), computation.is_detailed)) {
+            statement.groups.retain(|group| group.array != Some(array.index));
+        }
+    }
+
     fn record_group(&mut self, computation: &'s Computation, group: CheckedGroup<'s>) {
         let empty_record = CheckedStatement { computation, groups: Vec::new() };
         self.checked_statements
@@ -166,6 +175,7 @@ impl<'s, 'c> Checker<'s, 'c> {
                     let violated_claims = violations.iter().map(|&(index, _)| group.consistent[index].claim);
                     let stale = |claim: Claim<'_>| StaleClaim::new(tree, &claim.attached.text, Some(claim.variable));
                     entry.stale_claims = violated_claims.map(stale).collect();
+                    entry.evidence = Evidence::new(&violated_claim.claim, violation, verdict);
                 }
                 let blamed_on_code = if rule == &rules::MALFORMED_SPECIFICATION { None } else { Some(violation) };
                 self.record_checked(&remaining_claims, blamed_on_code);
@@ -291,15 +301,11 @@ impl<'s, 'c> Checker<'s, 'c> {
         let location = || self.input.statement_location(claim.computation.statement);
         let given = self.filter.and_then(|filter| filter(&location(), &claim.array.name()));
         let stated = claim.attached.specification.operator();
-        let inferred = || {
-            specifications_of(
-                self.input.scopes.tree,
-                claim.computation,
-                claim.array.index,
-                self.language(group),
-                stated,
-            )
-        };
+        let Claim { computation, array, .. } = claim;
+        let input = CheckInput { computations: std::slice::from_ref(computation), ..self.input };
+        let holds = &|statement, texts: &[String]| would_hold(input, statement, texts);
+        let inferred =
+            || specifications_of(input.scopes.tree, computation, array.index, self.language(group), stated, holds);
         given.filter(|texts| !texts.is_empty()).unwrap_or_else(inferred)
     }
 

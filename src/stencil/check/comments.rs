@@ -10,9 +10,10 @@ use camfort_syntax::Tree;
 use super::attributed::{AttributedFinding, CommentEdit};
 use super::claim::DenotedClaim;
 use super::fix;
+use super::gaps::GapSearch;
 use super::input::{CheckInput, CheckRequest};
 use super::verdict::{CommentLines, StaleClaim};
-use crate::attach::{finding, inactive_specifications, span_of, whole_span};
+use crate::attach::{UnusableSpecification, finding, inactive_specifications, span_of, whole_span};
 use crate::infer::Coverage;
 use crate::infer::{CommentStyle, CoveredArrays, without_covered};
 use crate::rules;
@@ -20,12 +21,16 @@ use crate::spec::{OldSpelling, Region, SpecificationText, is_declaration, shorte
 
 /// Returns the findings for malformed or unattached specification comments, unused region variables (S004) and obsolete
 /// keywords (S017).
-pub(super) fn comment_findings(input: CheckInput<'_>) -> Vec<AttributedFinding> {
+pub(super) fn comment_findings(input: CheckInput<'_>, gaps: &GapSearch<'_>) -> Vec<AttributedFinding> {
     let tree = input.scopes.tree;
     let mut findings: Vec<AttributedFinding> =
         input.specifications.findings.iter().cloned().map(AttributedFinding::unattached).collect();
-    for (index, text) in &input.specifications.unusable {
-        findings[*index].stale_claims.push(StaleClaim::new(tree, text, None));
+    for UnusableSpecification { text, finding_index, next } in &input.specifications.unusable {
+        let entry = &mut findings[*finding_index];
+        match next.and_then(|next| gaps.below_comment(text, next)) {
+            Some(gap) => entry.blame_gap(&gap),
+            None => entry.stale_claims.push(StaleClaim::new(tree, text, None)),
+        }
     }
 
     for (number, attachment) in input.specifications.attached.iter().enumerate() {
@@ -89,14 +94,8 @@ pub(super) fn inactive_branch_findings(
         let is_disabled = disabled_lines(text);
         spans.iter().filter(move |&&span| is_certain || is_disabled(texts.locate(span).1.line))
     });
-    let findings = uncompiled_spans.map(|&span| {
-        let (path, start, _) = texts.locate(span);
-        let claim = (path.to_path_buf(), StaleClaim { line: start.line, array: None });
-        let stale_claims = vec![claim];
-        let finding = finding(tree, &rules::INACTIVE_SPECIFICATION, span, message);
-        AttributedFinding { stale_claims, ..AttributedFinding::unattached(finding) }
-    });
-    (findings.collect(), lines)
+    let findings = uncompiled_spans.map(|&span| finding(tree, &rules::INACTIVE_SPECIFICATION, span, message));
+    (findings.map(AttributedFinding::unattached).collect(), lines)
 }
 
 fn obsolete_keyword_findings<'t>(

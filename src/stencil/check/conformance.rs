@@ -142,11 +142,14 @@ fn described_violation(
         return Some(Violation::Kind);
     }
     let sets = ComparedSets::new(&access.reads, region);
-    // A wrong loop variable also makes the regions differ, so this more specific fault is tested first.
-    if let Some(dimension) = sets.mismatched_dimension(specification.approximation) {
+    let difference = find_difference(&sets, specification.approximation, solver);
+    // A wrong loop variable explains a difference, but is not one by itself: `a(i,:)` includes `a(i,i)`.
+    if difference.is_some()
+        && let Some(dimension) = sets.mismatched_dimension(specification.approximation)
+    {
         return Some(Violation::Direction { dimension });
     }
-    match find_difference(&sets, specification.approximation, solver) {
+    match difference {
         // If the sets agree once all fixed indices count as equal, the offsets are right. The fault is then an index
         // such as the 2 in `a(i,2)`, which has a separate rule.
         Some(Violation::Region { not_allowed, not_read })

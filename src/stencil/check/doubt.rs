@@ -4,8 +4,8 @@
 use camfort_semantics::flow::assignment_of;
 use camfort_semantics::names::UnknownReason;
 use camfort_source::Span;
-use camfort_syntax::visit::walk_references;
-use camfort_syntax::{Reference, StatementId};
+use camfort_syntax::visit::{Access, walk_references};
+use camfort_syntax::{Reference, StatementId, Tree};
 
 use super::claim::{Claim, arrays};
 use super::input::CheckInput;
@@ -81,22 +81,13 @@ pub(super) fn doubt_about_unread(
     // Without its declaration, the array in `b = a` looks like a scalar, and so has no reads.
     in_flow.or_else(|| {
         let mut named_references =
-            references(input, statement).into_iter().filter(|(reference, _)| is_named(reference));
+            references(input.scopes.tree, statement).into_iter().filter(|(reference, _)| is_named(reference));
         named_references.find_map(|(reference, _)| reference_doubt(input, statement, reference)).map(doubt_text)
     })
 }
 
-fn doubt_text(unknown_name: UnknownReason) -> String {
-    let UnknownReason { subject, modules } = unknown_name;
-    let quoted_modules: Vec<String> = modules.iter().map(|module| format!("'{module}'")).collect();
-    match &quoted_modules[..] {
-        [] => format!("{subject} is unknown: no declaration was found"),
-        [module] => format!("{subject} is unknown, because module {module} was not found"),
-        _ => format!(
-            "{subject} is unknown, because modules {} were not found",
-            camfort_source::join_with_and(quoted_modules)
-        ),
-    }
+fn doubt_text(UnknownReason { subject, .. }: UnknownReason) -> String {
+    format!("{subject} is unknown: no declaration was found")
 }
 
 fn left_side<'s>(input: CheckInput<'s>, computation: &Computation) -> Option<&'s Reference> {
@@ -119,8 +110,9 @@ fn find_doubt(
         let symbol = reference.as_name().and_then(|name| input.scopes.resolved.symbol_at(statement, name.name));
         computation.loops.iter().any(|&(loop_variable, _)| Some(loop_variable) == symbol)
     };
-    let references = references(input, statement).into_iter();
-    let mut candidates = references.filter(|(reference, span)| is_candidate(*span) && !is_loop_variable(reference));
+    let references = references(input.scopes.tree, statement).into_iter();
+    let mut candidates =
+        references.filter(|(reference, _)| is_candidate(reference.span()) && !is_loop_variable(reference));
     candidates.find_map(|(reference, _)| reference_doubt(input, statement, reference))
 }
 
@@ -128,15 +120,11 @@ fn reference_doubt(input: CheckInput<'_>, statement: StatementId, reference: &Re
     input.scopes.resolved.unknown_reason(input.scopes.tree, statement, reference)
 }
 
-/// Returns the references in a statement with their spans.
-fn references<'s>(input: CheckInput<'s>, statement: StatementId) -> Vec<(&'s Reference, Span)> {
-    let tree = input.scopes.tree;
+/// Returns the references in a statement, each with the way in which it is accessed.
+pub(super) fn references(tree: &Tree, statement: StatementId) -> Vec<(&Reference, Access)> {
     let mut references = Vec::new();
-    walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, _| {
-        if let (Some(first), Some(last)) = (reference.parts.first(), reference.parts.last()) {
-            let end = last.lists.last().map_or(last.name.span.end, |list| list.span.end);
-            references.push((reference, Span::new(first.name.span.start, end)));
-        }
+    walk_references(&tree.names, &tree.statements[statement].kind, &mut |reference, access| {
+        references.push((reference, access));
     });
     references
 }

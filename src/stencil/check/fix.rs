@@ -5,8 +5,7 @@
 //! findings are merged comment by comment. Each finding then carries the merged change of its comments. This lets any
 //! subset of the fixes be applied together.
 
-use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use camfort_diagnostics::edit::LineChange;
 use camfort_diagnostics::{Fix, Rule};
@@ -14,11 +13,11 @@ use camfort_syntax::{StatementId, Tree};
 
 use super::attributed::{AttributedFinding, CommentEdit, CommentEdits};
 use super::claim::Claim;
-use super::input::CheckInput;
+use super::input::{CheckInput, CheckRequest};
 use crate::attach::{AttachedSpecification, CommentLines, DeclaredRegion, whole_span};
-use crate::infer::{CommentStyle, is_included_or_expanded};
+use crate::infer::{CommentStyle, is_expanded};
+use crate::rules;
 use crate::spec::{CommentLayout, OldSpelling, Specification, SpecificationText, with_variables};
-use crate::{StencilOptions, rules};
 
 /// Returns the edits that remove the array of each given claim from the claim's comment.
 pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> CommentEdits {
@@ -30,22 +29,33 @@ pub(super) fn removal_edits<'s>(claims: impl IntoIterator<Item = Claim<'s>>) -> 
 }
 
 /// Attaches a fix to every finding that can be resolved by editing specification comments.
-pub(super) fn attach_fixes(input: CheckInput<'_>, options: &StencilOptions, findings: &mut [AttributedFinding]) {
+pub(super) fn attach_fixes(input: CheckInput<'_>, request: CheckRequest<'_>, findings: &mut [AttributedFinding]) {
     // Several findings may edit one comment, so each fix uses the merged edits and all agree on the new line. The safe
     // edits are merged separately, because the user may apply only these.
     let all_edits = merged_edits(findings, |_| true);
     let safe_edits = merged_edits(findings, |rule| rule.is_fix_safe);
     let (tree, attachments) = (input.scopes.tree, &input.specifications.attached);
-    let layout = LazyCell::new(|| options.layout(tree.source.texts.root()));
+    let texts = &tree.source.texts;
+    let mut layouts = BTreeMap::new();
     for AttributedFinding { finding, anchor, edits, .. } in findings {
-        let mut anchors = anchor.iter().copied().chain(edits.keys().map(|&number| attachments[number].statement));
-        // A comment above a macro or an included line describes code that is written elsewhere, so it is not edited.
-        if anchors.any(|statement| is_included_or_expanded(tree, statement)) {
+        let Some(anchor) = *anchor else { continue };
+        let text = texts.text_at(input.statement_span(anchor).start);
+        // Only `guard`, which has a filter, checks its edit of an included file with all includers.
+        let is_editable =
+            text.path == finding.location.path && (text.base == texts.root().base || request.filter.is_some());
+        // A comment above a macro or an include line describes code that is written elsewhere.
+        let is_above_its_code = |&number: &usize| {
+            let attachment = &attachments[number];
+            texts.text_at(whole_span(&attachment.text).start).base == text.base
+                && !is_expanded(tree, attachment.statement)
+        };
+        if !is_editable || is_expanded(tree, anchor) || !edits.keys().all(is_above_its_code) {
             finding.fix = None;
             continue;
         }
+        let layout = *layouts.entry(text.base).or_insert_with(|| request.options.layout(text));
         let changes = |merged_edits: &CommentEdits| -> Vec<LineChange> {
-            let changes = edits.keys().filter_map(|&number| comment_change(input, number, merged_edits, *layout));
+            let changes = edits.keys().filter_map(|&number| comment_change(input, number, merged_edits, layout));
             BTreeSet::from_iter(changes).into_iter().collect()
         };
         if let Some(description) = finding.rule.fix
@@ -77,7 +87,7 @@ fn comment_change(
 ) -> Option<LineChange> {
     let attachments = &input.specifications.attached;
     let text = &attachments[number].text;
-    let lines = editable_lines(input.scopes.tree, text)?;
+    let lines = CommentLines::new(&input.scopes.tree.source.texts, text)?;
     let mut texts: Vec<Vec<String>> = lines.specifications.iter().map(|text| vec![text.clone()]).collect();
     let nearby_edits = edits.range(number.saturating_sub(texts.len())..number + texts.len());
     let mut is_edited = false;

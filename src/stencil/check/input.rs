@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use camfort_diagnostics::{Finding, Location, Rule};
+use camfort_project::workspace::FileView;
 use camfort_source::Span;
 use camfort_syntax::StatementId;
 
@@ -20,6 +21,8 @@ pub type ClaimFilter<'o> = dyn Fn(&Location, &str) -> Option<Vec<String>> + 'o;
 /// The options for checking one file.
 #[derive(Clone, Copy)]
 pub struct CheckRequest<'d> {
+    /// The reading of the file to which the input refers.
+    pub view: &'d FileView<'d>,
     /// Whether the statements that show a neighbour must have the specifications that `infer` would write.
     pub require: bool,
     /// Whether to search for changes of the code that would remove the findings.

@@ -54,7 +54,7 @@ pub(crate) fn describe_as_specified(input: CheckInput<'_>, is_detailed: bool) ->
 
 /// Describes an array by the [`interpretation`] of the claims on it, unless their regions hold only under one of its
 /// [`alternatives`].
-fn fitting_description(input: CheckInput<'_>, claims: &[Claim<'_>], budget: &mut Budget) -> Description {
+pub(super) fn fitting_description(input: CheckInput<'_>, claims: &[Claim<'_>], budget: &mut Budget) -> Description {
     let Claim { computation, array: ComputationArray { index, .. }, .. } = claims[0];
     let (array, spelling, [first_read, ..]) = parts_of(&computation.arrays[index]) else {
         return computation.arrays[index].clone();

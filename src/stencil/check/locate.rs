@@ -48,7 +48,11 @@ pub(super) fn locate_claim<'s>(
 
 /// Returns the arrays that have a specification, whether or not it holds.
 pub(crate) fn covered_arrays(input: CheckInput<'_>) -> CoveredArrays {
-    arrays_of_claims(located_claims(input))
+    let mut arrays = CoveredArrays::new();
+    for claim in located_claims(input) {
+        arrays.entry(claim.computation.id()).or_default().insert(claim.array.name());
+    }
+    arrays
 }
 
 /// Returns the claims of a file whose arrays can be found.
@@ -57,14 +61,6 @@ pub(super) fn located_claims(input: CheckInput<'_>) -> impl Iterator<Item = Clai
         let names = attachment.specification.variables.iter();
         names.filter_map(move |name| locate_claim(input, number, attachment, name).ok())
     })
-}
-
-pub(super) fn arrays_of_claims<'s>(claims: impl Iterator<Item = Claim<'s>>) -> CoveredArrays {
-    let mut arrays = CoveredArrays::new();
-    for claim in claims {
-        arrays.entry(claim.computation.id()).or_default().insert(claim.array.name());
-    }
-    arrays
 }
 
 /// Returns the computations that a comment directly above a statement covers.

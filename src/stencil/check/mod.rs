@@ -20,12 +20,15 @@ mod conformance;
 mod doubt;
 mod finding;
 mod fix;
+mod gaps;
 mod input;
 mod interpret;
 mod locate;
 mod missing;
 mod notation;
+mod proposed;
 mod repair;
+mod results;
 mod sets;
 #[cfg(test)]
 mod tests;
@@ -33,10 +36,9 @@ mod verdict;
 mod weights;
 
 use std::cell::LazyCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use camfort_diagnostics::{Finding, Level, Location, Rule, Suppressions, sort_findings};
-use camfort_semantics::values::ArrayKey;
 use camfort_solve::Solver;
 use camfort_syntax::StatementId;
 
@@ -53,12 +55,13 @@ pub(crate) use interpret::{Descriptions, describe_as_specified, specified_totals
 pub(crate) use locate::covered_arrays;
 pub use notation::offsets_text;
 pub(crate) use notation::union_phrase;
+pub(crate) use proposed::would_hold;
 pub use verdict::{SpecificationVerdicts, StaleClaim, Verdict};
 
 use attributed::AttributedFinding;
-use checker::Checker;
-use claim::Claim;
+use gaps::GapSearch;
 use repair::{CheckedStatement, ConfirmedReads, Conventions, Repairs};
+use results::ClaimResults;
 
 /// Checks the specifications of a file. The findings of the front end are included, so that `allow` comments apply to
 /// them.
@@ -68,42 +71,8 @@ pub fn check(
     request: CheckRequest<'_>,
     front_end: Vec<Finding>,
 ) -> CheckedFile {
-    let mut checker = Checker::new(input, solver, request);
-    // The verdict on each specification so far. It holds only if some of its claims were checked, and they all hold.
-    let mut verdicts: Vec<Option<Verdict>> = vec![None; input.specifications.attached.len()];
-    // The claims on one array are checked together, because they may repeat or contradict each other.
-    let mut groups: BTreeMap<(ComputationId, ArrayKey, bool), Vec<Claim<'_>>> = BTreeMap::new();
-    for (number, attachment) in input.specifications.attached.iter().enumerate() {
-        for variable in &attachment.specification.variables {
-            match locate::locate_claim(input, number, attachment, variable) {
-                Ok(claim) => {
-                    let key = (claim.computation.id(), claim.array.key().clone(), claim.computation.is_detailed);
-                    groups.entry(key).or_default().push(claim);
-                }
-                Err(finding) => {
-                    verdicts[number] = verdicts[number].max(Some(Verdict::from_rule(finding.rule)));
-                    checker.record_missing(attachment, variable, &finding);
-                    let mut finding = AttributedFinding::for_statement(*finding, attachment.statement, &[number]);
-                    let claim = StaleClaim::new(input.scopes.tree, &attachment.text, Some(variable));
-                    finding.stale_claims.push(claim);
-                    if finding.finding.rule == &rules::NOT_CHECKED && attachment.specification.operator().is_some() {
-                        finding.mark_as_unchecked_operator();
-                    }
-                    checker.findings.push(finding);
-                }
-            }
-        }
-    }
-
-    let covered_arrays = locate::arrays_of_claims(groups.values().flatten().copied());
-    for claims in groups.into_values() {
-        let numbers: Vec<usize> = claims.iter().map(|claim| claim.specification_index).collect();
-        let finding_count = checker.findings.len();
-        let verdict = checker.check_claims(claims.clone());
-        checker.findings[finding_count..].iter_mut().for_each(|finding| record_stale_claims(input, &claims, finding));
-        numbers.into_iter().for_each(|number| verdicts[number] = verdicts[number].max(Some(verdict)));
-    }
-
+    let gaps = GapSearch::new(request.view);
+    let ClaimResults { checker, verdicts, covered_arrays } = ClaimResults::new(input, solver, request, &gaps);
     let mut findings = checker.findings;
     findings.extend(comments::missing_specification_findings(input, &covered_arrays, request));
     // The checked statements refer to their findings by index, so hints are added before any finding is removed.
@@ -116,7 +85,9 @@ pub fn check(
     }
     findings.iter_mut().for_each(|finding| explain_stranded(input, finding));
     findings.extend(front_end.into_iter().map(AttributedFinding::unattached));
-    findings.extend(comments::comment_findings(input));
+    let comment_findings = comments::comment_findings(input, &gaps);
+    let kept_count = comment_findings.iter().filter(|entry| entry.finding.rule == &rules::NOT_CHECKED).count();
+    findings.extend(comment_findings);
     let (inactive_findings, inactive_lines) = comments::inactive_branch_findings(input.scopes.tree, request);
     findings.extend(inactive_findings);
     let findings = apply_suppressions(input, findings, request);
@@ -128,7 +99,7 @@ pub fn check(
     let verdicts = verdicts.into_iter().map(|verdict| verdict.unwrap_or(Verdict::NotChecked));
     let verdicts = SpecificationVerdicts {
         specification_count: verdicts.len() + input.specifications.invalid_count + inactive_lines.len(),
-        invalid_count: input.specifications.invalid_count,
+        invalid_count: input.specifications.invalid_count - kept_count,
         attached: input.specifications.attached.iter().map(location).zip(verdicts).collect(),
         inactive_lines,
         stale_claims: findings.iter().filter(is_error).flat_map(|entry| entry.stale_claims.clone()).collect(),
@@ -147,34 +118,12 @@ pub fn check(
     }
 }
 
-/// Records which of the claims on one array a finding makes stale, unless that is known already: those that its fix
-/// removes, or else all.
-fn record_stale_claims(input: CheckInput<'_>, claims: &[Claim<'_>], entry: &mut AttributedFinding) {
-    let has_operator = claims.iter().any(|claim| claim.attached.specification.operator().is_some());
-    if has_operator && Verdict::from_rule(entry.finding.rule) == Verdict::NotChecked {
-        entry.mark_as_unchecked_operator();
-    }
-    if !entry.stale_claims.is_empty() {
-        return;
-    }
-
-    let is_removed = |claim: &Claim<'_>| {
-        entry
-            .edits
-            .get(&claim.specification_index)
-            .is_some_and(|edit| edit.removed_arrays.contains(&claim.variable.offset))
-    };
-    let removes_none = !claims.iter().any(is_removed);
-    let claims = claims.iter().filter(|claim| removes_none || is_removed(claim));
-    entry.stale_claims =
-        claims.map(|claim| StaleClaim::new(input.scopes.tree, &claim.attached.text, Some(claim.variable))).collect();
-}
-
 /// Replaces the message of a finding if an edit has separated its specification from the statement that it describes.
 fn explain_stranded(input: CheckInput<'_>, entry: &mut AttributedFinding) {
     let rules = [&rules::UNATTACHED_SPECIFICATION, &rules::KIND_DIFFERS, &rules::ARRAY_NOT_READ];
     // If a change of the statement would satisfy the specification, that is the likelier explanation.
-    if input.paper || !rules.contains(&entry.finding.rule) || !entry.finding.suggestions.is_empty() {
+    let has_hint = !entry.finding.suggestions.is_empty() || entry.finding.withheld_replacement.is_some();
+    if input.paper || !rules.contains(&entry.finding.rule) || has_hint {
         return;
     }
     let Some(&number) = entry.edits.keys().next() else { return };
@@ -227,12 +176,8 @@ where
         }
         for number in repairs.finding_indices() {
             let finding = &mut findings[number].finding;
-            repair::attach_hints(input, &hints, finding);
-            if matches!(hints[..], [hint] if !repairs.is_only_repair(hint, &repair_counts)) {
-                finding.has_other_repairs = true;
-                finding.add_remark("The mistake may also lie elsewhere, so --fix-code does not make this change");
-            }
-            coefficient_change.iter().for_each(|edit| repair::attach_coefficient_hint(input, edit, finding));
+            repairs.attach_hints(input, &hints, &repair_counts, finding);
+            coefficient_change.iter().for_each(|edit| repairs.attach_coefficient_hint(input, edit, finding));
         }
     }
     repairable
@@ -278,7 +223,7 @@ fn findings_to_report(
         let is_wanted = |(statement, name): &(StatementId, String)| filter(&input.statement_location(*statement), name);
         findings.retain(|entry| entry.array.as_ref().and_then(is_wanted).is_some());
     }
-    fix::attach_fixes(input, request.options, &mut findings);
+    fix::attach_fixes(input, request, &mut findings);
     let findings = causes::one_for_each_cause(findings);
     let with_subject = |AttributedFinding { mut finding, array, .. }| {
         if let Some((_, name)) = &array {

@@ -21,9 +21,13 @@ impl Solver for ConstantSolver {
     }
 }
 
-/// Checks a loop that has the given specifications above `b(i) = a(i) + a(i-1)`, with a solver that always returns
-/// `answer`.
+/// Checks the loop of [`with_loop`] with a solver that always returns `answer`.
 fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
+    with_loop(comments, |input, request| check(input, &mut ConstantSolver(answer), request, Vec::new()))
+}
+
+/// Analyses a loop that has the given specifications above `b(i) = a(i) + a(i-1)`.
+fn with_loop<R>(comments: &str, action: impl FnOnce(CheckInput<'_>, CheckRequest<'_>) -> R) -> R {
     let text = format!(
         "subroutine s(a, b, n)\ninteger :: n, i\nreal :: a(n), b(n)\ndo i = 2, n\n{comments}b(i) = a(i) + a(i-1)\nend do\nend\n"
     );
@@ -47,6 +51,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
         paper: false,
     };
     let request = CheckRequest {
+        view: &view,
         require: false,
         wants_hints: true,
         options: &crate::StencilOptions::default(),
@@ -57,7 +62,7 @@ fn check_with_answer(comments: &str, answer: Answer) -> CheckedFile {
         is_auxiliary: false,
         filter: None,
     };
-    check(input, &mut ConstantSolver(answer), request, Vec::new())
+    action(input, request)
 }
 
 fn codes(file: &CheckedFile) -> Vec<&'static str> {
@@ -86,4 +91,22 @@ fn it_is_the_solver_who_decides() {
     assert_eq!((codes(&result), result.verdicts.count(Verdict::Holds)), (vec![], 1));
     let result = check_with_answer(CORRECT_SPECIFICATION, Answer::Witness(vec![5]));
     assert_eq!((codes(&result), result.verdicts.count(Verdict::Holds)), (vec!["S010"], 0));
+}
+
+#[test]
+fn a_proposed_text_is_judged_as_a_comment_is() {
+    let region = "stencil backward(depth=1, dim=1) :: a";
+    for (texts, expected) in [
+        (&[region][..], true),
+        (&["stencil 2*interp(dim=1, at=-1/2) :: a", region], true),
+        (&["stencil diff(dim=1, at=-1/2) :: a"], false),
+        (&["stencil forward(depth=1, dim=1) :: a"], false),
+        (&["stencil pointed :: b"], false),
+        (&[&format!("stencil {}backward(depth=1 :: a", "pointed + ".repeat(20))], false),
+        (&[region, region], false),
+    ] {
+        let texts = Vec::from_iter(texts.iter().map(ToString::to_string));
+        let holds = with_loop("", |input, _| would_hold(input, input.computations[0].statement, &texts));
+        assert_eq!(holds, expected, "{texts:?}");
+    }
 }

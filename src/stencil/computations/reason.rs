@@ -49,10 +49,12 @@ pub enum Reason {
     /// The search for reads was cut short, because a statement flows in from too many iterations or the work limit for
     /// the unit was reached.
     SearchLimit,
+    /// `check` rejects the inferred text, which is a fault of this program. An operator gives way to its region.
+    RejectedByCheck,
 }
 
 impl Reason {
-    pub const ALL: [Reason; 22] = [
+    pub const ALL: [Reason; 23] = [
         Reason::AbsoluteOnly,
         Reason::NonNeighbourIndex,
         Reason::SymbolicOffset,
@@ -75,6 +77,7 @@ impl Reason {
         Reason::InsideInclude,
         Reason::ConfigurationsDiffer,
         Reason::SearchLimit,
+        Reason::RejectedByCheck,
     ];
 
     /// Returns the name used in reports, JSON and the survey.
@@ -102,6 +105,7 @@ impl Reason {
             Reason::InsideInclude => "inside-include",
             Reason::ConfigurationsDiffer => "configurations-differ",
             Reason::SearchLimit => "search-limit",
+            Reason::RejectedByCheck => "rejected-by-check",
         }
     }
 
@@ -134,6 +138,9 @@ impl Reason {
             }
             Reason::ConfigurationsDiffer => "the reads depend on which preprocessor branches are compiled",
             Reason::SearchLimit => "the statement depends on too many other assignments",
+            Reason::RejectedByCheck => {
+                "`check` rejects the inferred text, so at most a region is written (please report this)"
+            }
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Changes of one sign, number or name in a formula, and their form in the source.
+//! Changes of one sign, number or name in a formula, and their descriptions. Only a sign has a replacement.
 
 use std::collections::BTreeSet;
 
@@ -26,8 +26,8 @@ pub struct CoefficientChange {
 pub struct TokenEdit {
     /// The sign or the number, or else the term that needs a sign.
     pub span: Span,
-    /// The text that replaces the span, unless there is no simple one.
-    pub replacement: Option<String>,
+    /// The text that replaces the span, if the edit reverses a sign and has a simple form.
+    pub sign_replacement: Option<String>,
     /// The correction as the words after "should": `be '-'`.
     pub correction: String,
     /// The change as a clause: `'6' is changed to '8'`.
@@ -177,7 +177,7 @@ impl Formula {
         let is_written = |sign: u8, origin: u32| source.texts.bytes(Span::new(origin, origin + 1)) == [sign];
         let sign_edit = |origin: u32, replacement: String, correction, clause| TokenEdit {
             span: Span::new(origin, origin + 1),
-            replacement: Some(replacement),
+            sign_replacement: Some(replacement),
             correction,
             clause,
             negates_term: false,
@@ -186,7 +186,7 @@ impl Formula {
             // A unary minus, as in `b(i) = -a(i)`, is removed and does not become a plus.
             [.., (b'=' | b'(' | b',', _), (b'-', origin)] if !is_sum && is_written(b'-', origin) => {
                 let clause = format!("the '-' before {name} is removed");
-                Some(sign_edit(origin, String::new(), "not be here".to_owned(), clause))
+                Some(sign_edit(origin, String::new(), "be removed".to_owned(), clause))
             }
             [.., (sign @ (b'+' | b'-'), origin)] if !is_sum && is_written(sign, origin) => {
                 let (old, new) = if sign == b'+' { ('+', '-') } else { ('-', '+') };
@@ -195,10 +195,10 @@ impl Formula {
             }
             _ => {
                 let negation = if is_sum { format!("-({text})") } else { format!("-{text}") };
-                let replacement = (!statement.from_macro && !text.contains('\n')).then_some(negation);
+                let sign_replacement = (!statement.from_macro && !text.contains('\n')).then_some(negation);
                 Some(TokenEdit {
                     span: node.span,
-                    replacement,
+                    sign_replacement,
                     correction: "be negated".to_owned(),
                     clause: format!("{name} is negated"),
                     negates_term: true,
@@ -233,45 +233,29 @@ fn name_edit(span: Span, old: &str, name: &str, power: i32) -> Option<TokenEdit>
     // The operator may not say which subscripts the other array needs.
     let lacks_subscripts = old.contains('(') && !name.contains('(');
     let shown = if lacks_subscripts { format!("an element of '{new}'") } else { format!("'{new}'") };
-    Some(TokenEdit {
-        span,
-        replacement: if lacks_subscripts { None } else { Some(new) },
-        correction: format!("be {shown}"),
-        clause: format!("'{old}' is changed to {shown}"),
-        negates_term: false,
-    })
+    Some(described_edit(span, old, &shown))
 }
 
-/// Returns the edit that gives a literal or a named constant another magnitude. A literal keeps its kind.
+/// Returns the edit that gives a literal or a named constant another magnitude.
 fn number_edit(span: Span, text: &str, value: Rational) -> Option<TokenEdit> {
-    let (mantissa, suffix) = text
-        .split_at(text.find(|character: char| !character.is_ascii_digit() && character != '.').unwrap_or(text.len()));
-    let is_real = mantissa.contains('.') || suffix.starts_with(|character: char| character.is_ascii_alphabetic());
+    let after_digits = text.trim_start_matches(|character: char| character.is_ascii_digit());
+    let is_real = after_digits.starts_with(|character: char| character == '.' || character.is_ascii_alphabetic());
     // A real in place of an integer would change the type of the expression.
     if !is_real && !value.is_integer() {
         return None;
     }
+    // In Fortran, `1/3` is 0.
+    let new = decimal_text(value).map_or_else(|| value.to_string().replace('/', "./"), |digits| format!("'{digits}'"));
+    Some(described_edit(span, text, &new))
+}
 
-    let has_scale =
-        suffix.split('_').next().is_some_and(|exponent| exponent.contains(|digit| ('1'..='9').contains(&digit)));
-    let point = if !value.is_integer() || !mantissa.contains('.') {
-        ""
-    } else if mantissa.ends_with('.') {
-        "."
-    } else {
-        ".0"
-    };
-    // A named constant has no digits to replace, and those of `1.25e-1` are not its value.
-    let digits = if mantissa.is_empty() || has_scale { None } else { decimal_text(value) };
-    let replacement = digits.map(|digits| format!("{digits}{point}{suffix}"));
-
-    let new_text =
-        replacement.as_ref().map_or(value.to_string().replace('/', "./"), |replacement| format!("'{replacement}'"));
-    Some(TokenEdit {
+/// Returns an edit that is only described. `new` is the phrase for the text that would replace `old`.
+fn described_edit(span: Span, old: &str, new: &str) -> TokenEdit {
+    TokenEdit {
         span,
-        replacement,
-        correction: format!("be {new_text}"),
-        clause: format!("'{text}' is changed to {new_text}"),
+        sign_replacement: None,
+        correction: format!("be {new}"),
+        clause: format!("'{old}' is changed to {new}"),
         negates_term: false,
-    })
+    }
 }

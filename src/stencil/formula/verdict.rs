@@ -216,13 +216,18 @@ impl ArrayWeights<'_> {
             .any(|(_, reading)| weights.disagreement_in(&comparison, reading, budget) == Ok(None))
     }
 
+    /// Returns whether the array is read at a point, even if its weight there is 0.
+    pub(crate) fn is_read(&self, point: &Point) -> bool {
+        self.reads.iter().any(|read| read.offsets == *point)
+    }
+
     pub(super) fn disagreement_in(
         &self,
         comparison: &Comparison<'_>,
         reading: Reading,
         budget: &mut Budget,
     ) -> Result<Option<Disagreement>, Obstacle> {
-        let is_read = |point: &Point| self.reads.iter().any(|read| read.offsets == *point);
+        let is_read = |point: &Point| self.is_read(point);
         for (sums, setting) in &comparison.trials {
             let weights = self.groups_in(reading, setting, budget)?;
             let groups: Vec<WeightGroup> = weights.groups.iter().map(|group| group.merged.clone()).collect();

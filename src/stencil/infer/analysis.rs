@@ -34,6 +34,8 @@ pub struct InferOptions {
     pub omits_pointwise: bool,
     /// The arrays to annotate even if their statements show no neighbour.
     pub requested_arrays: RequestedArrays,
+    /// Whether to report the specifications that are not checked (S018). An update has left these as they were.
+    pub reports_unchecked: bool,
 }
 
 /// The lower-case names of arrays, by the resolved path of a file and the first line of a statement.
@@ -110,7 +112,7 @@ impl Infer {
             early_result.map_or_else(|| self.infer_and_check(view, context, candidates), Traced::into_inner);
         candidates.add(view, &inference);
         let included_insertions = self.agreed_included_insertions(view, context, &mut inference, &checked_file);
-        self.options.filter.apply(view.texts(), &mut inference);
+        self.options.filter.apply(view, &mut inference);
 
         let style = CommentStyle::new(view.tree(), &self.stencils.options);
         let insertions = if checked_file.violated_rules.is_empty() {
@@ -185,7 +187,7 @@ impl Infer {
         let quick_result = self.options.omits_pointwise.then(|| analyse(AnalysisDepth::StencilInference));
         let quick_result = quick_result.filter(|(checked_file, _)| checked_file.verdicts.count(Verdict::Fails) == 0);
         let (mut checked_file, file) = quick_result.unwrap_or_else(|| analyse(AnalysisDepth::Inference));
-        remove_check_only_findings(&mut checked_file);
+        remove_check_only_findings(&mut checked_file, &self.options);
         (self.selected(view, file.inference, &checked_file), checked_file)
     }
 
@@ -269,7 +271,10 @@ impl Infer {
         checked_file: &CheckedFile,
     ) -> Option<Vec<Inclusion>> {
         let style = CommentStyle::new(view.tree(), &self.stencils.options);
-        checked_file.violated_rules.is_empty().then(|| inclusions(view.tree(), inference, &checked_file.covered, style))
+        checked_file
+            .violated_rules
+            .is_empty()
+            .then(|| inclusions(view, inference, &self.options.filter, &checked_file.covered, style))
     }
 
     /// Removes each inferred specification in an included file unless all including files infer the same one. Returns
@@ -307,20 +312,16 @@ impl Infer {
         };
         agreement.withdraw_disputed(tree, agreement.included_computations(view, inference));
 
-        let mut included_files =
-            file_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions));
-        // The lines for included files are not filtered, so they could include comments that the user has excluded.
-        if self.options.filter != InferenceFilter::default() {
-            included_files.clear();
-        }
-        included_files
+        file_inclusions.map_or_else(Vec::new, |inclusions| agreement.insertions(view, &inclusions))
     }
 }
 
 /// Removes the findings that matter only for `check`. For example, a specification in an inactive preprocessor branch
 /// cannot conflict with an inferred one.
-fn remove_check_only_findings(checked_file: &mut CheckedFile) {
-    checked_file.findings.retain(|finding| finding.rule.is_reported_by(Infer::NAME));
+fn remove_check_only_findings(checked_file: &mut CheckedFile, options: &InferOptions) {
+    checked_file.findings.retain(|finding| {
+        finding.rule.is_reported_by(Infer::NAME) || options.reports_unchecked && finding.rule == &rules::NOT_CHECKED
+    });
     checked_file.violated_rules.retain(|rule| rule.is_reported_by(Infer::NAME));
 }
 

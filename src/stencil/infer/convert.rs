@@ -12,7 +12,7 @@ use camfort_math::region::{
 };
 use camfort_project::workspace::OnceMap;
 use camfort_source::Span;
-use camfort_syntax::Tree;
+use camfort_syntax::{StatementId, Tree};
 
 use super::demand::{Demand, DemandFilter, Need};
 use super::operator::{ArrayOperator, OperatorCache, implied_components, with_factors_of, written_operator};
@@ -48,26 +48,34 @@ impl From<&StencilOptions> for Language {
     }
 }
 
-/// Infers the specifications of all computations of a file.
+/// Returns whether the printed specifications of one array would hold above a statement.
+pub(crate) type TextCheck<'c> = dyn Fn(StatementId, &[String]) -> bool + 'c;
+
+/// Infers the specifications of all computations of a file. They are not checked, and so must not be written.
 pub fn infer(tree: &Tree, computations: &[Computation], options: &StencilOptions, cache: &DraftCache) -> Inference {
-    infer_demanded(tree, computations, &Demand::All, false, options, cache)
+    let request = InferenceRequest { demand: &Demand::All, has_builds: false, options, cache, holds: &|_, _| true };
+    infer_demanded(tree, computations, request)
 }
 
-/// Like [`infer`], but may omit the specifications that are not demanded. With `has_builds`, it adds the weaker
-/// alternatives on which preprocessor configurations may agree.
-pub(crate) fn infer_demanded(
-    tree: &Tree,
-    computations: &[Computation],
-    demand: &Demand,
-    has_builds: bool,
-    options: &StencilOptions,
-    cache: &DraftCache,
-) -> Inference {
-    let points = InsertionPoints::new(tree, computations.iter(), options.paper);
-    let mut filter = DemandFilter::new(demand);
+/// The specifications of a file that are wanted, and the way to write them.
+#[derive(Clone, Copy)]
+pub(crate) struct InferenceRequest<'r> {
+    pub demand: &'r Demand,
+    /// Whether to add the weaker alternatives on which preprocessor configurations may agree.
+    pub has_builds: bool,
+    pub options: &'r StencilOptions,
+    pub cache: &'r DraftCache,
+    /// The test that each specification must pass if it may be written.
+    pub holds: &'r TextCheck<'r>,
+}
+
+/// Infers at least the demanded specifications of a file.
+pub(crate) fn infer_demanded(tree: &Tree, computations: &[Computation], request: InferenceRequest<'_>) -> Inference {
+    let points = InsertionPoints::new(tree, computations.iter(), request.options.paper);
+    let mut filter = DemandFilter::new(request.demand);
     let mut inference = Inference::default();
     for computation in computations.iter().rev().filter(|computation| computation.is_root || computation.is_part) {
-        let inferred = infer_computation(tree, computation, &points, &filter, has_builds, options, cache);
+        let inferred = infer_computation(tree, computation, &points, &filter, request);
         filter.record(&inferred);
         inference.computations.push(inferred);
     }
@@ -247,6 +255,12 @@ impl ArrayWriter<'_> {
         (regions, Vec::new())
     }
 
+    /// Returns the replacement for specifications that `check` rejects: the regions if these hold, or else nothing.
+    fn fallback(&self, statement: StatementId, holds: &TextCheck<'_>) -> Vec<InferredSpecification> {
+        let regions = self.regions(ReadPattern::for_array(self.computation, self.index, self.access, self.language));
+        if holds(statement, &texts(&regions)) { regions } else { Vec::new() }
+    }
+
     /// Returns the exact region of the array as an `access`, if the statement assigns a scalar that has a frame. In
     /// another preprocessor configuration, the scalar may feed another array, or none.
     fn region_without_frame(&self) -> Option<InferredSpecification> {
@@ -258,6 +272,10 @@ impl ArrayWriter<'_> {
         let mut regions = self.regions(ReadPattern::for_array(self.computation, self.index, &access, self.language));
         regions.pop().filter(|region| region.approximation == Approximation::Exact)
     }
+}
+
+fn texts(specifications: &[InferredSpecification]) -> Vec<String> {
+    specifications.iter().map(InferredSpecification::text).collect()
 }
 
 /// Returns the specification that states an operator in place of the region of one array.
@@ -302,9 +320,7 @@ fn infer_computation(
     computation: &Computation,
     points: &InsertionPoints<'_>,
     filter: &DemandFilter<'_>,
-    has_builds: bool,
-    options: &StencilOptions,
-    cache: &DraftCache,
+    InferenceRequest { has_builds, options, cache, holds, .. }: InferenceRequest<'_>,
 ) -> InferredComputation {
     let mut inferred = InferredComputation {
         statement: computation.statement,
@@ -312,6 +328,7 @@ fn infer_computation(
         is_root: computation.is_root,
         sources: Vec::new(),
         alternatives: Vec::new(),
+        is_weakened: false,
         parts: computation.parts.clone(),
         insertion_statement: points.insertion_statement(computation.statement).unwrap_or(computation.statement),
         span: tree.statements[computation.statement].span,
@@ -365,6 +382,10 @@ fn infer_computation(
             let open = access.open_subscripts.first().map(|open| (open.reason, open.span));
             let (reason, span) = open.unwrap_or((Reason::AbsoluteOnly, blamed_read(access).unwrap_or(inferred.span)));
             inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span });
+        } else if need == Need::Specifications && !holds(inferred.insertion_statement, &texts(&specifications)) {
+            let (reason, span) = (Reason::RejectedByCheck, inferred.span);
+            inferred.unspecified.push(UnspecifiedArray { variable: variable(), reason, span });
+            lines.extend(writer.fallback(inferred.insertion_statement, holds));
         } else {
             let boundary_subscript =
                 access.boundary_subscript.map(|span| BoundarySubscript { variable: variable(), span });
@@ -402,12 +423,13 @@ pub fn regions_of(access: &ArrayAccess, language: Language) -> Vec<(Approximatio
 
 /// Returns the inferred specifications of the array at a position in a computation, one per line. An operator keeps the
 /// factors of the `stated` one, if it holds with them.
-pub fn specifications_of(
+pub(crate) fn specifications_of(
     tree: &Tree,
     computation: &Computation,
     index: usize,
     language: Language,
     stated: Option<&OperatorSum>,
+    holds: &TextCheck<'_>,
 ) -> Vec<String> {
     let Ok(access) = &computation.arrays[index] else { return Vec::new() };
     let access = access.as_inferred();
@@ -426,7 +448,10 @@ pub fn specifications_of(
             *line = with_operator(line, line.kind, sum);
         }
     }
-    lines.iter().map(InferredSpecification::text).collect()
+    if !holds(computation.statement, &texts(&lines)) {
+        lines = writer.fallback(computation.statement, holds);
+    }
+    texts(&lines)
 }
 
 /// Returns the span of the read to report when an array gets no specification: the first read with only absolute

@@ -1,6 +1,7 @@
 //! Computations in included files. Their comments are inserted only if all including files infer the same
 //! specifications. If the included file is also an input, the specifications inferred for it directly must agree too.
 
+use std::borrow::Cow;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -8,12 +9,12 @@ use std::sync::Arc;
 
 use camfort_diagnostics::edit::LineInsertion;
 use camfort_project::workspace::{FileView, Project};
-use camfort_source::{SourceTexts, Span, contains_word, is_name_byte};
+use camfort_source::{SourceTexts, Span};
 use camfort_syntax::{StatementKind, Tree};
 use rustc_hash::FxHashSet;
 
 use super::insertions::{CommentStyle, CoveredArrays, NewComment, NewComments, laid_out};
-use super::{Inference, InferredComputation, Reason};
+use super::{Inference, InferenceFilter, InferredComputation, Reason};
 use crate::StencilOptions;
 
 /// One inclusion of a file, with the specification comments to insert above each of the file's statements, by line
@@ -24,7 +25,10 @@ pub(super) struct Inclusion {
     path: PathBuf,
     /// The same path with links resolved.
     real_path: PathBuf,
+    /// The comments on which the includers must agree.
     lines: NewComments,
+    /// The comments that pass the user's filter.
+    selected: NewComments,
 }
 
 impl Inclusion {
@@ -32,7 +36,12 @@ impl Inclusion {
     pub(super) fn objection(texts: &SourceTexts, statement: Span) -> Option<Self> {
         let (path, start, _) = texts.locate(statement);
         let lines = [(start.line, NewComment::default())].into();
-        Some(Inclusion { path: path.to_path_buf(), real_path: path.canonicalize().ok()?, lines })
+        Some(Inclusion {
+            path: path.to_path_buf(),
+            real_path: path.canonicalize().ok()?,
+            lines,
+            selected: NewComments::new(),
+        })
     }
 }
 
@@ -42,11 +51,18 @@ pub(super) type Inclusions = Option<Arc<Vec<Inclusion>>>;
 /// Returns the inferred comment lines for a file and for each file that it includes. Arrays that already have a
 /// specification are omitted.
 pub(super) fn inclusions(
-    tree: &Tree,
+    view: &FileView<'_>,
     inference: &Inference,
+    filter: &InferenceFilter,
     covered_arrays: &CoveredArrays,
     style: CommentStyle,
 ) -> Vec<Inclusion> {
+    let mut selection = Cow::Borrowed(inference);
+    if *filter != InferenceFilter::default() {
+        filter.apply(view, selection.to_mut());
+    }
+
+    let tree = view.tree();
     let texts = &tree.source.texts;
     let text_base = |span: Span| texts.text_at(span.start).base;
     let mut starts: BTreeMap<u32, Vec<u32>> = BTreeMap::new();
@@ -66,22 +82,18 @@ pub(super) fn inclusions(
         // Every compiled line gets an entry. An empty one disputes the comment that another includer proposes.
         let line_of = |start: u32| (text.line_at(start - base), NewComment::default());
         let mut lines: NewComments = starts.into_iter().map(line_of).collect();
-        let computations = inference.computations.iter();
-        let file_computations =
-            computations.filter(|computation| text_base(tree.statements[computation.insertion_statement].span) == base);
-        lines.extend(style.comments(tree, file_computations, covered_arrays));
-        Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines })
+        let is_in_text =
+            |found: &&InferredComputation| text_base(tree.statements[found.insertion_statement].span) == base;
+        lines.extend(style.comments(tree, inference.computations.iter().filter(is_in_text), covered_arrays));
+        let selected = style.comments(tree, selection.computations.iter().filter(is_in_text), covered_arrays);
+        Some(Inclusion { path: text.path.clone(), real_path: text.path.canonicalize().ok()?, lines, selected })
     };
     starts.into_iter().filter_map(inclusion).collect()
 }
 
-/// Returns whether a text has a line that may assign sections or shifted arrays to a whole array.
-fn may_assign_sections(text: &[u8]) -> bool {
-    text.split(|&byte| byte == b'\n').any(|line| {
-        let line = line.trim_ascii_start();
-        let after_name = &line[line.iter().take_while(|&&byte| is_name_byte(byte)).count()..];
-        after_name.trim_ascii_start().starts_with(b"=") && (line.contains(&b':') || contains_word(line, b"shift"))
-    })
+/// Returns whether some inclusion of a file has a comment to insert.
+fn has_comment_for(real_path: &Path, inclusions: &[Inclusion]) -> bool {
+    inclusions.iter().any(|inclusion| inclusion.real_path == real_path && !inclusion.selected.is_empty())
 }
 
 /// Returns a test for whether a span of a view lies in a file that is included, by this file or by another.
@@ -160,7 +172,7 @@ impl InclusionAgreement<'_> {
     }
 
     /// Returns the comment lines to insert into the included files that are not themselves input files. If several
-    /// files include the same file, the lines are returned only for the first of them.
+    /// files include the same file, the lines are returned only for the first that has a comment for it.
     pub(super) fn insertions(&self, view: &FileView<'_>, inclusions: &[Inclusion]) -> Vec<IncludedInsertions> {
         let (tree, includer) = (view.tree(), view.path());
         let mut included_files: Vec<IncludedInsertions> = Vec::new();
@@ -168,20 +180,13 @@ impl InclusionAgreement<'_> {
         for Inclusion { path, real_path, .. } in
             inclusions.iter().filter(|inclusion| seen_paths.insert(&inclusion.path))
         {
-            let is_first = self.project.includers(path).first().is_some_and(|first| first == includer);
-            if !is_first || self.project.contains_file(path) {
+            // A header of declarations may have hundreds of includers, none of which has a comment for it.
+            if !has_comment_for(real_path, inclusions) || self.project.contains_file(path) {
                 continue;
             }
-
-            // A header of declarations may have hundreds of includers, none of which has a comment for it.
-            let has_comment = |inclusion: &Inclusion| {
-                inclusion.path == *path && inclusion.lines.values().any(|line| !line.specifications.is_empty())
-            };
-            let may_have_computation = || {
-                view.primary().branch_model().has_code_in(path)
-                    || tree.source.texts.find_by_path(path).is_some_and(|text| may_assign_sections(&text.bytes))
-            };
-            if !inclusions.iter().any(has_comment) && !may_have_computation() {
+            let has_comment =
+                |file: &&PathBuf| (self.inclusions)(file).is_some_and(|found| has_comment_for(real_path, &found));
+            if self.project.includers(path).iter().find(has_comment).is_none_or(|first| first != includer) {
                 continue;
             }
 
@@ -190,8 +195,8 @@ impl InclusionAgreement<'_> {
                 self.project.includers(path).iter().filter_map(|file| (self.inclusions)(file)).collect();
             let all_inclusions = by_includer.iter().flat_map(|inclusions| inclusions.iter()).chain(inclusions);
             let path_inclusions = all_inclusions.filter(|inclusion| inclusion.real_path == *real_path);
-            let mut comments: NewComments = path_inclusions.flat_map(|inclusion| inclusion.lines.clone()).collect();
-            comments.retain(|line, comment| !comment.specifications.is_empty() && self.is_agreed(path, *line));
+            let mut comments: NewComments = path_inclusions.flat_map(|inclusion| inclusion.selected.clone()).collect();
+            comments.retain(|line, _| self.is_agreed(path, *line));
             if let Some(text) = tree.source.texts.find_by_path(path)
                 && !comments.is_empty()
             {

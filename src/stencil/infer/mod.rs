@@ -19,8 +19,8 @@ mod report;
 mod tests;
 
 pub use analysis::{Infer, InferOptions, RequestedArrays};
-pub(crate) use convert::infer_demanded;
-pub use convert::{DraftCache, Language, infer, regions_of, specifications_of, subscript_scheme};
+pub use convert::{DraftCache, Language, infer, regions_of, subscript_scheme};
+pub(crate) use convert::{InferenceRequest, infer_demanded, specifications_of};
 pub(crate) use demand::Demand;
 pub use describe::describe_reads;
 pub use included::IncludedInsertions;
@@ -28,7 +28,7 @@ pub use insertions::{CommentStyle, CoveredArrays, without_covered};
 pub use narrowing::InferenceFilter;
 pub use operator::{ArrayOperator, operator_of};
 pub use outcome::InferOutcome;
-pub use place::{InsertionPoints, is_included_or_expanded};
+pub use place::{InsertionPoints, is_expanded};
 pub(crate) use placement::Coverage;
 pub use placement::{Omission, OmittedArray};
 pub use report::{ComputationRecord, ListedComputation, ReportSelection};
@@ -37,6 +37,7 @@ pub use super::computations::Reason;
 use std::collections::BTreeMap;
 
 use super::computations::{ComputationId, ConstantNames};
+use super::edits::EditKind;
 use super::index_record::IndexRecord;
 use super::spec;
 pub use super::spec::{Approximation, ComputationKind};
@@ -51,6 +52,14 @@ use placement::ArraySource;
 pub struct Inference {
     /// Every computation root of the file, and the parts that may be annotated in place of a root.
     pub computations: Vec<InferredComputation>,
+}
+
+impl Inference {
+    /// Returns the kind of an edit that inserts these specifications.
+    pub fn edit_kind(&self) -> EditKind {
+        let is_checked = !self.computations.iter().any(|computation| computation.is_weakened);
+        if is_checked { EditKind::CheckedComments } else { EditKind::Comments }
+    }
 }
 
 /// A computation root with the specifications of the arrays that it reads.
@@ -89,6 +98,8 @@ pub struct InferredComputation {
     pub reads: Vec<ListedRead>,
     /// The weaker specifications of single arrays, strongest first, for preprocessor configurations that disagree.
     alternatives: Vec<InferredSpecification>,
+    /// Whether one of the `alternatives` or a bound has replaced a specification. Their texts are not checked yet.
+    is_weakened: bool,
     /// The statements that read each array.
     sources: Vec<ArraySource>,
     /// The assignments to the scalars that flow to the statement.
@@ -100,6 +111,11 @@ impl InferredComputation {
         ComputationId { statement: self.statement, is_assignment: self.is_assignment }
     }
 
+    /// Returns the arrays whose inferred specifications `check` has rejected.
+    pub fn rejected(&self) -> impl Iterator<Item = &UnspecifiedArray> {
+        self.unspecified.iter().filter(|array| array.reason == Reason::RejectedByCheck)
+    }
+
     /// Returns the operator of an array, given by its name in any letter case.
     fn operator_of(&self, array: &str) -> Option<&OperatorSum> {
         let names_array =
@@ -109,6 +125,7 @@ impl InferredComputation {
 
     /// Replaces the specifications of one array.
     fn replace_specifications(&mut self, array: &str, replacements: Vec<InferredSpecification>) {
+        self.is_weakened = true;
         self.remove_specifications(|name| name == array);
         let lines = std::mem::take(&mut self.specifications).into_iter().chain(replacements);
         self.specifications = convert::merged_lines(lines.collect());

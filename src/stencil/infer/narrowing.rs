@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use camfort_source::SourceTexts;
+use camfort_project::workspace::FileView;
 
 use super::{Inference, InferredComputation};
 
@@ -11,7 +11,7 @@ use super::{Inference, InferredComputation};
 pub struct InferenceFilter {
     /// A procedure, by its name or as `module::procedure`, in any letter case.
     pub procedure: Option<String>,
-    /// A range of lines in the input file that a computation must overlap.
+    /// A range of lines in the named file that a computation must overlap.
     pub lines: Option<RangeInclusive<u32>>,
     /// An array, as it is spelt in specifications, in any letter case.
     pub array: Option<String>,
@@ -19,8 +19,8 @@ pub struct InferenceFilter {
 
 impl InferenceFilter {
     /// Removes the computations and specifications that the filter excludes from `inference`.
-    pub fn apply(&self, texts: &SourceTexts, inference: &mut Inference) {
-        inference.computations.retain(|computation| self.accepts(texts, computation));
+    pub fn apply(&self, view: &FileView<'_>, inference: &mut Inference) {
+        inference.computations.retain(|computation| self.accepts(view, computation));
         if let Some(array) = &self.array {
             for computation in &mut inference.computations {
                 computation.remove_specifications(|name| !name.eq_ignore_ascii_case(array));
@@ -34,14 +34,14 @@ impl InferenceFilter {
         }
     }
 
-    fn accepts(&self, texts: &SourceTexts, computation: &InferredComputation) -> bool {
+    fn accepts(&self, view: &FileView<'_>, computation: &InferredComputation) -> bool {
         let is_named = |name: &String| {
             let unqualified_name = computation.unit.rsplit("::").next().unwrap_or_default();
             unqualified_name.eq_ignore_ascii_case(name) || computation.unit.eq_ignore_ascii_case(name)
         };
         let overlaps = |lines: &RangeInclusive<u32>| {
-            let (path, start, end) = texts.locate(computation.span);
-            path == texts.root().path && start.line <= *lines.end() && *lines.start() <= end.line
+            let (path, start, end) = view.texts().locate(computation.span);
+            start.line <= *lines.end() && *lines.start() <= end.line && view.is_named_text(path)
         };
         self.procedure.as_ref().is_none_or(is_named) && self.lines.as_ref().is_none_or(overlaps)
     }

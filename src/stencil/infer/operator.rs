@@ -142,9 +142,10 @@ fn derived_operator(
     // In `a(i) = a(i) + a(i-1)`, the neighbour is a running total and not a value of the same field.
     let is_in_place = computation.left.array.as_ref() == Some(&access.array);
     let is_total = |term: &Term| is_in_place && term.derivative() == 0 && term.factor.numer().abs() > 1;
+    let has_false_name = |term: &Term| is_total(term) || term.operators.iter().any(combines_components);
 
     for sum in [&mut sum, &mut plain] {
-        spell_out(sum, rank, |term| is_total(term) || term.operators.iter().any(combines_components))?;
+        *sum = spell_out(sum, formula, measured, has_false_name)?;
         for term in &mut sum.terms {
             term.names = term.names.powers().map(|(name, power)| (formula.spelling_of(name), power)).collect();
         }
@@ -155,17 +156,40 @@ fn derived_operator(
 }
 
 /// Replaces each term whose name would be false with a term for each of its elements. Returns `None` if there are then
-/// too many.
-fn spell_out(sum: &mut OperatorSum, rank: usize, has_false_name: impl Fn(&Term) -> bool) -> Option<()> {
-    for term in std::mem::take(&mut sum.terms) {
-        if has_false_name(&term) {
-            let elements = OperatorSum::from_elements(&term.weights(rank).ok()?).terms;
-            sum.terms.extend(elements.into_iter().map(|element| Term { names: term.names.clone(), ..element }));
+/// too many, or if they do not have the weights of the formula.
+fn spell_out(
+    sum: &OperatorSum,
+    formula: &GridFormula,
+    measured: &ArrayAccess,
+    has_false_name: impl Fn(&Term) -> bool,
+) -> Option<OperatorSum> {
+    let misnamed = Vec::from_iter(sum.terms.iter().filter(|term| !term.is_element() && has_false_name(term)));
+    if misnamed.is_empty() {
+        return Some(sum.clone());
+    }
+
+    let array_weights = formula.weights(measured, StatedNames::default()).ok()?;
+    let mut terms = Vec::new();
+    for term in &sum.terms {
+        let weights = term.weights(measured.default_dimensions.len()).ok()?;
+        // The terms of `a(i-1,2) + a(i,1)` cancel at `a(i,2)`. Only a complete name may have such an unread element, so
+        // these terms are replaced together.
+        let may_cancel = misnamed.iter().any(|other| other.names == term.names)
+            && weights.entries().any(|(point, _)| !array_weights.is_read(&point));
+        if may_cancel || misnamed.contains(&term) {
+            let elements = OperatorSum::from_elements(&weights).terms;
+            terms.extend(elements.into_iter().map(|element| Term { names: term.names.clone(), ..element }));
         } else {
-            sum.terms.push(term);
+            terms.push(term.clone());
         }
     }
-    sum.validate().ok()
+
+    // Like terms must stay apart if they differ in a factor that is not stated, and only the formula shows that. An
+    // example is `a(i,j)` in `c(i)*(a(i,j) + a(i-1,j)) + d(j)*(a(i,j) + a(i,j-1))`.
+    let separate = OperatorSum { terms };
+    let budget = &mut Budget::new(MAX_WEIGHT_STEPS / 10);
+    let mut forms = separate.with_like_terms_combined().into_iter().chain([separate]);
+    forms.find(|form| form.validate().is_ok() && array_weights.agrees_with(form, budget))
 }
 
 /// Gives each operator the loop variable that its dimension follows, and adds `value(dim=…)` for each other dimension

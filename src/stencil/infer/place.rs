@@ -129,11 +129,9 @@ fn generated_starts(tree: &Tree, paper_mode: bool) -> Vec<u32> {
     copies.map(|copies| copies[0]).collect()
 }
 
-/// Returns whether a statement begins in a macro expansion or an included file, and so has no first line in the input
-/// file.
-pub fn is_included_or_expanded(tree: &Tree, statement: StatementId) -> bool {
-    let logical_statement = &tree.source.statements[statement.index()];
-    begins_in_macro(tree, logical_statement) || !tree.source.texts.is_in_root(logical_statement.span)
+/// Returns whether a statement begins in a macro expansion, and so has no first line of its own.
+pub fn is_expanded(tree: &Tree, statement: StatementId) -> bool {
+    begins_in_macro(tree, &tree.source.statements[statement.index()])
 }
 
 /// Returns whether the first bytes of a statement come from a macro expansion, which is recognised by their common

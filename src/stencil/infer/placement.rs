@@ -140,7 +140,9 @@ impl Inference {
                 computation.unspecified.retain(|array| computation.span.encloses(array.span));
             }
         }
-        self.computations.retain(|computation| computation.is_root || !computation.specifications.is_empty());
+        self.computations.retain(|computation| {
+            computation.is_root || !computation.specifications.is_empty() || computation.rejected().next().is_some()
+        });
         self
     }
 }

@@ -198,3 +198,28 @@ fn a_cached_operator_is_not_reused_for_another_formula() {
         assert_eq!(texts(inferred_with(language, assignment, &cache)), texts(inferred(assignment)), "{assignment}");
     }
 }
+
+/// Returns the specifications of a difference, and whether one was rejected, if `check` accepts only some texts.
+fn inferred_if_accepted(is_accepted: fn(&str) -> bool) -> (Vec<String>, bool) {
+    let project = Project::load(&[], SourceOptions::default());
+    let view = project.view(Path::new("s.f90"), "real a(9), b(9)\ndo i = 1, 8\nb(i) = a(i+1) - a(i)\nend do\nend\n");
+    let request = InferenceRequest {
+        demand: &Demand::All,
+        has_builds: false,
+        options: &StencilOptions::default(),
+        cache: &DraftCache::default(),
+        holds: &|_, texts| texts.iter().all(|text| is_accepted(text)),
+    };
+    let computations = computations(view.tree(), view.names(), &BTreeSet::new(), Request::ALL);
+    let computation = infer_demanded(view.tree(), &computations, request).computations.remove(0);
+    let is_rejected = computation.rejected().next().is_some();
+    (texts(computation), is_rejected)
+}
+
+#[test]
+fn a_rejected_operator_gives_way_to_its_region_and_then_to_nothing() {
+    assert_eq!(inferred_if_accepted(|_| true), (vec!["stencil diff(dim=1, at=1/2) :: a".to_owned()], false));
+    let region = "stencil forward(depth=1, dim=1) :: a".to_owned();
+    assert_eq!(inferred_if_accepted(|text| !text.contains("diff")), (vec![region], true));
+    assert_eq!(inferred_if_accepted(|_| false), (Vec::new(), true));
+}

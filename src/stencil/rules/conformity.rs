@@ -260,12 +260,12 @@ pub static NOT_CHECKED: Rule = Rule {
     level: Level::Error,
     explanation: "\
 **What it does.** Reports a specification that depends on something unknown: a module or include file that was not
-found, a name without a declaration, a macro that the build chooses, a `!$` line, a scalar that carries an element from
-an unknown earlier iteration, or a section whose length seems to differ from that of the left side. It also reports
-an operator whose weights are unknown, for example because they are arguments.
+found, a statement that does not parse, a name without a declaration, a macro that the build chooses, a `!$` line, a
+scalar that carries an element from an unknown earlier iteration, or a section whose length seems to differ from that of
+the left side. It also reports an operator whose weights are unknown, for example because they are arguments.
 
-**Why it matters.** The specification is neither verified nor refuted. `infer --update` rewrites it, unless the finding
-is silenced.
+**Why it matters.** The specification is neither verified nor refuted. If the cause is missing or unparsed source,
+`infer --update` keeps it and reports the cause. Otherwise an update rewrites it, unless the finding is silenced.
 
 **Options.** Add the missing module's file to the command line, or run inside its project. Modules are searched for
 below the nearest enclosing directory with a `camfort.toml`, `fpm.toml` or `.git`.",

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use camfort_source::indentation;
 
 /// The words that a specification begins with.
-const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];
+pub const KEYWORDS: [&str; 3] = ["stencil", "access", "region"];
 
 /// The maximum number of specifications in one comment.
 const MAX_SPECIFICATIONS: usize = 64;

@@ -21,8 +21,8 @@ mod tests;
 mod tree;
 
 pub use comment::{
-    CommentText, Marker, SpecificationText, is_declaration, is_intended_specification, misspelt_keyword, recognise,
-    specification_texts,
+    CommentText, KEYWORDS, Marker, SpecificationText, is_declaration, is_intended_specification, misspelt_keyword,
+    recognise, specification_texts,
 };
 pub use denote::{
     Denotation, DenoteError, MAX_EXPANSION_STEPS, MIN_EXPANSION_STEPS, RegionEnvironment, denote, denote_declaration,

@@ -8,7 +8,7 @@ use libtest_mimic::Trial;
 use crate::common::Folder;
 use crate::common::fixtures::{fixture, folders_in, read_files};
 use crate::common::guarded::{OPENING, checked_output, compiled_output, guard, output_of_build, program_versions};
-use crate::{trial, trial_for_each};
+use crate::{trial, trial_for_each, trial_name};
 
 const COMMAND: [&str; 6] = ["guard", "--base", "old", "new", "--format", "concise"];
 
@@ -21,6 +21,7 @@ pub fn trials() -> Vec<Trial> {
         table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
         table("moves.txt", agrees_with_the_compiled_programs),
         table("finished.txt", passes_only_if_finished),
+        table("shifts.txt", is_shifted_or_explained),
         table("overruns.txt", has_the_expected_errors),
         table("declarations.txt", passes_only_the_right_version),
     ];
@@ -53,7 +54,8 @@ pub fn table_in(folder: &str, name: &str, test: fn(&str)) -> Vec<Trial> {
     for case in fs::read_to_string(fixture(folder).join(name)).unwrap().split("\n# ") {
         let (title, lines) = case.trim_start_matches("# ").split_once('\n').unwrap();
         let lines = lines.to_owned();
-        trials.push(trial(format!("{folder}/{name}: {title}"), move || test(&lines)));
+        let name = trial_name(format!("{folder}/{name}: {title}"), case);
+        trials.extend(name.map(|name| trial(name, move || test(&lines))));
     }
     trials
 }
@@ -87,6 +89,15 @@ fn has_the_expected_errors(case: &str) {
     assert_eq!(errors.len(), expected.lines().count(), "{report}");
     assert!(errors.iter().zip(expected.lines()).all(|(line, part)| line.contains(part.trim())), "{report}");
     assert_eq!(outcome.status, i32::from(!errors.is_empty()), "{report}");
+}
+
+fn is_shifted_or_explained(case: &str) {
+    let folder = program_versions(&lines_with(case, &[' ', '-']), &lines_with(case, &[' ', '+']));
+    let outcome = guard(&folder, &["--fix", "--fix-code", "--verbose"]);
+    let report = format!("{}{}", outcome.output, outcome.notes);
+    let expected = lines_with(case, &['>']);
+    assert!(expected.lines().all(|part| report.contains(part.trim())), "{report}");
+    assert_eq!(outcome.status == 0, expected.starts_with(" +"), "{report}");
 }
 
 /// Apart from reviews, the gate must pass exactly if both versions print the same. `--fix-code` must restore the old

@@ -43,16 +43,13 @@ fn a_repeated_read_does_not_hide_a_wrong_offset() {
 }
 
 #[test]
-fn fix_code_applies_the_one_replacement_of_a_subscript_sign_or_weight() {
+fn fix_code_applies_the_one_replacement_of_a_subscript_or_sign() {
     let (second, fourth) =
         ("u(i) = (p(i+1) - 2*p(i) + p(i-1))/dx**2", "u(i) = (8*(p(i+1) - p(i-1)) - p(i+2) + p(i-2))/(12*dx)");
     let in_scalar = "x = p(i+1) - p(i)\nu(i) = max(x, 0.0)";
-    for (body, old, new) in [
-        (in_scalar, "p(i+1)", "p(i+2)"),
-        (second, "- 2*p", "+ 2*p"),
-        (second, "2*p", "3*p"),
-        (fourth, "+ p(i-2)", "- p(i-2)"),
-    ] {
+    for (body, old, new) in
+        [(in_scalar, "p(i+1)", "p(i+2)"), (second, "- 2*p", "+ 2*p"), (fourth, "+ p(i-2)", "- p(i-2)")]
+    {
         let folder = edited(body, old, new);
         assert_eq!(folder.run(&["check", "--fix", "--fix-code"]).status, 0, "{new}");
         assert_eq!(folder.text("a.f90"), annotated(&procedure(body)));

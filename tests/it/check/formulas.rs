@@ -194,7 +194,7 @@ fn advice_is_given_only_if_it_is_plausible() {
         ["", "diff(dim=1, at=1/2)*dx :: q", "d(i) = c*dy*(q(i+1) - q(i))", "if 'dy' is changed to 'dx'"],
         ["", SLOPE, "d(i) = (q(i+1) - q(i))/c", "!is changed"],
         ["", "diff(dim=1, at=1/2)/dxx :: q", "d(i) = (q(i+1) - q(i))/dx", "S001 error: The operator names 'dxx'"],
-        ["", "diff(dim=1, at=1/2)/dxx :: q", "d(i) = (q(i+1) - q(i))/dx", "!should be"],
+        ["", "diff(dim=1, at=1/2)/dxx :: q", "d(i) = (q(i+1) - q(i))/dx", "!is changed to"],
         ["", "diff2(dim=1, widths=z) :: q", "d(i) = (q(i+1) - 2*q(i) + q(i-1))/h(i)**2", "The operator names 'z'"],
         ["", "-dif(dim=1, at=1/2)/dx :: q", "d(i) = (q(i) - q(i+1))/dx", "'dif'"],
         ["real, parameter :: g = 9.81", SLOPE, "d(i) = -g*(q(i+1) - q(i))/dx", "!981"],

@@ -9,5 +9,6 @@ mod hints;
 mod long;
 mod operators;
 mod paper_experiment;
+mod replacements;
 mod schemes;
 mod step_limits;

@@ -262,9 +262,33 @@ fn the_names_of_camfort_are_known() {
     let report = folder.run(&["stencils-infer", "--format", "concise", "a.f90"]);
     assert_eq!(report.output, "a.f90:5:5: stencil 2*interp(dim=1, at=-1/2) :: a\n");
     assert_eq!(folder.text("a.f90"), KERNEL);
-    folder.run(&["stencils-synth", "a.f90"]);
+    folder.run(&["stencils-synth", "a.f90", "--inplace"]);
     assert_eq!(folder.text("a.f90"), specified_kernel());
     assert!(!folder.run(&["--help"]).output.contains("stencils-"));
+}
+
+#[test]
+fn the_names_of_camfort_do_not_edit_what_camfort_leaves_alone() {
+    let contradicted = contradicted_kernel();
+    let files = [("a.f90", KERNEL), ("src/b.f90", KERNEL), ("out/c.f90", &contradicted)];
+    let folder = Folder::with(&files);
+    for (arguments, advice) in [
+        ("stencils-synth a.f90 new.f90", "`camfort-rs infer --output DIR a.f90`"),
+        ("stencils-synth a.f90 src/b.f90", "`camfort-rs infer --output DIR a.f90`"),
+        ("stencils-synth src out", "`camfort-rs infer --output out src`"),
+        ("stencils-synth src new(1)", "`camfort-rs infer --output 'new(1)' src`"),
+        ("stencils-synth a.f90 src --inplace", "`camfort-rs infer a.f90`"),
+        ("stencils-synth a.f90", "`camfort-rs infer a.f90`"),
+        ("stencils-synth", "`camfort-rs infer .`"),
+        ("stencils-synth --inplace", "PATH"),
+        ("stencils-synth out --inplace --update", "`camfort-rs infer --update PATH`"),
+        ("stencils-infer out --remove", "`camfort-rs infer --remove PATH`"),
+        ("stencils-check out --fix", "`camfort-rs check`"),
+    ] {
+        let outcome = folder.run(&Vec::from_iter(arguments.split(' ')));
+        assert!(outcome.status == 2 && outcome.notes.contains(advice), "{arguments}: {}", outcome.notes);
+        assert!(files.iter().all(|&(name, text)| folder.text(name) == text), "{arguments}");
+    }
 }
 
 #[test]

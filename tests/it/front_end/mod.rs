@@ -1,6 +1,7 @@
 //! The reading of sources: preprocessing, parsing, name resolution and the lookup of other files.
 
 mod array_or_call;
+mod backslashes;
 mod build_descriptions;
 mod constants_oracle;
 mod definitions_oracle;

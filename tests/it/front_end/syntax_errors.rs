@@ -61,7 +61,9 @@ fn incomplete_and_foreign_text_gives_notes() {
     let makefile = faults(&[("Makefile.f90", &"FC = fc\nall: $(OBJECTS)\n".repeat(10))]);
     assert!(makefile.len() == 10 && makefile.iter().all(|fault| fault.ends_with("not-fortran")), "{makefile:?}");
     let main = "subroutine s\ndo i = 1, 2\n#include \"tail.F90\"\nend subroutine\n";
-    assert_eq!(faults(&[("a.F90", main), ("tail.F90", "x = i\nend do\n")]), ["tail.F90:2 F006 note included"]);
+    let tail = ("tail.F90", "x = i\nend do\n");
+    assert!(faults(&[("a.F90", main), tail]).is_empty());
+    assert_eq!(faults(&[("a.F90", &format!("#if 0\n{main}#endif\n")), tail]), ["tail.F90:2 F006 note included"]);
 }
 
 #[test]

@@ -418,7 +418,7 @@ fn a_half_done_refactoring_leaves_the_region_variable() {
 }
 
 #[test]
-fn included_and_expanded_comments_are_reported_and_not_edited() {
+fn an_included_comment_is_edited_but_not_one_above_a_macro() {
     let body = |statement: &str| {
         format!("  do j = 2, ny - 1\n    do i = 2, nx - 1\n{ROW}      {statement}\n    end do\n  end do\n")
     };
@@ -432,10 +432,9 @@ fn included_and_expanded_comments_are_reported_and_not_edited() {
         ("a.f90", &host("t(nx,ny)"), &host("t(ny,nx)")),
         ("body.inc", &body("b(i,j) = t(i,j) - t(i-1,j)"), &after),
     ]);
-    let messages = refactoring.told(&["--fix"]);
-    assert!(matches!(messages.as_slice(), [line] if line.contains("body.inc")), "{messages:?}");
     assert!(refactoring.guard(&[]).output.contains("pointed(along=2, dim=1)*backward(along=1, depth=1, dim=2) :: t"));
-    assert_eq!(refactoring.0.text("now/body.inc"), after);
+    assert_eq!(refactoring.guard(&["--fix"]).status, 0);
+    assert!(refactoring.0.run(&["check", "now"]).notes.contains("1 specification, all hold"));
     assert_eq!(refactoring.0.text("now/a.f90"), host("t(ny,nx)"));
 
     let text =

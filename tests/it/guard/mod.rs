@@ -8,6 +8,7 @@ mod command;
 mod cuda;
 mod dimensions_oracle;
 mod fix;
+mod fix_keeps_check;
 mod interpreter_oracle;
 mod layout_oracle;
 #[cfg(feature = "long-tests")]

@@ -1,8 +1,11 @@
 //! The tests of `infer`.
 
+mod boundaries_oracle;
 mod command;
+mod fragments;
 mod functions;
 mod included_files;
+mod incomplete_source;
 #[cfg(feature = "long-tests")]
 mod long;
 mod neutral_insertion;

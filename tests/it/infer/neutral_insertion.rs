@@ -27,7 +27,10 @@ fn insertion_is_neutral(project: &Project, path: &Path) -> Result<usize, String>
     if edit::without_insertions(&edited, &result.insertions).as_deref() != Some(original.as_slice()) {
         return complain("taking the inserted lines out does not give the original");
     }
-    if !view.is_same_program(&edited) {
+    if let Some(array) = result.inference.computations.iter().find_map(|computation| computation.rejected().next()) {
+        return complain(&format!("`check` rejects the specification that was inferred for {array:?}"));
+    }
+    if !view.has_same_statements(&project.view(path, edited.as_slice())) {
         return complain("the program is not the same any more");
     }
     let second_run = analyse::<Infer>(&project.view(path, edited.as_slice()), InferOptions::default());

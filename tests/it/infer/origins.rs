@@ -52,6 +52,15 @@ fn a_specification_chooses_its_origins() {
 }
 
 #[test]
+fn a_read_within_an_open_dimension_may_follow_any_loop() {
+    for open_read in ["f(i,n+1-j)", "sum(f(i,:))"] {
+        let text = annotated(&procedure(&format!("do i = 1, m\nd(i,j) = {open_read} + f(i,i) + f(i+1,j)\nend do")));
+        assert_eq!(run(&text, &["check", "--require"]).output, "", "{text}");
+        assert_eq!(run(&text.replace("i+1", "i-1"), &["check"]).status, 1, "{text}");
+    }
+}
+
+#[test]
 fn a_wrong_specification_is_replaced_by_the_one_that_infer_writes() {
     let faulty_source = procedure("!= stencil readOnce, forward(depth=1, dim=2) :: f\nd(m,j) = f(m-1,j)");
     let folder = Folder::with(&[("a.f90", &faulty_source)]);

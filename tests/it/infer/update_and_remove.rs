@@ -93,8 +93,6 @@ fn an_update_rewrites_a_comment_that_is_not_checked_unless_that_is_silenced() {
         assert_eq!(folder.run(&["infer", "--update", "--ignore", "S018"]).status, 0);
         assert_eq!(folder.text("a.f90"), procedure(&body));
     }
-    let included = "k = i\ninclude 'missing.h'\n!= stencil pointed :: a\nb(i) = a(k)";
-    assert!(updated(included).1.notes.contains("now without a specification"));
 }
 
 #[test]
@@ -142,6 +140,13 @@ fn an_update_deletes_no_comment_that_holds_or_is_not_compiled() {
         folder.run(&["infer", "--update", options]);
         assert_eq!(folder.text("a.F90"), procedure(&expected));
     }
+}
+
+#[test]
+fn an_update_keeps_the_true_comments_in_each_preprocessor_branch() {
+    let bounded = "!= stencil atMost, centered(depth=2, dim=1) :: a\nb(i) = a(i+1)";
+    let body = format!("#ifdef A\n{bounded}\n#else\n{bounded}\n#endif");
+    assert_eq!(updated(&body).0, body);
 }
 
 #[test]
@@ -210,6 +215,6 @@ fn problems_in_reading_are_listed_only_where_a_specification_is_not_checked() {
     for command in ["infer", "check"] {
         let ran = run("b(i) = a(i+1)\nt = +*", command);
         assert!(ran.output.is_empty() && ran.notes.contains("1 line could not be parsed"), "{}", ran.output);
-        assert!(run("!= stencil pointed :: a\nb(i) = +*a(i)", command).output.contains("warning[F001]"));
     }
+    assert!(run("!= stencil pointed :: a\nb(i) = +*a(i)", "check").output.contains("warning[F001]"));
 }

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 /// The folders and top-level files of `src/guard`, in the order that its `lib.rs` documents.
-const STEPS: [&str; 14] = [
+const STEPS: [&str; 15] = [
     "rules",
     "base",
     "message",
@@ -14,6 +14,7 @@ const STEPS: [&str; 14] = [
     "layout",
     "footprint",
     "compare",
+    "influence",
     "comments",
     "findings",
     "scope",

@@ -346,6 +346,16 @@ fn a_finding_can_be_repaired_rewritten_or_allowed() {
 }
 
 #[test]
+fn no_specification_is_offered_in_a_fragment() {
+    let folder = Folder::with(&[("a.f90", "module m\ncontains\ninclude 'b.f90'\nend\n"), ("b.f90", KERNEL)]);
+    let path = folder.path("b.f90");
+    let mut editor = Editor::start(&folder, Value::Null);
+    editor.open(&path, KERNEL);
+    assert_eq!(editor.actions(&path, 4), Vec::<Value>::new());
+    editor.stop();
+}
+
+#[test]
 fn inferred_specifications_are_inserted() {
     let text = format!("{KERNEL}{}", KERNEL.replace("step", "other"));
     let folder = Folder::with(&[("a.f90", &text)]);

@@ -6,7 +6,7 @@ use super::{ComparedStatement, UseContext};
 use crate::layout::repair::UseRepair;
 use crate::layout::subscripts::UseVerdict;
 use crate::snapshot::affine::names_in_sum;
-use crate::snapshot::{ArrayUse, StatementSnapshot, UseKind};
+use crate::snapshot::{ArrayUse, Provenance, StatementSnapshot, UseKind};
 
 impl ComparedStatement<'_, '_> {
     /// Returns the repair of a use or the obstacle to it, if its new subscripts are known.
@@ -21,6 +21,13 @@ impl ComparedStatement<'_, '_> {
             None => self.old_section(array_use, verdict, context)?,
         };
         Some(self.repair_obstacle(array_use, context).map_or(Ok(replacement), Err))
+    }
+
+    /// Returns the locations of the uses that the old statement lacks. No fix may adapt a comment to these.
+    pub(crate) fn edited_uses(&self) -> Vec<Provenance> {
+        let old_uses = self.loops.old_version(self.index).map_or(&[][..], |(unit, index)| &unit.statements[index].uses);
+        let is_edited = |new: &&ArrayUse| !old_uses.iter().any(|old| old.name == new.name && old.values == new.values);
+        self.statement().uses.iter().filter(is_edited).map(|array_use| array_use.provenance.clone()).collect()
     }
 
     /// Returns whether a name in the bounds of an array still has the value that it had there. That holds for a

@@ -192,6 +192,9 @@ impl<'t> UseCollector<'_, 't> {
             }
         });
 
+        if number.is_some() && first_use < self.uses.len() {
+            self.layout_spans.extend(dimension.map(|dimension| (first_use, dimension.span)));
+        }
         if self.consumer.is_in_subscript && dimension.is_some() && first_use < self.uses.len() {
             self.uses[first_use].nested_reference = Some(recorder.context(self.id).resolve_reference(call));
         }
@@ -219,8 +222,8 @@ fn size_arguments(file: &FileRecorder<'_>, id: StatementId, call: &Part) -> Vec<
 }
 
 /// The procedure that a call through a generic name or a binding invokes.
-struct Specific {
-    name: Arc<str>,
+pub(crate) struct Specific {
+    pub name: Arc<str>,
     /// The name of the dummy argument for each argument in the list of the call.
     dummies: Vec<Arc<str>>,
     /// The name of the dummy argument that gets `grid` in `call grid%create(n)`.
@@ -239,7 +242,7 @@ impl Specific {
 }
 
 /// Returns the procedure of a call, if only one may accept its arguments.
-fn only_specific(file: &FileRecorder<'_>, id: StatementId, call: &Reference) -> Option<Specific> {
+pub(crate) fn only_specific(file: &FileRecorder<'_>, id: StatementId, call: &Reference) -> Option<Specific> {
     let site = call_site(file.context(id), call)?;
     let [specific] = site.specifics()[..] else { return None };
     let associations = site.associations(specific.interface?)?;

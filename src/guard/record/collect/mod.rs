@@ -6,7 +6,7 @@
 mod arguments;
 mod statements;
 
-pub(super) use arguments::{argument_position, callee_name};
+pub(crate) use arguments::{argument_position, callee_name, only_specific};
 
 use std::cell::Cell;
 
@@ -26,10 +26,10 @@ use crate::snapshot::{
 };
 
 /// A function that returns the value of an index.
-pub(super) type IndexEvaluator<'e> = &'e dyn Fn(&Expression) -> IndexValue;
+pub(crate) type IndexEvaluator<'e> = &'e dyn Fn(&Expression) -> IndexValue;
 
 /// Collects the array uses of a statement, in source order.
-pub(super) struct UseCollector<'r, 't> {
+pub(crate) struct UseCollector<'r, 't> {
     recorder: &'r FileRecorder<'t>,
     id: StatementId,
     evaluate: IndexEvaluator<'r>,
@@ -38,6 +38,8 @@ pub(super) struct UseCollector<'r, 't> {
     pub mentions: Vec<Mention>,
     /// The spans of subscript lists and loop bounds, which are ignored when statements are matched.
     pub masked_spans: Vec<Span>,
+    /// The spans of the subscript lists and dimension numbers, each with the index of its use.
+    pub layout_spans: Vec<(usize, Span)>,
     operand_sets: Vec<OperandSet>,
     consumer: Consumer,
 }
@@ -146,8 +148,8 @@ impl<'t> Visitor<'t> for UseCollector<'_, 't> {
 
 impl<'r, 't> UseCollector<'r, 't> {
     /// Collects the uses of a statement.
-    pub(super) fn collect(recorder: &'r FileRecorder<'t>, id: StatementId, evaluate: IndexEvaluator<'r>) -> Self {
-        let (uses, loops, mentions, masked_spans) = Default::default();
+    pub(crate) fn collect(recorder: &'r FileRecorder<'t>, id: StatementId, evaluate: IndexEvaluator<'r>) -> Self {
+        let (uses, loops, mentions, masked_spans, layout_spans) = Default::default();
         let consumer = Consumer {
             kind: UseKind::Read,
             operands: 0,
@@ -156,8 +158,18 @@ impl<'r, 't> UseCollector<'r, 't> {
             is_in_implied_do: false,
         };
         let operand_sets = vec![OperandSet::default()];
-        let mut collector =
-            UseCollector { recorder, id, evaluate, uses, loops, mentions, masked_spans, operand_sets, consumer };
+        let mut collector = UseCollector {
+            recorder,
+            id,
+            evaluate,
+            uses,
+            loops,
+            mentions,
+            masked_spans,
+            layout_spans,
+            operand_sets,
+            consumer,
+        };
         let tree = recorder.tree;
         collector.collect_statement(&tree.statements[id].kind);
 
@@ -398,6 +410,7 @@ impl<'r, 't> UseCollector<'r, 't> {
         let arguments = list.map(|list| list.items.as_slice()).unwrap_or_default();
         let nested_reference = self.consumer.is_in_subscript.then(|| recorder.context(self.id).resolve_span(span));
         self.masked_spans.extend(list.map(|list| list.span));
+        self.layout_spans.extend(list.map(|list| (self.uses.len(), list.span)));
         let written_bounds = match (&role, list, &subscripts) {
             (UseKind::Allocate, Some(list), Some(bounds)) => {
                 Some(Box::new(recorder.written_bounds(self.id, list.span, bounds)))
@@ -423,7 +436,7 @@ impl<'r, 't> UseCollector<'r, 't> {
     }
 }
 
-fn has_defined_operator(kind: &ExpressionKind) -> bool {
+pub(crate) fn has_defined_operator(kind: &ExpressionKind) -> bool {
     if let ExpressionKind::Binary(chain) = kind {
         return chain.rest.iter().any(|(operator, _)| matches!(operator, BinaryOperator::Defined(_)));
     }

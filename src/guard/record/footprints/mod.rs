@@ -27,7 +27,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use self::calls::resolved_call;
 use self::counter_terms::counter_terms;
 use self::target::{Target, root_footprint};
-pub(super) use self::values::{IndexValue, UnitValues, comparison_context, comparison_flow};
+pub(crate) use self::values::{IndexValue, UnitValues, comparison_context, comparison_flow};
 use super::branches::{configuration_views, extend_with_new};
 use super::collect::argument_position;
 use super::units::FileRecorder;

@@ -292,6 +292,18 @@ impl ModuleIndex {
         outcome.break_value()
     }
 
+    /// Returns the modules whose unseen declarations may supply `name` to the users of `module`.
+    pub(super) fn incomplete_sources_of(&self, module: u32, name: &str) -> Vec<String> {
+        let mut names = Vec::new();
+        let _ = self.view().visit_sources(module, name, false, |source| {
+            if let NameSource::Module { id, is_incomplete: true, .. } = source {
+                names.extend(self.module_name_and_file(id).map(|(name, _)| name.to_owned()));
+            }
+            ControlFlow::<()>::Continue(())
+        });
+        names
+    }
+
     pub(super) fn derived_type(&self, id: TypeId) -> Option<&DerivedTypeTable> {
         let table = match id.raw().checked_sub(self.top_layer.first_type) {
             Some(position) => self.top_layer.types.get(position as usize),

@@ -156,11 +156,6 @@ impl BranchModel {
         BranchModel { circuit, inputs, paths, included_texts, runs, errors, directives, form }
     }
 
-    /// Returns whether some branch of the file at `path`, which this file may include, has more than declarations.
-    pub fn has_code_in(&self, path: &Path) -> bool {
-        self.runs.iter().any(|run| run.scope <= BranchScope::Code && self.paths[run.text_index] == path)
-    }
-
     /// Returns the lines of the file itself that no configuration compiles, such as those after `#if 0`.
     pub fn disabled_lines(&self) -> impl Iterator<Item = &RangeInclusive<u32>> {
         self.runs.iter().filter(|run| run.text_index == 0 && run.is_active == Gate::FALSE).map(|run| &run.lines)

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_math::Budget;
 use camfort_math::operator::{OperatorSum, Weights};
 
@@ -65,8 +64,8 @@ pub(super) fn repair(input: CheckInput<'_>, statement: &CheckedStatement<'_>) ->
     let edit = |change: CoefficientChange| {
         let mut edit = formula.edit(change, source)?;
         // The slip in `-h*(x(i) - x(i+1) + w(i))` may be the order of `x`. Another sign would then make `w` wrong too.
-        if edit.replacement.is_some() && formula.scales_other_term(change.node, has_operator) {
-            edit.replacement = None;
+        if edit.sign_replacement.is_some() && formula.scales_other_term(change.node, has_operator) {
+            edit.sign_replacement = None;
         }
         Some(edit)
     };
@@ -103,16 +102,4 @@ fn first_error(requirements: &[Requirement<'_>], formula: &Formula, budget: &mut
         }
     }
     Some(Weights::default())
-}
-
-/// Attaches an edit to a finding that it would remove.
-pub(crate) fn attach_coefficient_hint(input: CheckInput<'_>, edit: &TokenEdit, finding: &mut Finding) {
-    let location = Location::from_span(&input.scopes.tree.source.texts, edit.span);
-    let place =
-        if finding.location.encloses(&location) { String::new() } else { format!(" in line {}", location.start.line) };
-    // An earlier definition may be right for its other users, and the slip may be that this statement uses it.
-    let verb = if place.is_empty() { "should" } else { "may have to" };
-    finding.blame(location.clone(), format!("{verb} {}", edit.correction));
-    finding.suggestions.extend(edit.replacement.clone().map(|replacement| Suggestion { location, replacement }));
-    finding.add_remark(format!("The code matches the specification if {}{place}", edit.clause));
 }

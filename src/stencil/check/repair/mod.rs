@@ -7,7 +7,7 @@
 //!
 //! Hints are ranked by the number of statements that they repair, then by agreement with the array's other subscripts,
 //! and then by the likelihood of the mistake. If more than a few are tied, none is reported: no hint is better than a
-//! wrong one.
+//! wrong one. [`hint`] decides which hints are also replacements.
 
 mod based;
 mod bounds;
@@ -16,12 +16,12 @@ mod coefficient;
 mod confirmed;
 mod convention;
 mod definition;
+mod hint;
 mod order;
 mod world;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use camfort_diagnostics::{Finding, Location, Suggestion};
 use camfort_math::Budget;
 use camfort_source::{Span, limits};
 
@@ -29,11 +29,9 @@ use super::input::CheckInput;
 use super::notation;
 use crate::computations::{ClassifiedRead, ComputationId, Coordinate, WrittenForm, WrittenSubscript};
 use crate::formula::TokenEdit;
-use crate::rules;
 use change::{Change, ChangeSite, Mistake};
 use world::{ArrayId, conforms};
 
-pub(super) use coefficient::attach_coefficient_hint;
 pub(super) use confirmed::ConfirmedReads;
 pub(super) use convention::Conventions;
 pub(super) use world::{CheckedGroup, CheckedStatement};
@@ -86,7 +84,8 @@ impl<'j, 's> Repairs<'j, 's> {
             let is_new = |(_, candidate): &Candidate| {
                 (candidate.span, &candidate.replacement) != (change.span, &change.replacement)
             };
-            let is_edit = notation::compact_text(input.scopes.tree, change.span).as_ref() != Some(&change.replacement);
+            let is_edit =
+                notation::compact_text(input.scopes.tree, change.span).is_some_and(|old| old != change.replacement);
             if is_edit && conforms(input, statement, &change.changed, budget) && candidates.iter().all(is_new) {
                 let deviation = conventions.deviation(statement, &change);
                 let disorder = order::disorder(statement, &change);
@@ -147,7 +146,7 @@ impl<'j, 's> Repairs<'j, 's> {
     ///
     /// The mistake may also be in a statement that has no candidates: one that sets an index or carries a value, the
     /// loop, the assignment that a mask controls, or the one that gives a scalar its frame.
-    pub(super) fn is_only_repair(&self, change: &Change, counts: &RepairCounts) -> bool {
+    fn is_only_repair(&self, change: &Change, counts: &RepairCounts) -> bool {
         let count = |change: &Change| counts.get(&(change.span, change.replacement.clone()));
         let is_rival = |candidate: &Change| !std::ptr::eq(candidate, change) && count(candidate) >= count(change);
         let is_doubtful =
@@ -219,30 +218,6 @@ fn most_likely<'c>(candidates: impl Iterator<Item = &'c Candidate> + Clone) -> V
             && likelihood.disorder <= best.disorder + 1
     };
     candidates.filter(|(likelihood, _)| is_as_likely(likelihood)).collect()
-}
-
-/// Attaches the candidate repairs in `hints` to the finding that they would remove.
-pub(super) fn attach_hints(input: CheckInput<'_>, hints: &[&Change], finding: &mut Finding) {
-    let mut alternatives: Vec<String> = Vec::new();
-    for change in hints {
-        let location = Location::from_span(&input.scopes.tree.source.texts, change.span);
-        let is_same_line = location.start.line == finding.location.start.line && location.path == finding.location.path;
-        let line_clause = if is_same_line { String::new() } else { format!(" in line {}", location.start.line) };
-        let Some(current_text) = notation::compact_text(input.scopes.tree, change.span) else { continue };
-        let alternative = format!("'{current_text}'{line_clause} is changed to '{}'", change.replacement);
-        // Either of two identical references may be the wrong one.
-        if !alternatives.contains(&alternative) {
-            alternatives.push(alternative);
-        }
-        if finding.rule == &rules::WEIGHTS_DIFFER {
-            let verb = if hints.len() == 1 { "should" } else { "may have to" };
-            finding.blame(location.clone(), format!("{verb} be '{}'", change.replacement));
-        }
-        finding.suggestions.push(Suggestion { location, replacement: change.replacement.clone() });
-    }
-    if !alternatives.is_empty() {
-        finding.add_remark(format!("The code matches the specification if {}", alternatives.join(", or ")));
-    }
 }
 
 /// The sort key of candidate repairs. The most likely repair sorts first.

@@ -186,17 +186,19 @@ fn fixed_index(read: &ClassifiedRead, dimension: usize, usage: &DimensionUse) ->
 }
 
 /// Returns the code and the name of a fixed index. After `last = m - 1`, the index of `f(last)` has the names `m-1` and
-/// `last`. A name that the specification lists is preferred.
+/// `last`. After `k = 2`, that of `f(k)` has the name `k`, but is usually described by its number.
 fn fixed_name(index: &BasedIndex, listed_indices: &[i64]) -> Option<(i64, Box<str>)> {
     let base_text = if index.name.is_some() { index.text() } else { None };
     let base_name = base_text.map(|name| (encode_fixed_index(&index.form, Some(&name)), name.into()));
     let written_name = index.written.clone().and_then(|name| Some((DecodedIndex::named(&name).encode()?, name)));
-    if let Some(listed) = base_name.iter().chain(&written_name).find(|(code, _)| listed_indices.contains(code)) {
-        return Some(listed.clone());
-    }
+    let number = index.form.as_constant().map(|_| encode_fixed_index(&index.form, None));
+    let Some(usual_code) = base_name.as_ref().map(|&(code, _)| code).or(number) else { return written_name };
 
-    // After `k = 2`, the index of `f(k)` is described by its number.
-    if index.form.as_constant().is_some() { base_name } else { base_name.or(written_name) }
+    // If a specification lists both, the written name is meant for another read, at which it has another value.
+    match written_name {
+        Some((code, _)) if listed_indices.contains(&code) && !listed_indices.contains(&usual_code) => written_name,
+        _ => base_name,
+    }
 }
 
 /// Returns the dimension of the left side (from 0) from whose subscript a read's differs by a constant, and that

@@ -1,0 +1,79 @@
+//! The commands under the names that CamFort gives them.
+//!
+//! A script that was written for CamFort must not lose its input. So, as in CamFort, the only form that edits a source
+//! file is `stencils-synth IN --inplace`. Any other form that would do so is refused, with the command to use.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::{bail, ensure};
+use clap::Args;
+
+use super::Exit;
+use super::check::{self, CheckArguments};
+use super::infer::{self, InferArguments};
+use super::terminal::Terminal;
+
+/// Arguments of `stencils-synth`.
+#[derive(Args, Debug)]
+pub(super) struct SynthArguments {
+    /// Insert the specifications into the input file or directory
+    #[arg(long, group = "mode", requires = "paths")]
+    inplace: bool,
+    #[command(flatten)]
+    infer: InferArguments,
+}
+
+pub(super) fn stencils_check(arguments: &CheckArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    ensure!(!arguments.fix, "`stencils-check` does not edit files; use `camfort-rs check` with the same arguments");
+    check::run(arguments, terminal)
+}
+
+pub(super) fn stencils_infer(arguments: InferArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    refuse_upkeep("stencils-infer", &arguments)?;
+    infer::run(&InferArguments { report: true, ..arguments }, terminal)
+}
+
+pub(super) fn stencils_synth(arguments: &SynthArguments, terminal: &mut Terminal) -> anyhow::Result<Exit> {
+    let SynthArguments { inplace, infer: arguments } = arguments;
+    refuse_upkeep("stencils-synth", arguments)?;
+
+    // CamFort takes the last of two paths as its output, whether or not that exists.
+    if let [inputs @ .., output] = &arguments.paths.paths[..]
+        && !inputs.is_empty()
+    {
+        bail!("`stencils-synth IN OUT` is not supported; {}", advice(inputs, Some(output)));
+    }
+
+    let only_prints = arguments.diff || arguments.report || arguments.why || arguments.paths.reads_stdin()?;
+    if !(*inplace || only_prints || arguments.output.is_some()) {
+        bail!("`stencils-synth` edits its input only with --inplace; {}", advice(&arguments.paths.paths, None));
+    }
+    infer::run(arguments, terminal)
+}
+
+/// Fails if an option would rewrite or delete existing specifications.
+fn refuse_upkeep(command: &str, arguments: &InferArguments) -> anyhow::Result<()> {
+    for (option, is_given) in [("--update", arguments.update), ("--remove", arguments.remove)] {
+        ensure!(!is_given, "`{command}` does not change existing specifications; use `camfort-rs infer {option} PATH`");
+    }
+    Ok(())
+}
+
+/// Returns the commands that replace a refused `stencils-synth`.
+fn advice(inputs: &[PathBuf], output: Option<&Path>) -> String {
+    let inputs = Vec::from_iter(inputs.iter().map(|input| shell_word(input))).join(" ");
+    // CamFort's output may be a file, but `--output` needs a directory.
+    let directory = output.filter(|path| path.is_dir() || !path.exists() && path.extension().is_none());
+    let directory = directory.map_or("DIR".to_owned(), shell_word);
+    format!(
+        "use `camfort-rs infer --output {directory} {inputs}` to write annotated copies, \
+         or `camfort-rs infer {inputs}` to edit in place"
+    )
+}
+
+/// Returns a path as one word of a POSIX shell command.
+fn shell_word(path: &Path) -> String {
+    let text = path.to_string_lossy();
+    let is_plain = text.chars().all(|character| character.is_alphanumeric() || "./_-".contains(character));
+    if is_plain { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
+}

@@ -1,0 +1,249 @@
+//! The dependence graph of both versions of a program.
+//!
+//! A variable is one node, whichever statement defines it. That is safe although the order matters: if two steps change
+//! places, one of them counts as edited. The old version shares these nodes, so a deleted step has an influence too.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use camfort_diagnostics::Location;
+use camfort_diagnostics::edit::differences;
+use camfort_project::workspace::words::FileWords;
+use camfort_source::LineColumn;
+use rustc_hash::{FxHashMap, FxHashSet};
+use similar::{Algorithm, DiffTag};
+
+use super::Subject;
+use crate::snapshot::footprints::ConfigurationId;
+use crate::snapshot::{ArgumentPosition, Provenance, host_name, outermost_name, plain_name, unqualified_name};
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) struct StepId {
+    /// A hash of the version, the file and the configuration.
+    pub tree: u128,
+    pub number: usize,
+}
+
+/// A statement, or a part of one that can be edited by itself: a condition, an argument or a declared entity.
+#[derive(Clone)]
+pub(super) struct Step {
+    pub id: StepId,
+    /// A hash of the text of the step and of the headers around it.
+    pub fingerprint: u128,
+    pub is_ordered: bool,
+    pub location: Provenance,
+}
+
+/// Something that may differ between the two versions.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(super) enum Node {
+    /// The text and the position of a step.
+    Text(StepId),
+    /// The values that a step computes.
+    Value(StepId),
+    /// The values that are assigned to a variable with a qualified name.
+    Variable(Arc<str>),
+    /// The value of a named constant with a qualified name.
+    Constant(Arc<str>),
+    /// The values that are assigned to all components with a name.
+    Component(Arc<str>),
+    /// The values of all components, on which a whole structure may depend.
+    AnyComponent,
+    /// The values that the callers pass to a dummy argument with a qualified name.
+    Passed(Arc<str>),
+    /// The value of an argument at the start of a procedure.
+    Input(Arc<str>, ArgumentPosition),
+    /// The value that a procedure assigns to an argument.
+    Output(Arc<str>, ArgumentPosition),
+    /// The result of a function.
+    Result(Arc<str>),
+    /// The times at which a procedure is called.
+    Calls(Arc<str>),
+    /// The paths that control takes through a unit.
+    Paths(Arc<str>),
+    /// The places at which a unit returns. They affect only the results that outlive its call.
+    Returns(Arc<str>),
+    /// The labels and the FORMAT statements of a unit.
+    Labels(Arc<str>),
+    /// The inputs of all calls whose procedure is unknown.
+    UnknownInput,
+    /// The outputs of all procedures that such a call may invoke.
+    UnknownOutput,
+    /// All values in the files that were not recorded.
+    Unrecorded,
+    /// The readable contents and the positions of all external files.
+    Files,
+    /// The position in standard input.
+    StandardInput,
+    /// The records that are appended to the unit with a number, or to the units whose numbers are unknown.
+    Appended(Option<i64>),
+    /// The records that are appended to any unit.
+    AnyAppended,
+    /// The text of all steps.
+    AnyText,
+    /// The bounds of the changed arrays.
+    Bounds,
+    /// The text and the position of a statement in the new version.
+    StatementText(PathBuf, LineColumn),
+    /// The values of a statement in the new version.
+    Statement(PathBuf, LineColumn),
+    /// The subscripts of a use in the new version.
+    Subscripts(Location),
+}
+
+impl Node {
+    /// Returns whether `check` makes no assumption about this node, so that no claim depends on it.
+    fn is_opaque_to_claims(&self) -> bool {
+        use Node::{Bounds, Calls, Files, Input, Returns, StandardInput, UnknownInput, Unrecorded};
+        matches!(self, Bounds | Calls(_) | Files | Input(..) | Returns(_) | StandardInput | UnknownInput | Unrecorded)
+    }
+}
+
+/// A node, and a node that depends on it.
+type Edge = (Node, Node);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Flow {
+    FromUnrecorded,
+    ToUnrecorded,
+}
+
+#[derive(Default)]
+pub(super) struct DependenceGraph {
+    /// The old and the new steps of each unit.
+    pub steps: BTreeMap<(Arc<str>, ConfigurationId), [Vec<Step>; 2]>,
+    pub edges: Vec<Edge>,
+    /// The statements and subscripts whose dependences are in the graph.
+    pub analysed: FxHashSet<Node>,
+    /// The procedures whose statements are in the graph.
+    pub known_procedures: FxHashSet<Arc<str>>,
+    /// The edges that apply only if a procedure is not known.
+    pub unknown_call_edges: Vec<(Arc<str>, Edge)>,
+    /// The procedures that may be called by another name.
+    pub indirect_procedures: FxHashSet<Arc<str>>,
+    /// The edges that apply only if a procedure may be called by another name.
+    pub indirect_call_edges: Vec<(Arc<str>, Edge)>,
+}
+
+impl DependenceGraph {
+    pub(super) fn merge(&mut self, other: DependenceGraph) {
+        for (unit, versions) in other.steps {
+            for (steps, additions) in self.steps.entry(unit).or_default().iter_mut().zip(versions) {
+                steps.extend(additions);
+            }
+        }
+        self.edges.extend(other.edges);
+        self.analysed.extend(other.analysed);
+        self.known_procedures.extend(other.known_procedures);
+        self.unknown_call_edges.extend(other.unknown_call_edges);
+        self.indirect_procedures.extend(other.indirect_procedures);
+        self.indirect_call_edges.extend(other.indirect_call_edges);
+    }
+
+    /// Returns the nodes that depend on an edit, each with the location of the nearest edit in the new version.
+    pub(super) fn influenced_nodes(
+        mut self,
+        subject: Subject,
+        unrecorded_words: &FileWords,
+    ) -> FxHashMap<Node, Option<Provenance>> {
+        let mut pending = self.align_steps();
+        pending.extend(pending.front().map(|(_, edit)| (Node::AnyText, edit.clone())));
+        pending.push_back((Node::Bounds, None));
+
+        let unknown = self.unknown_call_edges.drain(..).filter(|(name, _)| !self.known_procedures.contains(name));
+        let indirect = self.indirect_call_edges.drain(..).filter(|(name, _)| self.indirect_procedures.contains(name));
+        self.edges.extend(unknown.chain(indirect).map(|(_, edge)| edge));
+        self.connect_unrecorded(unrecorded_words);
+        let mut dependents: FxHashMap<Node, Vec<Node>> = FxHashMap::default();
+        for (source, target) in self.edges {
+            if matches!(target, Node::Component(_)) {
+                dependents.entry(target.clone()).or_default().push(Node::AnyComponent);
+            }
+            if subject == Subject::Subscripts || !source.is_opaque_to_claims() {
+                dependents.entry(source).or_default().push(target);
+            }
+        }
+
+        let mut influenced = FxHashMap::default();
+        while let Some((node, edit)) = pending.pop_front() {
+            pending.extend(dependents.remove(&node).into_iter().flatten().map(|target| (target, edit.clone())));
+            influenced.entry(node).or_insert(edit);
+        }
+        influenced
+    }
+
+    /// Lets the unrecorded files pass a value between any two entities that they mention. Parsing these files would
+    /// make the time grow with the program and not with the change.
+    fn connect_unrecorded(&mut self, words: &FileWords) {
+        let mut edges = FxHashSet::default();
+        for (source, target) in &self.edges {
+            if self.is_shared(source, words, Flow::FromUnrecorded) {
+                edges.insert((Node::Unrecorded, source.clone()));
+            }
+            if self.is_shared(target, words, Flow::ToUnrecorded) {
+                edges.insert((target.clone(), Node::Unrecorded));
+            }
+        }
+        self.edges.extend(edges);
+    }
+
+    /// Returns whether a value may flow between a node and files with some words.
+    fn is_shared(&self, node: &Node, words: &FileWords, flow: Flow) -> bool {
+        let is_read = flow == Flow::ToUnrecorded;
+        let is_named = |name: &str| words.contains(outermost_name(name)) && words.contains(unqualified_name(name));
+        let is_callee = |name: &str| !self.known_procedures.contains(name) && (name.is_empty() || words.defines(name));
+        let is_called = |name: &str| self.known_procedures.contains(name) && words.contains(name);
+        match node {
+            Node::Variable(name) => match name.split('/').nth(1) {
+                Some(block) => words.contains("common") && (block.is_empty() || words.contains(block)),
+                None => !self.known_procedures.contains(plain_name(host_name(name))) && is_named(name),
+            },
+            Node::Constant(name) => is_read && is_named(name),
+            Node::Component(name) => words.contains(name),
+            Node::Input(name, _) | Node::Calls(name) => {
+                if is_read {
+                    is_callee(name)
+                } else {
+                    is_called(name)
+                }
+            }
+            Node::Output(name, _) | Node::Result(name) => {
+                if is_read {
+                    is_called(name)
+                } else {
+                    is_callee(name)
+                }
+            }
+            Node::Files | Node::StandardInput => words.contains("read") || !is_read && words.contains("write"),
+            Node::AnyAppended => is_read && words.contains("rewind"),
+            Node::Text(_) | Node::Value(_) | Node::Passed(_) => false,
+            Node::StatementText(..) | Node::Statement(..) | Node::Subscripts(_) => false,
+            Node::Paths(_) | Node::Returns(_) | Node::Labels(_) | Node::Appended(_) | Node::Bounds => false,
+            Node::AnyComponent | Node::AnyText | Node::UnknownInput | Node::UnknownOutput | Node::Unrecorded => false,
+        }
+    }
+
+    /// Connects the steps that both versions have, and returns the others. The new ones come first.
+    fn align_steps(&mut self) -> VecDeque<(Node, Option<Provenance>)> {
+        let mut edits = VecDeque::new();
+        for [old, new] in self.steps.values_mut() {
+            for steps in [&mut *old, &mut *new] {
+                steps.sort_by_key(|step| if step.is_ordered { None } else { Some(step.fingerprint) });
+            }
+            let fingerprints = |steps: &[Step]| Vec::from_iter(steps.iter().map(|step| step.fingerprint));
+            for operation in differences(Algorithm::Patience, &fingerprints(old), &fingerprints(new)) {
+                let old_steps = old[operation.old_range()].iter();
+                let new_steps = new[operation.new_range()].iter();
+                if operation.tag() == DiffTag::Equal {
+                    let pairs = old_steps.zip(new_steps);
+                    self.edges.extend(pairs.map(|(old, new)| (Node::Value(old.id), Node::Value(new.id))));
+                } else {
+                    new_steps.for_each(|step| edits.push_front((Node::Text(step.id), Some(step.location.clone()))));
+                    edits.extend(old_steps.map(|step| (Node::Text(step.id), None)));
+                }
+            }
+        }
+        edits
+    }
+}

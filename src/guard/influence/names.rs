@@ -1,0 +1,229 @@
+//! Finds the nodes that the names in a statement read and may define.
+
+use std::sync::Arc;
+
+use camfort_semantics::flow::{canonical_symbol, names_in_text, selector_of};
+use camfort_semantics::names::{PartClass, Symbol, SymbolId, SymbolKind};
+use camfort_source::Span;
+use camfort_syntax::forms::as_reference;
+use camfort_syntax::visit::{Access, StatementVisitor, Visitor, walk_reference, walk_statement};
+use camfort_syntax::{Identifier, Intent, Name, NameTable, Part, Reference, StatementId, StatementKind};
+
+use super::graph::Node;
+use crate::record::collect::{callee_name, only_specific};
+use crate::record::units::FileRecorder;
+use crate::snapshot::{host_name, plain_name, qualifier, unqualified_name};
+
+/// A name or a designator in a statement.
+pub(super) struct Occurrence<'t> {
+    /// The first name.
+    pub name: Identifier,
+    pub symbol: Option<&'t Symbol>,
+    pub access: Access,
+    /// The nodes on which its value depends.
+    pub sources: Vec<Node>,
+    /// The nodes that an assignment to it would define.
+    pub targets: Vec<Node>,
+    /// The procedure and its reference, if this may be a call. The name is empty if it is not known.
+    pub call: Option<(Arc<str>, &'t Reference)>,
+    /// Whether it is a whole structure, for which an operator or an assignment may call a procedure.
+    pub is_structure: bool,
+    /// Whether its value is lost when the unit returns.
+    pub is_local: bool,
+    /// Whether it is an array variable of a type other than INTEGER, or a part of one.
+    pub is_data_array: bool,
+}
+
+impl Occurrence<'_> {
+    pub(super) fn is_in(&self, span: Span) -> bool {
+        span.encloses(self.name.span)
+    }
+
+    /// Returns whether the value is the same at all times.
+    pub(super) fn is_constant(&self) -> bool {
+        self.symbol.is_some_and(|symbol| {
+            matches!(symbol.kind, SymbolKind::Parameter(_) | SymbolKind::Intrinsic)
+                || symbol.intent == Some(Intent::In) && !symbol.may_have_aliases() && !is_derived(symbol)
+        })
+    }
+
+    /// Returns whether a statement may define the variable or give it an alias, other than through a call.
+    pub(super) fn may_be_defined_by(&self, statement: &StatementKind) -> bool {
+        let is_group = self.symbol.is_some_and(|symbol| matches!(symbol.kind, SymbolKind::Namelist));
+        let is_target = matches!(statement,
+            StatementKind::PointerAssignment { value, .. } if value.span.start == self.name.span.start);
+        match self.access {
+            Access::Declared => true,
+            _ if self.is_constant() => false,
+            Access::Read => is_group || is_target,
+            Access::Argument => !matches!(statement, StatementKind::Call { .. }),
+            Access::OutputUnit => self.symbol.and_then(|symbol| symbol.type_).is_none_or(|type_| !type_.is_integer()),
+            Access::Output | Access::Called | Access::Selector | Access::Named => false,
+            _ => true,
+        }
+    }
+}
+
+fn is_derived(symbol: &Symbol) -> bool {
+    symbol.type_.is_some_and(|type_| type_.derived().is_some())
+}
+
+/// Returns the names and designators of a statement.
+pub(super) fn occurrences<'t>(file: &FileRecorder<'t>, id: StatementId, unit: &str) -> Vec<Occurrence<'t>> {
+    let mut collector = OccurrenceCollector { file, id, unit, occurrences: Vec::new() };
+    walk_statement(&mut collector, &file.tree.statements[id].kind);
+    collector.occurrences
+}
+
+struct OccurrenceCollector<'r, 't> {
+    file: &'r FileRecorder<'t>,
+    id: StatementId,
+    unit: &'r str,
+    occurrences: Vec<Occurrence<'t>>,
+}
+
+impl<'t> OccurrenceCollector<'_, 't> {
+    fn component(&self, name: Name) -> Node {
+        Node::Component(self.file.texts.intern(self.file.text(name)))
+    }
+
+    /// Returns the node that an assignment to a designator defines. `z%re` and `z%im` stand for `z`.
+    fn designated(&self, statement: StatementId, parts: &[Part]) -> Option<Node> {
+        match parts.split_last()? {
+            (last, []) => self.target(statement, last.name.name),
+            (last, parents) if matches!(self.file.text(last.name.name), "re" | "im") => {
+                self.designated(statement, parents)
+            }
+            (last, _) => Some(self.component(last.name.name)),
+        }
+    }
+
+    fn variable(&self, id: SymbolId) -> Node {
+        let file = self.file;
+        let symbol = file.resolved.symbol(id);
+        let name = file.array_name(id);
+        if symbol.is_result {
+            Node::Result(file.texts.intern(plain_name(host_name(&name))))
+        } else if matches!(symbol.kind, SymbolKind::Parameter(_)) {
+            Node::Constant(file.texts.intern(name))
+        } else if name.starts_with('/') {
+            // Each unit may divide a COMMON block in its own way, but only an integer can define an integer (19.6.6).
+            let is_integer = symbol.type_.is_some_and(|type_| type_.is_integer());
+            let members = if is_integer { "integers" } else { "others" };
+            Node::Variable(file.texts.intern(format!("{}{members}", qualifier(&name))))
+        } else if symbol.is_doubtful {
+            // The name may come from a missing module.
+            Node::Variable(file.texts.intern(file.text(symbol.name)))
+        } else {
+            Node::Variable(file.texts.intern(name))
+        }
+    }
+
+    /// Returns the node that an assignment to a name defines. An associate name stands for its selector.
+    fn target(&self, statement: StatementId, name: Name) -> Option<Node> {
+        let FileRecorder { tree, resolved, .. } = *self.file;
+        let symbol = canonical_symbol(resolved, resolved.symbol_at(statement, name)?);
+        let Some((header, selector)) = selector_of(tree, resolved, symbol) else { return Some(self.variable(symbol)) };
+        if header >= statement {
+            return Some(self.variable(symbol));
+        }
+        self.designated(header, &as_reference(selector)?.parts)
+    }
+
+    fn occurrence(&self, name: Identifier, access: Access) -> Occurrence<'t> {
+        let file = self.file;
+        let is_component = access == Access::Declared && file.defined_type(self.id).is_some();
+        let target = if is_component { Some(self.component(name.name)) } else { self.target(self.id, name.name) };
+        let targets = Vec::from_iter(target);
+
+        let mut sources = Vec::new();
+        let mut is_local = false;
+        if access != Access::Declared
+            && let Some(id) = file.resolved.symbol_at(self.id, name.name)
+        {
+            let symbol = file.resolved.symbol(id);
+            let qualified_name = file.texts.intern(file.array_name(id));
+            sources.clone_from(&targets);
+            // The value of a variable that outlives a call depends on the time of the call.
+            let is_lasting = symbol.is_saved || symbol.is_doubtful || host_name(&qualified_name) != self.unit;
+            if is_lasting && matches!(symbol.kind, SymbolKind::Variable | SymbolKind::Unknown) {
+                sources.push(Node::Calls(file.texts.intern(plain_name(self.unit))));
+            }
+            is_local = matches!(symbol.kind, SymbolKind::Variable)
+                && !(is_lasting
+                    || symbol.is_dummy
+                    || symbol.is_result
+                    || symbol.may_have_aliases()
+                    || is_derived(symbol));
+            if symbol.is_dummy {
+                sources.push(Node::Passed(qualified_name));
+            }
+        }
+        let symbol = file.symbol(self.id, name.name);
+        let is_structure = symbol.is_some_and(is_derived);
+        Occurrence { name, symbol, access, sources, targets, call: None, is_structure, is_local, is_data_array: false }
+    }
+
+    /// Returns the name of the procedure that a reference calls, if the reference determines it.
+    fn procedure(&self, reference: &Reference) -> Option<Arc<str>> {
+        let file = self.file;
+        let [part] = reference.parts.as_slice() else { return None };
+        let id = file.resolved.symbol_at(self.id, part.name.name)?;
+        let symbol = file.resolved.symbol(id);
+        match symbol.kind {
+            SymbolKind::Generic { .. } => Some(only_specific(file, self.id, reference)?.name),
+            SymbolKind::ProcedurePointer => None,
+            _ if symbol.is_dummy => None,
+            _ => Some(file.texts.intern(unqualified_name(&file.array_name(id)))),
+        }
+    }
+}
+
+impl<'t> Visitor<'t> for OccurrenceCollector<'_, 't> {
+    fn name(&mut self, name: Identifier, access: Access) {
+        let mut occurrence = self.occurrence(name, access);
+        // A READ of a namelist group defines its members.
+        if matches!(self.file.tree.statements[self.id].kind, StatementKind::Namelist(_)) {
+            occurrence.sources.clone_from(&occurrence.targets);
+        }
+        self.occurrences.push(occurrence);
+    }
+
+    fn reference(&mut self, reference: &'t Reference, access: Access) {
+        let file = self.file;
+        let mut occurrence = self.occurrence(reference.parts[0].name, access);
+        let components = Vec::from_iter(reference.parts[1..].iter().map(|part| self.component(part.name.name)));
+        let classes = file.resolved.classify(file.tree, self.id, reference);
+        let is_function =
+            callee_name(file, self.id, reference, access).is_some() && classes[..] != [PartClass::StatementFunction];
+        if access == Access::Called || is_function {
+            occurrence.call = Some((self.procedure(reference).unwrap_or_default(), reference));
+        }
+        if !components.is_empty() {
+            occurrence.targets = Vec::from_iter(self.designated(self.id, &reference.parts));
+        }
+        occurrence.sources.extend(components);
+        let type_ = file.resolved.type_of(file.tree, self.id, reference);
+        occurrence.is_structure = type_.is_some_and(|type_| type_.derived().is_some());
+        occurrence.is_data_array = matches!(classes.last(), Some(PartClass::Array { .. }))
+            && type_.is_some_and(|type_| !type_.is_integer())
+            && !occurrence.is_constant();
+        self.occurrences.push(occurrence);
+        walk_reference(self, reference, access);
+    }
+}
+
+impl<'t> StatementVisitor<'t> for OccurrenceCollector<'_, 't> {
+    fn names(&self) -> &'t NameTable {
+        &self.file.tree.names
+    }
+
+    fn unparsed_statement(&mut self) {
+        let statement = &self.file.tree.statements[self.id];
+        for name in names_in_text(self.file.tree, statement) {
+            let mut occurrence = self.occurrence(Identifier { name, span: statement.span }, Access::Argument);
+            occurrence.targets.push(self.component(name));
+            self.occurrences.push(occurrence);
+        }
+    }
+}
