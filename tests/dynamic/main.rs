@@ -48,10 +48,14 @@ fn trial(name: impl Into<String>, test: impl FnOnce() + Send + 'static) -> Trial
     })
 }
 
-/// Returns the name of the test of a case, unless this build omits it. A case that ends in `! long runs` needs an
-/// optimised build, and so is a long test.
-fn trial_name(name: String, case: &str) -> Option<String> {
-    if !case.trim_end().ends_with("! long runs") {
+/// Returns whether a case ends in `! long runs`, which says that it needs an optimised build.
+fn has_long_runs(case: &str) -> bool {
+    case.trim_end().ends_with("! long runs")
+}
+
+/// Returns the full name of a test, or `None` if it is a long test and this build omits those.
+fn trial_name(name: String, is_long: bool) -> Option<String> {
+    if !is_long {
         return Some(name);
     }
     cfg!(feature = "long-tests").then(|| format!("long::{name}"))

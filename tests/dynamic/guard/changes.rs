@@ -8,7 +8,7 @@ use libtest_mimic::Trial;
 use crate::common::Folder;
 use crate::common::fixtures::{fixture, folders_in, read_files};
 use crate::common::guarded::{OPENING, checked_output, compiled_output, guard, output_of_build, program_versions};
-use crate::{trial, trial_for_each, trial_name};
+use crate::{has_long_runs, trial, trial_for_each, trial_name};
 
 const COMMAND: [&str; 6] = ["guard", "--base", "old", "new", "--format", "concise"];
 
@@ -19,11 +19,11 @@ pub fn trials() -> Vec<Trial> {
         table("layouts.txt", |case| assert_lines(case, &["--verbose"], is_layout_fault)),
         table("dimensions.txt", |case| assert_lines(case, &[], is_layout_fault)),
         table("repairs.txt", |case| assert_lines(case, &["--fix", "--fix-code", "--verbose"], is_repair_or_fault)),
-        table("moves.txt", agrees_with_the_compiled_programs),
-        table("finished.txt", passes_only_if_finished),
+        oracle_table("moves.txt", agrees_with_the_compiled_programs),
+        oracle_table("finished.txt", passes_only_if_finished),
         table("shifts.txt", is_shifted_or_explained),
         table("overruns.txt", has_the_expected_errors),
-        table("declarations.txt", passes_only_the_right_version),
+        oracle_table("declarations.txt", passes_only_the_right_version),
     ];
     let mut trials = trial_for_each(folders_in("guard/changes"), has_the_expected_output);
     trials.extend(tables.into_iter().flatten());
@@ -48,13 +48,23 @@ fn table(name: &str, test: fn(&str)) -> Vec<Trial> {
     table_in("guard/changes", name, test)
 }
 
+/// Returns the tests of a table whose cases are judged by gfortran. All but a sample are long tests.
+fn oracle_table(name: &str, test: fn(&str)) -> Vec<Trial> {
+    sampled_table("guard/changes", name, 3, test)
+}
+
 /// Returns a test for each case of a table in a folder of fixtures, named after its title.
 pub fn table_in(folder: &str, name: &str, test: fn(&str)) -> Vec<Trial> {
+    sampled_table(folder, name, 1, test)
+}
+
+/// Returns the tests of a table. One case in `stride` is an ordinary test, and the others are long tests.
+fn sampled_table(folder: &str, name: &str, stride: usize, test: fn(&str)) -> Vec<Trial> {
     let mut trials = Vec::new();
-    for case in fs::read_to_string(fixture(folder).join(name)).unwrap().split("\n# ") {
+    for (index, case) in fs::read_to_string(fixture(folder).join(name)).unwrap().split("\n# ").enumerate() {
         let (title, lines) = case.trim_start_matches("# ").split_once('\n').unwrap();
         let lines = lines.to_owned();
-        let name = trial_name(format!("{folder}/{name}: {title}"), case);
+        let name = trial_name(format!("{folder}/{name}: {title}"), index % stride != 0 || has_long_runs(case));
         trials.extend(name.map(|name| trial(name, move || test(&lines))));
     }
     trials

@@ -16,7 +16,7 @@ use serde_json::Value;
 
 use crate::common::fixtures::folders_in;
 use crate::common::guarded::{guard, verdict, versions};
-use crate::{fixture_name, trial, trial_name};
+use crate::{fixture_name, has_long_runs, trial, trial_name};
 
 /// The pairs whose verdict contradicts the true answer. `docs/reference/same-results.md` lists each as a limit.
 const WRONG_VERDICTS: [&str; 6] = [
@@ -33,7 +33,7 @@ pub fn trials() -> Vec<Trial> {
     for case in folders_in("guard/same_results") {
         let name = fixture_name(&case);
         let text = fs::read_to_string(case.join("new.f90")).unwrap();
-        trials.extend(trial_name(name, &text).map(|name| trial(name, move || has_its_verdict(&case))));
+        trials.extend(trial_name(name, has_long_runs(&text)).map(|name| trial(name, move || has_its_verdict(&case))));
     }
     trials
 }
